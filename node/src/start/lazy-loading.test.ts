@@ -4,8 +4,7 @@ import { expect, test } from "vitest";
 
 const run = promisify(execFile);
 
-/** They are loaded at the first connection, so that a node without Redis and buckets does not pay for them. */
-test("the whole node is loaded without the clients for Redis and buckets", async () => {
+test("libraries that an idle node does not need are not loaded at the start", async () => {
   const composed = new URL("./node.ts", import.meta.url).href;
   const script = `import { Module } from "node:module";
     await import(${JSON.stringify(composed)});
@@ -13,5 +12,7 @@ test("the whole node is loaded without the clients for Redis and buckets", async
   const { stdout } = await run(process.execPath, ["--input-type=module", "-e", script]);
   // All are CommonJS, which this list names.
   const isLoaded = (name: string): boolean => stdout.includes(`/node_modules/${name}/`);
-  expect(["prom-client", "ioredis", "@aws-sdk/client-s3", "@smithy/core"].filter(isLoaded)).toEqual(["prom-client"]);
+  expect(["prom-client", "ioredis", "@aws-sdk/client-s3", "@smithy/core", "undici", "re2js"].filter(isLoaded)).toEqual([
+    "prom-client",
+  ]);
 });

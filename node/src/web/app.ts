@@ -3,7 +3,7 @@
  * metrics.
  */
 import { constants, randomUUID } from "node:crypto";
-import { STATUS_CODES } from "node:http";
+import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ForwardedBy } from "../platform/config/forwarders.ts";
@@ -14,6 +14,7 @@ import { problemPage } from "./pages/problem-page.ts";
 import { limitBodyTime } from "./requests/body-time.ts";
 import { trackClient } from "./requests/request-signal.ts";
 import { routableUrl } from "./requests/undecodable-url.ts";
+import { routableMethod } from "./requests/wrong-methods.ts";
 import { toProblem } from "./responses/error-mapping.ts";
 import { HttpProblem, PROBLEM_TYPE, PROBLEMS, type ProblemCode, problemDocument } from "./responses/problem.ts";
 import { sendPage, wantsPage } from "./responses/send-page.ts";
@@ -101,10 +102,13 @@ export function createApp(options: AppOptions): FastifyInstance {
     // Only the entry that the nearest proxy appended is trusted. The client may have forged the earlier ones.
     trustProxy: trustedProxy(options.forwardedBy),
     genReqId: (request: { readonly headers: Record<string, unknown> }) => requestId(request.headers[REQUEST_ID_HEADER]),
-    rewriteUrl: ({ url }: { readonly url?: string | undefined }) => routableUrl(url ?? "/"),
+    rewriteUrl: (request: IncomingMessage) => {
+      request.method = routableMethod(request.method);
+      return routableUrl(request.url ?? "/");
+    },
     routerOptions: { maxParamLength: HTTP_LIMITS.headerBytes, ignoreTrailingSlash: false },
     return503OnClosing: false,
-    clientErrorHandler: answerClientError,
+    clientErrorHandler: handleClientError,
     frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) => {
       sendProblem(request, reply, toProblem(error));
     },
@@ -176,9 +180,15 @@ const DRAIN_BYTES = 1024 * 1024;
  */
 const LINGER_MS = 3_000;
 
-const OF_CONTENT = [
-  ...["content-length", "content-encoding", "content-disposition", "etag", "repr-digest", "cache-control"],
-  ...["location", "refresh"],
+const CONTENT_HEADERS = [
+  "content-length",
+  "content-encoding",
+  "content-disposition",
+  "etag",
+  "repr-digest",
+  "cache-control",
+  "location",
+  "refresh",
 ];
 
 export function sendProblem(request: FastifyRequest, reply: FastifyReply, problem: HttpProblem): FastifyReply {
@@ -192,7 +202,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   const unread = request.raw.complete ? 0 : Number(request.headers["content-length"] ?? Number.POSITIVE_INFINITY);
   if (unread > DRAIN_BYTES && request.method !== "GET" && request.method !== "HEAD") endSoon(request);
   // These headers were set for the response that failed.
-  for (const name of OF_CONTENT) reply.removeHeader(name);
+  for (const name of CONTENT_HEADERS) reply.removeHeader(name);
   if (wantsPage(request)) {
     const page = {
       code: problem.code,
@@ -216,7 +226,7 @@ function endSoon({ raw }: FastifyRequest): void {
 }
 
 /** Handles errors of Node's HTTP parser. There is no request object yet, so the response is written directly. */
-function answerClientError(error: NodeJS.ErrnoException, socket: Socket): void {
+function handleClientError(error: NodeJS.ErrnoException, socket: Socket): void {
   if (!socket.writable || error.code === "ECONNRESET") {
     socket.destroy(error);
     return;

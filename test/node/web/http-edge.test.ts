@@ -120,7 +120,7 @@ test("an unknown path is a problem too", async () => {
   expectProblem(await client.call("/default/2024xx_/http://example.org/"), 404, "not-found");
 });
 
-test.each(["POST", "PUT", "PATCH", "DELETE", "TRACE"] as const)(
+test.each(["POST", "PUT", "PATCH", "DELETE", "TRACE", "PROPFIND"] as const)(
   "%s on a path for reading is 405 with Allow",
   async (method) => {
     const answer = await client.call("/api/v1/search?q=a", { method });

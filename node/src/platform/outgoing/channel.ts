@@ -3,12 +3,13 @@
  * a connection is used only if the key of its certificate is accepted.
  */
 import type { TLSSocket } from "node:tls";
-import { type buildConnector, Client, type Dispatcher, Pool } from "undici";
+import type { buildConnector, Client, Dispatcher, Pool } from "undici";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 import { PeerError } from "./errors.ts";
 import { FileConnections } from "./file-answer.ts";
 import type { RingReader } from "./file-connection.ts";
 import { type DialTarget, dial, endpointUrl, type Secured, securedBy } from "./tls-dialler.ts";
+import { undici } from "./undici.ts";
 
 /** Maximum concurrent connections: enough for eight file transfers plus other calls. */
 const CONNECTIONS = 12;
@@ -71,13 +72,13 @@ export class Channel {
       },
     };
     this.#files = new FileConnections(url.host, (onread) => this.#open(onread));
-    this.#requests = new Client(this.#origin, this.#options);
+    this.#requests = new (undici().Client)(this.#origin, this.#options);
   }
 
   /** Switches to a connection pool for concurrent requests. */
   widen(): void {
     const first = this.#requests;
-    this.#requests = new Pool(this.#origin, { ...this.#options, connections: CONNECTIONS });
+    this.#requests = new (undici().Pool)(this.#origin, { ...this.#options, connections: CONNECTIONS });
     first.close().catch(() => undefined);
   }
 

@@ -4,9 +4,10 @@
  */
 import type { Readable } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { type buildConnector, Pool } from "undici";
+import type { buildConnector, Pool } from "undici";
 import { PeerError } from "./errors.ts";
 import { dial, securedBy } from "./tls-dialler.ts";
+import { undici } from "./undici.ts";
 
 const SILENCE_MS = 60_000;
 /** Timeout for the other member to index an uploaded file, which takes minutes for many gigabytes. */
@@ -38,7 +39,7 @@ export class MemberConnection {
   constructor(url: string, ownKey: () => string) {
     this.#url = url;
     this.#ownKey = ownKey;
-    this.#pool = new Pool(new URL(url).origin, {
+    this.#pool = new (undici().Pool)(new URL(url).origin, {
       headersTimeout: SILENCE_MS,
       bodyTimeout: SILENCE_MS,
       maxHeaderSize: MAX_HEADER_BYTES,

@@ -4,9 +4,10 @@
  */
 import { type LookupAddress, lookup as systemLookup } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
-import { Agent, buildConnector, type Dispatcher } from "undici";
+import type { Agent, buildConnector, Dispatcher } from "undici";
 import { type AddressRule, forbidden } from "./address-filter.ts";
 import { PeerError } from "./errors.ts";
+import { undici } from "./undici.ts";
 
 const CONNECT_MS = 15_000;
 /** Timeout between two chunks of a response. */
@@ -59,18 +60,27 @@ export interface WebClientOptions {
 }
 
 export class WebClient {
-  readonly #agent: Agent;
+  readonly #options: WebClientOptions;
+  #created: Agent | undefined;
+  #isClosed = false;
   /** By `host:port`. */
   readonly #addresses = new Map<string, string>();
 
   constructor(options: WebClientOptions) {
-    this.#agent = new Agent({
-      connect: this.#connector(options),
+    this.#options = options;
+  }
+
+  /** Created for the first request. */
+  get #agent(): Agent {
+    if (this.#isClosed) throw new Error("the client is closed");
+    this.#created ??= new (undici().Agent)({
+      connect: this.#connector(this.#options),
       headersTimeout: SILENCE_MS,
       bodyTimeout: SILENCE_MS,
       keepAliveTimeout: KEEP_ALIVE_MS,
       maxHeaderSize: MAX_HEADER_BYTES,
     });
+    return this.#created;
   }
 
   /** Redirects are not followed. @throws {PeerError} `ADDRESS_FORBIDDEN`, `UNREACHABLE`; the signal's reason */
@@ -114,7 +124,8 @@ export class WebClient {
 
   /** Aborts running requests. */
   async close(): Promise<void> {
-    await this.#agent.destroy();
+    this.#isClosed = true;
+    await this.#created?.destroy();
   }
 
   #connector(settings: WebClientOptions): buildConnector.connector {
@@ -129,7 +140,7 @@ export class WebClient {
       const refused = isIP(host) === 0 ? undefined : check(host);
       if (refused !== undefined) return callback(refused, null);
       const authorities = ca?.();
-      const connect = buildConnector({
+      const connect = undici().buildConnector({
         ...(authorities === undefined ? {} : { ca: authorities }),
         timeout: CONNECT_MS,
         rejectUnauthorized: checksCertificates,

@@ -2,12 +2,16 @@
  * Handles requests with a method that a known path does not support: 405 with `Allow`, and for `OPTIONS` the list of
  * supported methods.
  */
-import { METHODS } from "node:http";
 import type { FastifyInstance } from "fastify";
 import { HttpProblem } from "../responses/problem.ts";
 
-/** All methods that Node can parse. CONNECT is never emitted as a request. */
-const ALL_METHODS = METHODS.filter((method) => method !== "CONNECT");
+/** No route supports TRACE. It stands for every method that is not listed. */
+const METHODS = ["DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"];
+
+/** Node parses 35 methods. Routes that reject each of them on each path would take a fifth of a node's start. */
+export function routableMethod(method = "GET"): string {
+  return METHODS.includes(method) ? method : "TRACE";
+}
 
 /** Tracks routes as they are added. Call the returned function after the last one. */
 export function watchMethods(app: FastifyInstance): () => void {
@@ -18,9 +22,6 @@ export function watchMethods(app: FastifyInstance): () => void {
     supported.set(url, methods);
   });
   return () => {
-    for (const method of ALL_METHODS) {
-      if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
-    }
     for (const [url, methods] of [...supported]) refuseOthers(app, url, new Set(methods));
   };
 }
@@ -29,7 +30,7 @@ function refuseOthers(app: FastifyInstance, url: string, supported: ReadonlySet<
   const allow = [...supported, "OPTIONS"].sort().join(", ");
   app.route({
     url,
-    method: ALL_METHODS.filter((method) => !supported.has(method)),
+    method: METHODS.filter((method) => !supported.has(method)),
     schema: { hide: true } as object,
     // Runs before the body is parsed.
     onRequest: async (request, reply) => {

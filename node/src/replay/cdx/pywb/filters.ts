@@ -6,7 +6,8 @@
  * Regular expressions are untrusted, so they run on RE2, whose time grows only linearly with the text. RE2 has no
  * look-around and no back references.
  */
-import { RE2JS } from "re2js";
+import type { RE2JS } from "re2js";
+import { compilePattern } from "../../../platform/config/url-patterns.ts";
 import { badQuery } from "../errors.ts";
 import { fieldName, fieldValue, indexLine, type PywbRow } from "./row.ts";
 
@@ -74,7 +75,7 @@ function matcher(
 
 function compile(text: string): RE2JS {
   try {
-    return RE2JS.compile(text);
+    return compilePattern(text);
   } catch (cause) {
     throw badQuery("filter", "not an expression of RE2 syntax (it has no look-around or back references)", { cause });
   }
