@@ -12,10 +12,16 @@ type Validate = ReturnType<CompileValidator>;
 /** The compilers are also loaded lazily. */
 const require = createRequire(import.meta.url);
 
+/**
+ * The schemas are built with TypeBox and need no check against the meta-schema. Compiling that, and optimizing the
+ * generated code, would delay the first request to a route by a quarter of a second.
+ */
+const QUICK_AJV = { validateSchema: false, meta: false, code: { optimize: false } };
+
 const buildValidator: BuildCompilerFromPool = (schemas, options) => {
   const compile = once(() => {
     const { AjvCompiler } = require("@fastify/ajv-compiler") as typeof import("@fastify/ajv-compiler");
-    return AjvCompiler()(schemas, options);
+    return AjvCompiler()(schemas, { customOptions: { ...options?.customOptions, ...QUICK_AJV } });
   });
   return (route) => {
     const compiled = once(() => compile()(route));
@@ -34,7 +40,7 @@ const buildSerializer: SerializerFactory = (schemas, options) => {
   const compile = once(() => {
     const { SerializerSelector } =
       require("@fastify/fast-json-stringify-compiler") as typeof import("@fastify/fast-json-stringify-compiler");
-    return SerializerSelector()(schemas, options);
+    return SerializerSelector()(schemas, { ...options, ajv: QUICK_AJV });
   });
   return (route) => {
     const serialize = once(() => compile()(route));

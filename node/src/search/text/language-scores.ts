@@ -2,29 +2,11 @@
  * Scores a text by languages as the package eld does, with its data and the same outcome, in a fraction of the time.
  * Eld makes strings of the parts of each word, which took a sixth of all indexing time. Here parts are numbers, and all
  * scores lie in one flat array.
- *
- * The package does not export its data. The data files are loaded by path; a test compares both implementations.
  */
+import { loadLanguageModel } from "./language-model.ts";
 import { longer, PartTable } from "./part-table.ts";
 
-interface EldData {
-  readonly ngramsData: {
-    readonly languages: Readonly<Record<string, string>>;
-    /** By part of a word, the score of each language less {@link LEAST_SCORE}. */
-    readonly ngrams: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  };
-  /** Usual score of a text in its own language, by code. */
-  readonly avgScore: Readonly<Record<string, number>>;
-  /** The characters that stand for the bytes of UTF-8 in the data. */
-  readonly dictionary: readonly string[];
-  /** Word separators. */
-  readonly separators: RegExp;
-}
-
-const FILES = ["../ngrams/small.js", "../avgScore.js", "../dictionary.js", "../regexPatterns.js"];
-const files = FILES.map((file) => import(new URL(file, import.meta.resolve("eld/small")).href) as Promise<object>);
-const { ngramsData, avgScore, dictionary, separators } = Object.assign({}, ...(await Promise.all(files))) as EldData;
-const CODES = Object.values(ngramsData.languages);
+const MODEL = await loadLanguageModel();
 
 const SPACE = 0x20;
 /** The sample ends at the first space after this many bytes, or at the first character after the larger limit. */
@@ -34,55 +16,24 @@ const MOST_WORD_BYTES = 70;
 /** Parts begin at every third byte of a word and have four. */
 const PART_BYTES = 4;
 const PART_STEP = 3;
-const LEAST_SCORE = 53;
 /** Scales the scores of a text to the range 0 to 1. */
 const SCALE = 25;
 /** A text with fewer parts, or with less than this share of the usual score, is inconclusive. */
 const SURE_PARTS = 3;
 const SURE_SHARE = 0.75;
 
-/**
- * Scores and languages of part n are at the indexes from `ends[n - 1]` to `ends[n]`. Plain loops: there are 80,000
- * parts.
- */
-function readScores() {
-  const parts = Object.keys(ngramsData.ngrams);
-  const table = new PartTable(2 ** Math.ceil(Math.log2(2 * parts.length)));
-  const byteOf = new Uint8Array(256);
-  dictionary.forEach((character, byte) => {
-    byteOf[character.charCodeAt(0)] = byte;
-  });
-  byteOf[SPACE] = SPACE;
-  const ends = new Uint32Array(parts.length + 1);
-  const scores: number[] = [];
-  const languages: number[] = [];
-  for (const name of parts) {
-    let part = 0;
-    for (let at = 0; at < name.length; at += 1) part = longer(part, byteOf[name.charCodeAt(at)] ?? 0);
-    table.add(part);
-    const byLanguage = ngramsData.ngrams[name];
-    for (const language in byLanguage) {
-      languages.push(Number(language));
-      scores.push((byLanguage[language] ?? 0) + LEAST_SCORE);
-    }
-    ends[table.size] = scores.length;
-  }
-  return { table, ends, scores: Uint16Array.from(scores), languages: Uint8Array.from(languages) };
-}
-
-const KNOWN = readScores();
 /** The distinct parts of the current text. There are fewer than its maximum number of bytes. */
 const met = new PartTable(1_024);
-const totals = new Float64Array(CODES.length);
+const totals = new Float64Array(MODEL.codes.length);
 
 function note(part: number): void {
   if (!met.add(part)) return;
-  const number = KNOWN.table.find(part);
+  const number = MODEL.table.find(part);
   if (number === 0) return;
-  const end = KNOWN.ends[number] ?? 0;
-  for (let at = KNOWN.ends[number - 1] ?? 0; at < end; at += 1) {
-    const language = KNOWN.languages[at] ?? 0;
-    totals[language] = (totals[language] ?? 0) + (KNOWN.scores[at] ?? 0);
+  const end = MODEL.ends[number] ?? 0;
+  for (let at = MODEL.ends[number - 1] ?? 0; at < end; at += 1) {
+    const language = MODEL.languages[at] ?? 0;
+    totals[language] = (totals[language] ?? 0) + (MODEL.scores[at] ?? 0);
   }
 }
 
@@ -129,7 +80,7 @@ export interface LikelyLanguage {
 
 /** The language that a text is most likely in; `undefined` when it has no word of any. */
 export function likelyLanguage(text: string): LikelyLanguage | undefined {
-  const bytes = Buffer.from(text.replace(separators, " ").trim().toLowerCase(), "utf8");
+  const bytes = Buffer.from(text.replace(MODEL.wordSeparators, " ").trim().toLowerCase(), "utf8");
   const length = endOf(bytes);
   met.clear();
   totals.fill(0);
@@ -140,9 +91,9 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
     start = end + 1;
   }
   const best = highest();
-  const code = CODES[best];
+  const code = MODEL.codes[best];
   const ofPart = (totals[best] ?? 0) / met.size;
   if (code === undefined || met.size === 0 || ofPart === 0) return undefined;
   const score = ofPart / (ofPart + SCALE);
-  return { code, isSure: met.size >= SURE_PARTS && score >= (avgScore[code] ?? 0) * SURE_SHARE };
+  return { code, isSure: met.size >= SURE_PARTS && score >= (MODEL.averageScores[code] ?? 0) * SURE_SHARE };
 }
