@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { addressProblem } from "../contract/page-withdrawal.ts";
+import { addressProblem } from "../contract/address-in-time.ts";
 import { surt } from "./captures/surt.ts";
 import { hiddenCaptures, isHidden } from "./hidden-captures.ts";
 

@@ -1,5 +1,5 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
-import { type AddressInTime, firstMoment, isBeginning, lastMoment } from "../contract/page-withdrawal.ts";
+import { type AddressInTime, firstMoment, isBeginning, lastMoment } from "../contract/address-in-time.ts";
 import { surt } from "./captures/surt.ts";
 import { excludedPrefixes } from "./catalog/exclusion.ts";
 

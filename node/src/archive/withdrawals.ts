@@ -1,5 +1,6 @@
 /** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
-import type { AddressInTime, PageWithdrawal } from "../contract/page-withdrawal.ts";
+import type { AddressInTime } from "../contract/address-in-time.ts";
+import type { PageWithdrawal } from "../contract/page-withdrawal.ts";
 import type { HiddenPreview } from "./hidden-preview.ts";
 import type { WithdrawnPage, WithdrawnPages } from "./withdrawn-pages.ts";
 

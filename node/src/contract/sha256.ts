@@ -1,13 +1,6 @@
-/** Formats of SHA-256 digests: lower-case hex, prefixed with `sha256:` where other algorithms may be added later. */
+/** Schemas of SHA-256 digests: lower-case hex, prefixed with `sha256:` where other algorithms may be added later. */
 import Type from "typebox";
+import { SHA256_HEX_PATTERN } from "./sha256-hex.ts";
 
-const HEX = "[0-9a-f]{64}";
-
-export const Sha256Hex = Type.String({ pattern: `^${HEX}$` });
-export const Sha256Digest = Type.String({ pattern: `^sha256:${HEX}$` });
-
-const WHOLE = new RegExp(`^${HEX}$`);
-
-export function isSha256Hex(text: string): boolean {
-  return WHOLE.test(text);
-}
+export const Sha256Hex = Type.String({ pattern: `^${SHA256_HEX_PATTERN}$` });
+export const Sha256Digest = Type.String({ pattern: `^sha256:${SHA256_HEX_PATTERN}$` });

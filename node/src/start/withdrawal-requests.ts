@@ -2,8 +2,9 @@
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { WithdrawalService } from "../archive/withdrawals.ts";
+import { addressProblem } from "../contract/address-in-time.ts";
 import type { CollectionConfig } from "../contract/config-schema.ts";
-import { addressProblem, type PageWithdrawal } from "../contract/page-withdrawal.ts";
+import type { PageWithdrawal } from "../contract/page-withdrawal.ts";
 import type { Peering } from "../federation/create-peering.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { PeerDirectory } from "../federation/peers/peer-calls.ts";

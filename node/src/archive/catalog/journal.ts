@@ -7,7 +7,7 @@
  * not know a line type skips it.
  */
 import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
-import { isSha256Hex } from "../../contract/sha256.ts";
+import { isSha256Hex } from "../../contract/sha256-hex.ts";
 
 /** The metadata of a file that cannot be derived from its content. */
 export interface JournalEntry {

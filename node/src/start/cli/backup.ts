@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isSha256Hex } from "../../contract/sha256.ts";
+import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { askRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";

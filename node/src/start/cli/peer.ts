@@ -2,7 +2,7 @@
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { federationUrl } from "../../contract/federation-url.ts";
-import { isSha256Hex } from "../../contract/sha256.ts";
+import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import type { PeerRow } from "../control/reports.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";

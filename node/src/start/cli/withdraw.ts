@@ -4,7 +4,7 @@
  */
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isSha256Hex } from "../../contract/sha256.ts";
+import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";

@@ -6,12 +6,8 @@ import { type AccessPolicy, mustHaveRole } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
 import type { ChangeLogService } from "../../archive/change-log.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/withdrawals.ts";
-import {
-  type AddressInTime,
-  addressProblem,
-  type PageWithdrawal,
-  PageWithdrawalSchema,
-} from "../../contract/page-withdrawal.ts";
+import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
+import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import type { AskedWithdrawal, SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { requestSignal } from "../requests/request-signal.ts";

@@ -14,7 +14,7 @@ import { listBlobs, sizeOf } from "../../../archive/storage/blob-listing.ts";
 import { createMark } from "../../../archive/storage/offload-mark.ts";
 import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
-import { isSha256Hex } from "../../../contract/sha256.ts";
+import { isSha256Hex } from "../../../contract/sha256-hex.ts";
 import { blobPath, dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";

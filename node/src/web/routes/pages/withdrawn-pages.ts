@@ -5,7 +5,7 @@ import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { ChangeLogService } from "../../../archive/change-log.ts";
 import type { PageWithdrawal, PageWithdrawalService } from "../../../archive/withdrawals.ts";
-import { addressProblem } from "../../../contract/page-withdrawal.ts";
+import { addressProblem } from "../../../contract/address-in-time.ts";
 import type { Logins } from "../../login/logins.ts";
 import {
   type TypedAddress,
