@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { CACHE } from "./test/cluster/cache-folder.mjs";
 
+const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+
 /** Of `expect.poll`: a browser on a busy machine takes longer than the second that it would have. */
 const POLL = { poll: { timeout: 30_000 } };
 
@@ -20,6 +22,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,
+    tags: [{ name: "full", description: "Runs only in npm run test:full.", skip: !IS_FULL }],
     ...options,
   },
 });
@@ -27,6 +30,8 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
 export default defineConfig({
   test: {
     maxWorkers: 2,
+    // Two runs share the terminal in `npm test`, and would overwrite each other's live summary.
+    reporters: [["default", { summary: false }]],
     // For the threads that tests start: without it each of them strips the types of all that it loads.
     env: { NODE_COMPILE_CACHE: join(CACHE, "compiled") },
     projects: [

@@ -26,6 +26,16 @@ const REPORTS = join(CACHE, IS_FULL ? "test-reports-full" : "test-reports");
 const RETRIED = join(REPORTS, "retried.ndjson");
 /** A run must end within 80 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
 const DEADLINE_MS = (IS_FULL ? 24 * 60 : 80) * 60_000;
+/**
+ * Lanes run side by side, because the tests of Kubernetes mostly wait while those of the node compute. Some full-size tests
+ * measure speeds, so they have one lane.
+ */
+const LANES = IS_FULL
+  ? [PROJECTS]
+  : [
+      ["unit", "node"],
+      ["integration", "e2e"],
+    ];
 
 /**
  * @typedef {object} Plan
@@ -85,10 +95,13 @@ async function runAll({ check, files }, env, signal) {
     const run = () => shown("node", ["test/run/check.mjs", ...check], { cwd: ROOT, env, signal });
     await part("npm run check", () => attempt("npm run check", async () => (await run()) === 0));
   }
-  for (const project of projects) {
-    await part(`ready for ${project}`, () => attempt(project, () => within(signal, untilReady(project))));
-    await part(project, () => runProject(project, { env, signal, reports: REPORTS, files: files.get(project) }));
-  }
+  const runLane = async (lane) => {
+    for (const project of lane.filter((name) => files.has(name))) {
+      await part(`ready for ${project}`, () => attempt(project, () => within(signal, untilReady(project))));
+      await part(project, () => runProject(project, { env, signal, reports: REPORTS, files: files.get(project) }));
+    }
+  };
+  await Promise.all(LANES.map(runLane));
   return parts;
 }
 

@@ -17,11 +17,20 @@ const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
  * @property {number} failed
  * @property {number} skipped
  * @property {string[]} skippedNames
+ * @property {number} fullOnly tests with the tag `full` that did not run; they do not count as skipped
  * @property {{path: string, durationMs: number}[]} files
  */
 
 /** @returns {Counts} */
-export const counts = (some = {}) => ({ passed: 0, failed: 0, skipped: 0, skippedNames: [], files: [], ...some });
+export const counts = (some = {}) => ({
+  passed: 0,
+  failed: 0,
+  skipped: 0,
+  skippedNames: [],
+  fullOnly: 0,
+  files: [],
+  ...some,
+});
 
 /**
  * The test files whose path contains one of the names, by project. The name of a project stands for all of its files.
@@ -68,7 +77,7 @@ async function runVitest(project, { env, signal, reports, files = [] }, before =
   const args = ["run", "--project", project, "--passWithNoTests", ...retries, ...reporters, ...files];
   const [program, ...all] = [...before, "vitest", ...args];
   const code = await shown(program, all, { cwd: ROOT, env, signal });
-  return countTests(readReport(report), code);
+  return countTests(readReport(report), code, env.ARCHIVE_TEST_FULL === "1");
 }
 
 function readReport(path) {
@@ -80,20 +89,22 @@ function readReport(path) {
 }
 
 /** @returns {Counts} */
-function countTests(report, exitCode) {
+function countTests(report, exitCode, isFull) {
   const files = report?.testResults ?? [];
   const pathOf = (file) => file.name.replace(ROOT, "");
   const tests = files.flatMap((file) =>
-    file.assertionResults.map((one) => ({ status: one.status, name: `${pathOf(file)}: ${one.fullName}` })),
+    file.assertionResults.map((one) => ({ ...one, name: `${pathOf(file)}: ${one.fullName}` })),
   );
   const withStatus = (status) => tests.filter((one) => one.status === status).length;
-  const skippedNames = tests.filter((one) => !["passed", "failed"].includes(one.status)).map((one) => one.name);
+  const notRun = tests.filter((one) => !["passed", "failed"].includes(one.status));
+  const skippedNames = notRun.filter((one) => isFull || !one.tags.includes("full")).map((one) => one.name);
   return {
     passed: withStatus("passed"),
     // A file that cannot be loaded, an error between tests, or a run without a report has no test to its name.
     failed: Math.max(withStatus("failed"), exitCode === 0 ? 0 : 1),
     skipped: skippedNames.length,
     skippedNames,
+    fullOnly: notRun.length - skippedNames.length,
     files: files.map((file) => ({ path: pathOf(file), durationMs: Math.round(file.endTime - file.startTime) })),
   };
 }

@@ -14,7 +14,15 @@ const WORTH_MS = 1_000;
 export function totalOf(parts, durationMs) {
   const sum = (name) => parts.reduce((count, one) => count + one[name], 0);
   const skippedNames = parts.flatMap((one) => one.skippedNames);
-  return { passed: sum("passed"), failed: sum("failed"), skipped: sum("skipped"), skippedNames, durationMs, parts };
+  return {
+    passed: sum("passed"),
+    failed: sum("failed"),
+    skipped: sum("skipped"),
+    skippedNames,
+    fullOnly: sum("fullOnly"),
+    durationMs,
+    parts,
+  };
 }
 
 function slowestFiles(parts) {
@@ -44,6 +52,7 @@ export function closingLines(total, retried, reports) {
     "",
     ...total.parts.filter((one) => one.files.length > 0 || one.failed > 0 || one.durationMs > WORTH_MS).map(partLine),
     "",
+    ...(total.fullOnly === 0 ? [] : [`${total.fullOnly} more tests run in npm run test:full.`]),
     `Reports: ${reports}. In ${formatDuration(total.durationMs)}:`,
     `${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`,
   ].join("\n");

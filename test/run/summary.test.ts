@@ -7,11 +7,16 @@ test("a run ends with its slowest files, what needed a second try and where, and
   const parts = [
     { name: "npm run check", ...counts({ failed: 1 }), durationMs: 30_000 },
     { name: "ready for node", ...counts(), durationMs: 5 },
-    { name: "node", ...counts({ passed: 7, skipped: 1, skippedNames: ["no browser"], files }), durationMs: 61_000 },
+    {
+      name: "node",
+      ...counts({ passed: 7, skipped: 1, skippedNames: ["no browser"], fullOnly: 3, files }),
+      durationMs: 61_000,
+    },
   ];
   const retried = [{ name: "a test", reason: "expected 1 to be 2", place: "test/a.test.ts:7" }];
   const lines = closingLines(totalOf(parts, 91_000), retried, "/reports").split("\n");
   expect(lines).toContain("skipped: no browser");
+  expect(lines).toContain("3 more tests run in npm run test:full.");
   expect(lines).toContain("  at the first: expected 1 to be 2 (test/a.test.ts:7)");
   const slowest = lines.filter((line) => line.includes(".test.ts") && !line.includes("first"));
   expect(slowest).toHaveLength(20);
