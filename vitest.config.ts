@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { CACHE } from "./test/cluster/cache-folder.mjs";
 
+// biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 
 /** Of `expect.poll`: a browser on a busy machine takes longer than the second that it would have. */

@@ -85,7 +85,13 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   const gossip = createGossip({ loaded, logger, registry, identity, state, peers });
   const { federation: document } = identity;
   const buckets = createBuckets({
-    ...{ config, nodeId, state, logger, identity: identity.keys, services, registry },
+    config,
+    nodeId,
+    state,
+    logger,
+    identity: identity.keys,
+    services,
+    registry,
     requests: { current: () => document.current?.requests, onChange: (listener) => document.onChange(listener) },
   });
   const syncMetrics = createSyncMetrics(registry);
@@ -130,7 +136,11 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   // Files from crawls and sources. The archive owns them like uploads, even if a policy had copied them before.
   const owned = sync.keeping.owning(services);
   const withdrawalRequests = createWithdrawalRequests({
-    ...{ services, identity, peers, logger, collections: services.collectionList.all },
+    services,
+    identity,
+    peers,
+    logger,
+    collections: services.collectionList.all,
     directory: gossip.directory,
     withdraw: sync.keeping.withdraw,
   });
@@ -138,7 +148,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     edits: services.edits,
     file: dataFiles(config.dataDir).changes,
     now,
-    failed: (error) => logger.warn({ err: error }, "changes are missing in the log of changes"),
+    failed: (error) => logger.warn({ err: error }, "could not write to the change log"),
   });
   const partialUploads = new PartialUploads({
     folder: dataFiles(config.dataDir).uploads,
@@ -178,7 +188,9 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   const sources = createSources({ ...intake, metrics: createSourceMetrics(registry) });
 
   const notifications = new Notifications({
-    ...{ config, logger, now },
+    config,
+    logger,
+    now,
     watched: async () => ({
       crawls: await crawls.service.all(),
       backup: status().backup,
@@ -307,7 +319,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     tokenChanged,
   });
   const watcher = new FileWatcher([...watched, ...shared.watched], (error, files) =>
-    logger.warn({ err: error, files }, "changed files not taken; the old ones stay in use"),
+    logger.warn({ err: error, files }, "changed files not loaded; the previous ones stay in use"),
   );
   const keyFiles = { keys: config.files.keys, accessTokenFile: identity.tokenFile };
   const renewal = loaded.embedded ? [new IdentityRenewal(keyFiles, now, logger)] : [];

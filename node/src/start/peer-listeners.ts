@@ -110,8 +110,7 @@ function peerRoutes(
       comparing: sync,
       vouching: sync,
       partial: sync.partial,
-      // Spread, because the routes use `slowed` although `PublicAppOptions` does not list it.
-      ...{ slowed: sync.slowed },
+      slowed: sync.slowed,
     },
   };
 }

@@ -139,7 +139,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     tokenChanged,
   });
   const watcher = new FileWatcher([...watched, ...shared.watched], (error, files) =>
-    logger.warn({ err: error, files }, "changed files not taken; the old ones stay in use"),
+    logger.warn({ err: error, files }, "changed files not loaded; the previous ones stay in use"),
   );
   return {
     components: [

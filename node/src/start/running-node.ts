@@ -28,7 +28,7 @@ export function tokenReporter(state: NodeState, logger: Logger): (trouble: strin
   const note = state.note();
   return (trouble) => {
     note(trouble);
-    if (trouble === undefined) logger.info("access token reloaded; the one before it is not accepted any more");
+    if (trouble === undefined) logger.info("access token reloaded; the previous one is no longer accepted");
     else logger.warn({ trouble }, "no access token is accepted");
   };
 }

@@ -114,7 +114,7 @@ export interface PublicAppOptions extends AppOptions {
   readonly copies?: Pick<CopiesRoutesOptions, "keeping" | "monotonicMs" | "hasStore">;
   readonly sync?: Pick<
     SyncRoutesOptions,
-    "isPrivate" | "hasStore" | "offers" | "comparing" | "vouching" | "partial" | "sent"
+    "isPrivate" | "hasStore" | "offers" | "comparing" | "vouching" | "partial" | "sent" | "slowed"
   >;
 }
 
@@ -202,7 +202,13 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await limitStrangers(app, callerOf, strangers);
   const isDraining = () => state.phase === "Draining";
   await app.register(warcRoutes, {
-    ...{ ...services, access, callerOf, body, slots, strangers, isDraining },
+    ...services,
+    access,
+    callerOf,
+    body,
+    slots,
+    strangers,
+    isDraining,
     changes: primaryOnly?.changes,
   });
   const { withdrawnPages } = services;

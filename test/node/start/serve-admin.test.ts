@@ -181,7 +181,7 @@ test("a swapped folder symlink brings a newer document, an invalid one is logged
   await publish("trust.v2", JSON.stringify(trustDocument(20)));
   await waitUntil("sequence 20", async () => (await status()).trust.sequence === 20, deadline);
   await publish("trust.v3", "{ not json");
-  await waitUntil("the log line", () => node.log().includes("changed files not taken"), deadline);
+  await waitUntil("the log line", () => node.log().includes("changed files not loaded"), deadline);
   expect((await status()).trust.sequence).toBe(20);
 });
 

@@ -79,7 +79,7 @@ export function composeIndexing(
       onRestart: (error) => {
         metrics.restarted();
         onFailure(storageErrorOf(error, target.file) ?? error);
-        logger.error({ err: error }, "full-text indexer ended and is started again");
+        logger.error({ err: error }, "the full-text indexer exited and is restarting");
       },
     },
   );
@@ -108,7 +108,7 @@ function tellOfDocuments(logger: Logger, event: IndexerEvent & { readonly kind: 
   } else if (event.files === 0) logger.info("all documents that can be read are searchable by their text");
   else {
     const { files } = event;
-    logger.info({ files }, "files are read again, because this version finds documents by their text; searches go on");
+    logger.info({ files }, "reindexing files to make the text of documents searchable; search stays available");
   }
 }
 
@@ -116,5 +116,5 @@ function setAsideText(blobs: readonly SetAside[]): string | undefined {
   const [newest] = blobs;
   if (newest === undefined) return undefined;
   const others = blobs.length === 1 ? "" : ` and ${blobs.length - 1} more`;
-  return `not all pages of ${newest.hash}${others} are searchable (${newest.reason}): what a bucket did not give is tried again soon, the rest by a newer version or archive-node rebuild`;
+  return `not all pages of ${newest.hash}${others} are searchable (${newest.reason}): failed reads from a bucket are retried soon; other failures after an upgrade or archive-node rebuild`;
 }

@@ -95,7 +95,8 @@ export function openArchive(parts: ArchiveParts): Archive {
   const lost = new LostObjects(() => performance.now(), fileNews);
   const files = new StoredFileOpener(objectStore, (hash) => lost.missed(hash), parts.onBucketRead);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: config.limits.reserveBytes, openFile: files.open });
-  const [volumeTrouble, indexTrouble] = [state.trouble(), state.trouble()];
+  const reportVolume = state.trouble();
+  const reportIndex = state.trouble();
   const noteUndeclared = state.note();
   const volume = new VolumeWatch({
     probe: async () => {
@@ -103,14 +104,14 @@ export function openArchive(parts: ArchiveParts): Archive {
       await blobs.checkRoom(0);
     },
     onChange: (message) => {
-      volumeTrouble(message);
+      reportVolume(message);
       if (message === undefined) fullText.resume();
     },
   });
   const index = new CaptureIndex({
     files: catalogFiles(dataDir),
     readers: THREADS.readers,
-    onDamage: (error) => indexTrouble(error.message),
+    onDamage: (error) => reportIndex(error.message),
   });
   const parser = new ArchiveParser(THREADS.parsers, readingLimitMs, { objectStore });
   const { checksums: file, blobs: folder } = dataFiles(dataDir);
@@ -168,7 +169,7 @@ export function openArchive(parts: ArchiveParts): Archive {
           collectionList.all(),
         );
         noteUndeclared(undeclared);
-        if (undeclared !== undefined) logger.warn({ undeclared }, "files of unlisted collections are shown nowhere");
+        if (undeclared !== undefined) logger.warn({ undeclared }, "files in undeclared collections are not served");
         await fullText.start(signal);
         volume.start();
       } catch (error) {
@@ -240,7 +241,8 @@ function composeIngest(
       fullText.withdrew();
       fileNews.tell();
     },
-    leftBehind: (hash, error) => logger.warn({ hash, err: error }, "refused file stays on the volume until a restart"),
+    leftBehind: (hash, error) =>
+      logger.warn({ hash, err: error }, "a rejected file stays on the volume until a restart"),
     metrics: createIngestMetrics(registry),
     now: () => new Date(),
     monotonicMs: () => performance.now(),
@@ -251,15 +253,18 @@ function composeIngest(
 function reportRecovery(logger: Logger, missing: Set<string>, event: RecoveryEvent): void {
   if (event.kind === "missing" || event.kind === "lost") missing.add(event.hash);
   if (event.kind === "unreadable") {
-    logger.error({ journalEnd: event.journalEnd }, "a line of the journal cannot be read; rebuild takes its file in");
+    logger.error(
+      { journalEnd: event.journalEnd },
+      "a line of the journal cannot be read; archive-node rebuild imports its file",
+    );
   } else if (event.kind === "missing") {
-    const message = "a file of the journal is not on the volume and is shown nowhere; send it again";
+    const message = "a file of the journal is missing from the volume and is not served; upload it again";
     logger.error({ hash: event.hash }, message);
   } else if (event.kind === "lost") {
     const { hash, reason } = event;
-    logger.error({ hash, reason }, "a stored file cannot be read, and captures of it are missing; send it again");
+    logger.error({ hash, reason }, "a stored file cannot be read, and its captures are missing; upload it again");
   } else {
-    logger.info({ hash: event.hash, outcome: event.kind }, "file recovered after an unclean end");
+    logger.info({ hash: event.hash, outcome: event.kind }, "file recovered after an unclean shutdown");
   }
 }
 
@@ -268,7 +273,8 @@ async function adopt(
   { entriesOf, fallback }: AdoptionRules,
   signal: AbortSignal,
 ): Promise<Adoption> {
-  let [adopted, left] = [0, 0];
+  let adopted = 0;
+  let left = 0;
   const take = async (file: Parameters<typeof ingest.restore>[0]): Promise<void> => {
     const reason = await ingest.restore(file, undefined);
     if (reason !== undefined) report({ kind: "lost", hash: file.hash, reason });
