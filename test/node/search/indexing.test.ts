@@ -58,7 +58,7 @@ test("pages made to stop a parser do not stop it: every file becomes searchable,
   });
   expect(await archive.search("afterwards")).toEqual(["https://bombs.example.org/last"]);
   expect((await archive.search("boom")).length).toBeGreaterThan(3);
-  expect(node.log()).not.toContain("is started again");
+  expect(node.log()).not.toContain("is restarting");
 });
 
 test("an index that another program holds is waited for, and nothing is set aside", async () => {
@@ -69,7 +69,7 @@ test("an index that another program holds is waited for, and nothing is set asid
     using other = new DatabaseSync(join(node.dataDir, "fulltext.db"));
     other.exec("BEGIN IMMEDIATE");
     expect((await archive.upload(file.bytes)).status).toBe(201);
-    await waitUntil("the indexer to meet the lock three times", () => node.log().split("is started again").length > 3, {
+    await waitUntil("the indexer to meet the lock three times", () => node.log().split("is restarting").length > 3, {
       deadlineMs: DEADLINE_MS,
     });
     expect(await archive.state(file.sha256)).toBe("captured");
