@@ -6,7 +6,7 @@ import { CACHE } from "./test/cluster/cache-folder.mjs";
 // biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 
-/** Of `expect.poll`: a browser on a busy machine takes longer than the second that it would have. */
+/** Timeout of `expect.poll`: a browser on a busy machine needs more than the default of one second. */
 const POLL = { poll: { timeout: 30_000 } };
 
 /** For projects that start archive nodes. */
@@ -33,7 +33,7 @@ export default defineConfig({
     maxWorkers: 2,
     // Two runs share the terminal in `npm test`, and would overwrite each other's live summary.
     reporters: [["default", { summary: false }]],
-    // For the threads that tests start: without it each of them strips the types of all that it loads.
+    // For the threads that tests start: without it each one strips the types of every module it loads.
     env: { NODE_COMPILE_CACHE: join(CACHE, "compiled") },
     projects: [
       project(
@@ -42,9 +42,9 @@ export default defineConfig({
           "{crds,kube-runtime,node,operator,pulumi}/**/*.test.ts",
           "test/{attacks,conformance,docs,testkit,run,simulation}/**/*.test.ts",
         ],
-        // A test takes a second or less; machines that are shared are slow for minutes.
+        // A test takes a second or less, but shared machines can be slow for minutes.
         120_000,
-        // Hundreds of files load the same modules: one process for many of them takes half of the processor time.
+        // Hundreds of files load the same modules: sharing a process halves the CPU time.
         { isolate: false },
       ),
       project("node", ["test/node/**/*.test.ts", "test/interop/**/*.test.ts", "test/fuzz/**/*.test.ts"], 300_000, {
@@ -59,7 +59,7 @@ export default defineConfig({
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
         globalSetup: "test/testkit/e2e-cluster.setup.ts",
-        // Some of them measure speeds, which others beside them would change.
+        // Some of them measure speed, which concurrent tests would affect.
         maxWorkers: 1,
       }),
     ],

@@ -1,4 +1,4 @@
-/** What an installation brings and may do: kinds, rights, what it tells the person, and which values it refuses. */
+/** What an installation contains: CRDs, permissions, notes, and which values it rejects. */
 import { describe, expect, it } from "vitest";
 import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/chart.ts";
 
@@ -15,8 +15,8 @@ const only = (manifests: readonly Manifest[], kind: string) => manifests.filter(
 const places = (manifests: readonly Manifest[], kind: string) =>
   only(manifests, kind).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
 
-describe("the kinds", () => {
-  it("come with the chart and outlive it", async () => {
+describe("the CRDs", () => {
+  it("are installed with the chart and kept after an uninstall", async () => {
     const kinds = only(await render(), "CustomResourceDefinition");
     expect(kinds.map(({ metadata }) => metadata.name).sort()).toEqual([
       "archivenodes.archivestream.io",
@@ -26,7 +26,7 @@ describe("the kinds", () => {
     for (const { metadata } of kinds) expect(metadata.annotations?.["helm.sh/resource-policy"]).toBe("keep");
   });
 
-  it("go with it, or do not come at all, when asked", async () => {
+  it("can be removed with it, or omitted", async () => {
     const kinds = only(await render("crds.keep=false"), "CustomResourceDefinition");
     expect(kinds).toHaveLength(3);
     for (const { metadata } of kinds) expect(metadata.annotations ?? {}).not.toHaveProperty("helm.sh/resource-policy");
@@ -34,7 +34,7 @@ describe("the kinds", () => {
   });
 });
 
-describe("the rights", () => {
+describe("the permissions", () => {
   it("are one ClusterRole, without wildcards", async () => {
     const manifests = await render("rbac.aggregate=false");
     const [role] = only(manifests, "ClusterRole") as Role[];
@@ -45,7 +45,7 @@ describe("the rights", () => {
       .flat();
     expect(words.length).toBeGreaterThan(20);
     expect(words).not.toContain("*");
-    // Files such as `why` explain a rule to people; the API server knows no such field.
+    // Fields such as `why` document a rule; the API server does not know them.
     for (const rule of role?.rules ?? [])
       expect(["apiGroups", "resourceNames", "resources", "verbs"]).toEqual(expect.arrayContaining(Object.keys(rule)));
   });
@@ -59,14 +59,14 @@ describe("the rights", () => {
     expect(places(manifests, "RoleBinding")).toEqual(expected);
   });
 
-  it("reach the release's own namespace when Namespaced names none", async () => {
+  it("cover the release's own namespace when Namespaced lists none", async () => {
     expect(places(await render("rbac.scope=Namespaced"), "Role")).toEqual([
       "archive-system/archive-operator-nodes",
       "archive-system/archive-operator",
     ]);
   });
 
-  it("of users grow by the kinds, once in a cluster", async () => {
+  it("of users are extended to the CRDs, once per cluster", async () => {
     const roles = async (...values: readonly string[]) =>
       (only(await render(...values), "ClusterRole") as Role[]).flatMap(({ metadata, rules }) => {
         const { name, labels = {} } = metadata as typeof metadata & { labels?: object };
@@ -83,11 +83,11 @@ describe("the rights", () => {
       { ...named("edit"), rules: rule("create", "update", "patch", "delete", "deletecollection") },
       { ...named("view"), rules: rule("get", "list", "watch") },
     ]);
-    // The second operator of a cluster is installed without the kinds.
+    // The second operator of a cluster is installed without the CRDs.
     expect(await roles("crds.enabled=false")).toEqual([]);
   });
 
-  it("can be somebody else's business", async () => {
+  it("can be managed externally", async () => {
     const manifests = await render("rbac.create=false", "serviceAccount.create=false", "serviceAccount.name=mine");
     for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "ServiceAccount"])
       expect(only(manifests, kind)).toEqual([]);
@@ -98,7 +98,7 @@ describe("the rights", () => {
 describe("the notes", () => {
   const NAMES_ARCHIVES = /^ *kubectl .*(apply -f|my-archive|archivenodes)/;
 
-  it("say where the operator acts and how to make a first archive", async () => {
+  it("explain what the operator watches and how to create a first archive", async () => {
     const notes = await renderNotes();
     expect(notes).toContain("rollout status deployment/archive-operator");
     expect(notes).toContain("It acts on ArchiveNodes in all namespaces.");
@@ -110,7 +110,7 @@ describe("the notes", () => {
     );
   });
 
-  it("name namespaces and class, and say that kinds are missing", async () => {
+  it("name namespaces and class, and warn that CRDs are missing", async () => {
     const notes = await renderNotes("watchNamespaces={alpha}", "className=blue", "crds.enabled=false");
     expect(notes).toContain("It acts on ArchiveNodes in namespace(s) alpha with spec.className blue.");
     expect(notes).toContain("the kinds must be installed");
@@ -121,7 +121,7 @@ describe("the notes", () => {
     [["rbac.scope=Namespaced"], "kubectl -n archive-system"],
     [["rbac.scope=Namespaced", "watchNamespaces={alpha}"], "kubectl -n alpha"],
     [[], "kubectl"],
-  ])("with %j the first archive is made where the operator acts", async (values, kubectl) => {
+  ])("with %j the first archive is created in a watched namespace", async (values, kubectl) => {
     const commands = (await renderNotes(...values)).split("\n").filter((line) => NAMES_ARCHIVES.test(line));
     expect(commands.length).toBeGreaterThanOrEqual(5);
     for (const command of commands) expect(command.trim()).toMatch(new RegExp(`^${kubectl} [a-z]`));
@@ -143,7 +143,7 @@ describe("values", () => {
     ["rbac.scope=Everything", "scope"],
     ["logLevel=chatty", "logLevel"],
     ["watchNamespaces={Not_A_Name}", "watchNamespaces"],
-  ])("%s is refused by name", async (value, named) => {
+  ])("%s is rejected with its name", async (value, named) => {
     const failure = await renderText(value).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(Error);
     expect(String(failure)).toContain("values don't meet the specifications of the schema");

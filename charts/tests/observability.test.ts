@@ -1,4 +1,4 @@
-/** Alerts and dashboard: every expression is PromQL, names only metrics that exist, and each comes when it is asked for. */
+/** Alerts and dashboard: every expression is valid PromQL and uses only existing metrics; each is rendered only if enabled. */
 import { readFile } from "node:fs/promises";
 import { parser } from "@prometheus-io/lezer-promql";
 import { expect, it } from "vitest";
@@ -32,7 +32,7 @@ const file = (name: string) => readFile(new URL(`../archive-operator/files/${nam
 const alerts = async () => parse(await file("alerts.yaml")) as readonly Rule[];
 const dashboard = async () => JSON.parse(await file("dashboard.json")) as Dashboard;
 
-/** Where the text stops being PromQL; empty when all of it is. */
+/** Positions of PromQL syntax errors; empty if there are none. */
 function mistakes(expression: string): readonly string[] {
   const found: string[] = [];
   parser.parse(expression).iterate({
@@ -53,7 +53,7 @@ it("every expression is PromQL", async () => {
   expect(expressions.flatMap(mistakes)).toEqual([]);
 });
 
-it("an alert says how bad it is, what happened, and what to do", async () => {
+it("an alert has a severity, a description and a remedy", async () => {
   for (const { alert, labels, annotations } of await alerts()) {
     expect(["critical", "warning", "info"], alert).toContain(labels.severity);
     expect(annotations.summary.length, alert).toBeGreaterThan(10);
@@ -63,7 +63,7 @@ it("an alert says how bad it is, what happened, and what to do", async () => {
   expect(new Set(names).size).toBe(names.length);
 });
 
-it("no panel covers another", async () => {
+it("panels do not overlap", async () => {
   const { panels } = await dashboard();
   const cells = panels.flatMap(({ gridPos: { x, y, w, h } }) =>
     Array.from({ length: w * h }, (_, index) => `${x + (index % w)}/${y + Math.floor(index / w)}`),
@@ -71,17 +71,17 @@ it("no panel covers another", async () => {
   expect(new Set(cells).size).toBe(cells.length);
 });
 
-it("neither comes unasked", async () => {
+it("neither is rendered by default", async () => {
   const kinds = await render();
   expect(kinds.filter(({ kind }) => kind === "PrometheusRule")).toEqual([]);
   expect(kinds.filter(({ metadata }) => metadata.name.includes("dashboard"))).toEqual([]);
 });
 
-it("alerts come as a PrometheusRule with the labels that were asked for, and unchanged", async () => {
+it("alerts are rendered unchanged as a PrometheusRule with the configured labels", async () => {
   const manifests = await render("metrics.alerts.enabled=true", "metrics.alerts.labels.release=prometheus");
   const rule = manifests.find(({ kind }) => kind === "PrometheusRule") as RuleManifest;
   expect(rule.metadata.labels?.["release"]).toBe("prometheus");
-  // Each installation watches over its own leader.
+  // Each installation monitors its own leader.
   const ofAll = "leader_election_master_status{";
   const expected = (await alerts()).map((alert) => ({
     ...alert,
@@ -90,7 +90,7 @@ it("alerts come as a PrometheusRule with the labels that were asked for, and unc
   expect(rule.spec.groups.flatMap(({ rules }) => rules)).toEqual(expected);
 });
 
-it("the dashboard comes as a ConfigMap for the side-car, and unchanged", async () => {
+it("the dashboard is rendered unchanged as a ConfigMap for the sidecar", async () => {
   const manifests = await render("metrics.dashboard.enabled=true");
   const map = manifests.find(({ metadata }) => metadata.name === "archive-operator-dashboard") as ConfigMapManifest;
   expect(map.metadata.labels?.["grafana_dashboard"]).toBe("1");

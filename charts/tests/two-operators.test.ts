@@ -1,4 +1,4 @@
-/** Two releases in one cluster: the guide's commands install them side by side, and no object is both's. */
+/** Two releases in one cluster: the guide's commands install them side by side, and they share no object. */
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -43,7 +43,7 @@ it("the guide's commands install both; each lets the other write discovered peer
   }
 });
 
-it("without crds.enabled=false a further one is refused, as the kinds are the first one's", async () => {
+it("without crds.enabled=false a second release is rejected, because the first owns the CRDs", async () => {
   const install = "helm install archive-operator charts/archive-operator -n archive-red --create-namespace";
   await expect(shell(`${install} --set className=red`)).rejects.toThrow(
     /CustomResourceDefinition .* exists and cannot be imported/,
@@ -53,7 +53,7 @@ it("without crds.enabled=false a further one is refused, as the kinds are the fi
 it.each([
   ["of the same name in two namespaces", { name: "archive-operator", namespace: "archive-blue" }],
   ["of two names in one namespace", { name: "blue", namespace: "archive-system" }],
-])("releases %s have no object in common but kinds", async (_name, second) => {
+])("releases %s share no object except CRDs", async (_name, second) => {
   const places = (manifests: readonly Manifest[]) =>
     manifests.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? ""}/${metadata.name}`);
   const everything = ["metrics.secure.enabled=true", "metrics.alerts.enabled=true", "metrics.dashboard.enabled=true"];

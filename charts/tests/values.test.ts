@@ -26,7 +26,7 @@ function leaves(tree: Tree, prefix = ""): string[] {
   );
 }
 
-/** Paths of the schema that end in something else than an object with named properties. */
+/** Paths of the schema's leaves: everything except objects with named properties. */
 function schemaLeaves({ properties = {} }: Schema, prefix = ""): string[] {
   return Object.entries(properties).flatMap(([key, value]) =>
     value.properties === undefined ? [`${prefix}${key}`] : schemaLeaves(value, `${prefix}${key}.`),
@@ -63,7 +63,7 @@ it("every template begins by filling in such values", async () => {
   expect(names.filter((_name, index) => texts[index]?.startsWith(first) !== true)).toEqual([]);
 });
 
-it("every object of the schema refuses keys that it does not name", async () => {
+it("every object of the schema rejects unknown keys", async () => {
   const open: string[] = [];
   const walk = (node: Schema, path: string) => {
     if (node.properties !== undefined && node.additionalProperties !== false) open.push(path);
@@ -84,7 +84,7 @@ it.each([
   ["networkPolicy.apiServerPorts={https}", "apiServerPorts"],
   ["networkPolicy.apiServerPorts={70000}", "apiServerPorts"],
   ["nodeSelector.disk=5", "disk"],
-])("%s is refused by name", async (value, named) => {
+])("%s is rejected with its name", async (value, named) => {
   const failure = String(await renderText(value).catch((error: unknown) => error));
   expect(failure).toContain("values don't meet the specifications of the schema");
   expect(failure).toContain(named);

@@ -1,6 +1,6 @@
 /**
- * Attacks on peering, each with the code that stops it and the test that would notice if that code were gone. A guard is text of a
- * source file that stands there once; `instead` takes its place when it is removed.
+ * Attacks on peering, each with the code that prevents it and the test that fails without that code. A guard is text
+ * that occurs once in a source file; `instead` replaces it when it is removed.
  */
 
 export interface Attack {

@@ -1,6 +1,6 @@
 /**
- * `npm run attacks [-- WORD]`: removes the guard against each attack, or those whose name has the word, in a copy of the sources,
- * and runs the test that has to fail then.
+ * `npm run attacks [-- WORD]`: in a copy of the sources, removes the guard against each attack (or those whose name
+ * contains the word) and runs the test that must then fail.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

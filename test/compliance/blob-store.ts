@@ -1,4 +1,4 @@
-/** What every `BlobStore` must do, whatever it keeps its bytes in. Call it from the test of an implementation. */
+/** Contract tests for every `BlobStore`. Call this from the test of an implementation. */
 import { randomBytes } from "node:crypto";
 import { readdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -9,7 +9,7 @@ import { sha256Of } from "../testkit/uploads.ts";
 
 export interface BlobStoreUnderTest extends AsyncDisposable {
   readonly store: BlobStore;
-  /** The same place as after a restart. */
+  /** Reopens the same location, as after a restart. */
   readonly reopened: () => BlobStore;
 }
 
@@ -37,7 +37,7 @@ export function blobStoreCompliance(name: string, make: () => Promise<BlobStoreU
   const bytes = randomBytes(100_000);
   const receive = (store: BlobStore) => store.receive(chunks(bytes.subarray(0, 7), bytes.subarray(7)), signal);
 
-  test(`${name}: what is received is seen when it is kept, and stays after a restart`, async () => {
+  test(`${name}: a received file is visible once it is kept, and survives a restart`, async () => {
     await using made = await make();
     await made.store.prepare();
     const received = await receive(made.store);
@@ -53,7 +53,7 @@ export function blobStoreCompliance(name: string, make: () => Promise<BlobStoreU
     expect(await again.unsettled()).toEqual([]);
   });
 
-  test(`${name}: bytes that are sent again take the place of a damaged file of the same size`, async () => {
+  test(`${name}: uploading again replaces a damaged file of the same size`, async () => {
     await using made = await make();
     await made.store.prepare();
     const first = await receive(made.store);
@@ -66,30 +66,30 @@ export function blobStoreCompliance(name: string, make: () => Promise<BlobStoreU
     expect(Buffer.compare(await bytesOf(made.store, first.hash), bytes)).toBe(0);
   });
 
-  test(`${name}: a file that goes while the list is read is passed over`, async () => {
+  test(`${name}: a file that disappears during listing is skipped`, async () => {
     await using made = await make();
     await made.store.prepare();
     const received = await receive(made.store);
     await received.keep();
     const place = made.store.pathOf(received.hash);
-    // Another name in the same folder, that leads nowhere: as one that was listed and is gone.
+    // A dangling symlink in the same folder simulates a file that was listed and then deleted.
     await symlink(`${place}-gone`, join(dirname(place), "0".repeat(64)));
     expect(await hashesOf(made.store)).toEqual([received.hash]);
   });
 
-  test(`${name}: a file that the volume cannot describe is listed, and so are the others`, async () => {
+  test(`${name}: a file whose stat fails is listed, and so are the others`, async () => {
     await using made = await make();
     await made.store.prepare();
     const received = await receive(made.store);
     await received.keep();
     const broken = "0".repeat(64);
     const place = join(dirname(made.store.pathOf(received.hash)), broken);
-    // It leads to itself.
+    // A symlink loop.
     await symlink(place, place);
     expect(await hashesOf(made.store)).toEqual([broken, received.hash]);
   });
 
-  test(`${name}: what is not settled is known after a restart and can be taken back`, async () => {
+  test(`${name}: an unsettled file is known after a restart and can be rolled back`, async () => {
     await using made = await make();
     await made.store.prepare();
     await (await receive(made.store)).keep();
@@ -121,7 +121,7 @@ export function blobStoreCompliance(name: string, make: () => Promise<BlobStoreU
     expect(await made.store.unsettled()).toEqual([]);
   });
 
-  test(`${name}: taking back a second copy leaves the first`, async () => {
+  test(`${name}: rolling back a second copy leaves the first`, async () => {
     await using made = await make();
     await made.store.prepare();
     const first = await receive(made.store);
@@ -132,7 +132,7 @@ export function blobStoreCompliance(name: string, make: () => Promise<BlobStoreU
     expect(await hashesOf(made.store)).toEqual([first.hash]);
   });
 
-  test(`${name}: a body that fails, or a signal, leaves nothing; unknown hashes are named`, async () => {
+  test(`${name}: a failing body or an abort leaves nothing; unknown hashes are reported`, async () => {
     await using made = await make();
     await made.store.prepare();
     await expect(made.store.receive(chunks(bytes, new Error("cut")), signal)).rejects.toThrow("cut");

@@ -1,4 +1,4 @@
-/** What every index of captures must do, whatever it keeps its rows in. Call it from the test of an implementation. */
+/** Contract tests for every capture index. Call this from the test of an implementation. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ export interface CaptureIndexUnderTest extends AsyncDisposable {
   readonly index: Pick<CaptureIndex, "open" | "commit" | "read" | "scan" | "close">;
   /** A folder for spools. */
   readonly folder: string;
-  /** Closes it and opens the same place, as after a restart. */
+  /** Closes and reopens it, as in a restart. */
   readonly reopen: () => Promise<CaptureIndexUnderTest["index"]>;
 }
 
@@ -83,7 +83,7 @@ async function scanned(
 }
 
 export function captureIndexCompliance(name: string, make: () => Promise<CaptureIndexUnderTest>): void {
-  test(`${name}: what is committed is seen at once, whole, and after a restart`, async () => {
+  test(`${name}: a commit is visible immediately and completely, and survives a restart`, async () => {
     await using made = await make();
     expect(await made.index.read("lastSequence", undefined as never, signal)).toBe(0);
     const committed = await put(made, {
@@ -110,7 +110,7 @@ export function captureIndexCompliance(name: string, make: () => Promise<Capture
     await check(await made.reopen());
   });
 
-  test(`${name}: captures come by bytes of the key, then time, then as stored; backwards, the other way round`, async () => {
+  test(`${name}: captures are ordered by key bytes, then time, then insertion; a backward scan reverses that`, async () => {
     await using made = await make();
     const rows = [
       row("org,b)/", "20200101000000", 1),
@@ -133,7 +133,7 @@ export function captureIndexCompliance(name: string, make: () => Promise<Capture
     expect(await scanned(made.index, { descending: true })).toEqual(expected.toReversed());
   });
 
-  test(`${name}: ranges take the first key, leave out the last, and include both times`, async () => {
+  test(`${name}: ranges include the first key, exclude the last, and include both times`, async () => {
     await using made = await make();
     const keys = ["org,a)/", "org,b)/", "org,c)/"];
     const years = ["2018", "2019", "2020"].map((year) => `${year}0101000000`);
@@ -170,7 +170,7 @@ export function captureIndexCompliance(name: string, make: () => Promise<Capture
     expect(second.map(({ hash }) => hash)).toEqual([hashOf(1)]);
   });
 
-  test(`${name}: a scan over thousands of rows brings each once, while others are committed`, async () => {
+  test(`${name}: a scan over thousands of rows returns each once, while others are committed`, async () => {
     await using made = await make();
     const rows = Array.from({ length: 3_000 }, (_none, n) =>
       row(`org,a)/${String(n).padStart(5, "0")}`, "20200101000000", n),
@@ -180,7 +180,7 @@ export function captureIndexCompliance(name: string, make: () => Promise<Capture
     let file = 2;
     for await (const batch of made.index.scan("web", ALL, signal)) {
       seen.push(...batch.map(({ place }) => place.offset));
-      // Before what was read already: it must not shift what comes.
+      // Sorts before the rows already read: it must not shift the remaining ones.
       await put(made, { file, rows: [row("org,a)/", "20200101000000", 10_000)] });
       file += 1;
     }
@@ -208,7 +208,7 @@ export function captureIndexCompliance(name: string, make: () => Promise<Capture
     expect(await scanned(await made.reopen())).toEqual(["org,b)/ 20200101000000 0"]);
   });
 
-  test(`${name}: a question that was given up is not answered`, async () => {
+  test(`${name}: an aborted query returns no results`, async () => {
     await using made = await make();
     await expect(made.index.read("count", undefined as never, AbortSignal.abort(new Error("gone")))).rejects.toThrow(
       "gone",

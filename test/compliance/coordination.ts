@@ -1,4 +1,4 @@
-/** What every `Coordination` must do, whatever it remembers in. Call it from the test of an implementation. */
+/** Contract tests for every `Coordination`. Call this from the test of an implementation. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import type { Coordination } from "../../node/src/federation/coordination/coordination.ts";
@@ -8,7 +8,7 @@ const LONG_MS = 600_000;
 const SHORT_MS = 100;
 const OVER = { deadlineMs: 20_000, everyMs: 20 };
 
-/** @param replicas - gives two that share what they remember */
+/** @param replicas - returns two instances with shared state */
 export function coordinationCompliance(
   name: string,
   replicas: () => Promise<readonly [one: Coordination, other: Coordination]>,
@@ -16,7 +16,7 @@ export function coordinationCompliance(
   // A store may be shared with other tests.
   const fresh = () => randomBytes(16).toString("hex");
 
-  test(`${name}: a value is used once by all replicas together, also when they ask at the same moment`, async () => {
+  test(`${name}: a value is accepted once across all replicas, even concurrently`, async () => {
     const [one, other] = await replicas();
     const first = fresh();
     const second = fresh();
@@ -25,7 +25,7 @@ export function coordinationCompliance(
     expect(all.filter((isNew) => isNew)).toHaveLength(1);
   });
 
-  test(`${name}: a value can be used again when its time is over, and not before`, async () => {
+  test(`${name}: a value can be used again after it expires, and not before`, async () => {
     const [one, other] = await replicas();
     const value = fresh();
     const startedMs = performance.now();
@@ -35,7 +35,7 @@ export function coordinationCompliance(
     expect(await one.useOnce(value, LONG_MS)).toBe(false);
   });
 
-  test(`${name}: a text is recalled as it was kept last, by its own name, until its time is over`, async () => {
+  test(`${name}: the last text stored under a name is returned until it expires`, async () => {
     const [one, other] = await replicas();
     const name = fresh();
     const text = `{"a":"\u0000 ü 網站 🗄"}${"x".repeat(100_000)}`;
@@ -44,7 +44,7 @@ export function coordinationCompliance(
     one.keep(name, text, LONG_MS);
     await waitUntil("the text", async () => (await other.recall(name)) === text, OVER);
     expect(await other.recall(fresh())).toBeUndefined();
-    // Values that are used are something else than texts of the same name.
+    // Used values and texts have separate namespaces.
     expect(await one.useOnce(name, LONG_MS)).toBe(true);
     one.keep(name, "after", SHORT_MS);
     await waitUntil("the end of its time", async () => (await other.recall(name)) === undefined, OVER);

@@ -1,10 +1,10 @@
-/** Rules of every call: how bodies are read, limits, errors, sessions, files and questions. */
+/** Rules for all calls: body parsing, limits, errors, sessions, files and queries. */
 import { randomBytes } from "node:crypto";
 import { ASFP_LIMITS } from "../../node/src/protocol/limits.ts";
 import { type EngineeredAnswer, engineeredPeer } from "../testkit/engineered-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 
-/** A first round whose body is no object of this program. */
+/** A first round with a raw body. */
 async function shakeWith(visit: Visit, change: (body: string) => string): Promise<EngineeredAnswer> {
   return visit.shake(await visit.connect(), change(JSON.stringify(visit.peer.firstRound(null))));
 }
@@ -109,7 +109,7 @@ export const CALL_RULES: readonly Rule[] = [
     says: "A challenge that is older than a minute is refused as `challenge-expired`, with a fresh one",
     check: async (visit) => {
       const { first, answer } = await visit.oldMeeting(ASFP_LIMITS.challengeLifetimeMs + 1_000);
-      // The connection of that time may be closed by now; a challenge belongs to none.
+      // The earlier connection may be closed by now; a challenge is not bound to a connection.
       const connection = await visit.connect();
       const refusal = await visit.shake(connection, visit.peer.secondRound(first, answer, connection));
       mustBeProblem(refusal, [401]);

@@ -1,4 +1,4 @@
-/** Examples in the pages of the protocol's reference that need no call between nodes. */
+/** Examples in the protocol reference that need no call between nodes. */
 
 import { surt } from "../../node/src/archive/captures/surt.ts";
 import { signRecovery } from "../../node/src/contract/recovery.ts";

@@ -1,4 +1,4 @@
-/** Rules of identity and handshake: who the node proves to be, and whose proofs it takes. */
+/** Rules for identity and handshake: which identity the node proves, and whose proofs it accepts. */
 import { connect } from "node:tls";
 import Value from "typebox/value";
 import {

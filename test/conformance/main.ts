@@ -1,4 +1,4 @@
-/** `npm run conformance -- --url https://host:port [--node-id ID]`: prints for each rule whether a node keeps it. */
+/** `npm run conformance -- --url https://host:port [--node-id ID]`: prints for each rule whether a node passes it. */
 import { parseArgs } from "node:util";
 import { findings } from "./run.ts";
 

@@ -1,4 +1,4 @@
-/** Rules of the list of peers, and of what nodes tell each other of third ones. */
+/** Rules for the peer list and for gossip. */
 import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
@@ -28,7 +28,7 @@ const idsOf = ({ body }: EngineeredAnswer) => {
   return body.peers.map(({ node_id }) => node_id);
 };
 
-/** A node calls those that it hears of within some seconds. */
+/** A node calls newly learnt peers within a few seconds. */
 const SOON = { deadlineMs: 15_000, everyMs: 500 };
 
 export const MEMBERSHIP_RULES: readonly Rule[] = [
@@ -55,7 +55,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
     check: async (visit) => {
       const connection = await visit.connect();
       const headers = (await connection.get("/peers")).status === 401 ? await visit.authorization() : {};
-      // Between two questions the list may really change.
+      // The list may legitimately change between two requests.
       for (let tries = 0; tries < 3; tries += 1) {
         const { headers: answered } = await connection.get("/peers", headers);
         const { etag } = answered;
@@ -112,7 +112,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
       await mustOffer(visit, PROBE.feature);
       await using peer = await engineeredPeer();
       const stranger = new Visit(visit.subject, peer, visit.wait);
-      // Of a network that is for examples only (RFC 5737).
+      // In a network reserved for documentation (RFC 5737).
       const endpoint = `https://192.0.2.1:8443${FEDERATION_PATH}`;
       const headers = await stranger.authorization({ endpoint, record: peer.record({ endpoint, seq: Date.now() }) });
       const connection = await stranger.connect();
@@ -132,7 +132,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
       const headers = await visit.authorization();
       await mustOffer(visit, PEERS_PUSH.feature);
       const { peer } = visit;
-      // Only who was reached has a say.
+      // Only reports from peers that were reached count.
       await waitUntil("the node's call", () => peer.requests.length > 0, SOON).catch(() => {
         throw new NotApplicable(`the node does not call this visitor at ${peer.endpoint}`);
       });
@@ -158,7 +158,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
       await using peer = await engineeredPeer();
       const leaving = new Visit(visit.subject, peer);
       await leaving.authorization();
-      // Whoever has heard of it may tell, because the owner has signed it.
+      // Any peer may relay it, because the owner has signed it.
       const revocations = [signRevocation(peer.identityKey, Date.now())];
       const push = await (await visit.connect()).post("/peers", { peers: [], revocations }, headers);
       must(push.status === 200, `the push is answered with ${push.status}`);

@@ -1,4 +1,4 @@
-/** The examples in the protocol's reference are messages that this program takes, and all their signatures and digests are right. */
+/** This program accepts the example messages in the protocol reference, and their signatures and digests are correct. */
 import { createPublicKey, hash } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
@@ -56,7 +56,7 @@ const bytesOf = (hex: string) => Buffer.from(hex.replaceAll("\n", ""), "hex");
 const records = { A: json("record-of-a") as SignedPeerRecord, B: json("record-of-b") as SignedPeerRecord };
 const keys = { A: createPublicKey(A.serviceKey), B: createPublicKey(B.serviceKey) };
 
-/** Bodies of requests and answers. `null`: there is none. */
+/** Bodies of requests and responses. `null`: no body. */
 const MESSAGES: Readonly<Record<string, readonly [TSchema | null, TSchema]>> = {
   "first-round": [FirstRoundSchema, FirstAnswerSchema],
   "second-round": [SecondRoundSchema, AcceptedSchema],
@@ -73,7 +73,7 @@ const MESSAGES: Readonly<Record<string, readonly [TSchema | null, TSchema]>> = {
   "audit-findings": [null, AuditFindingsSchema],
 };
 
-test.each(Object.entries(MESSAGES))("%s has bodies that this program takes", (name, schemas) => {
+test.each(Object.entries(MESSAGES))("%s has bodies that this program accepts", (name, schemas) => {
   for (const [at, body] of bodiesOf(name).entries()) {
     const schema = schemas[at];
     if (schema) expect([...Value.Errors(schema, body)]).toEqual([]);
@@ -122,7 +122,7 @@ test("the digest of a peer list is that of its records", () => {
   expect(page.digest).toBe(peersDigest([records.A.record, records.B.record]));
 });
 
-test("a signed call and its answer verify, and cover the lines that the page shows", async () => {
+test("a signed call and its response verify, and cover the lines that the page shows", async () => {
   const [asked, answered] = exchange("signed-call");
   const url = `https://${asked.headers["host"]}${asked.head.split(" ")[1]}`;
   const request = { method: "POST", url, headers: asked.headers };
@@ -148,7 +148,7 @@ test("an announcement is answered with the file that is missing", () => {
   expect(answer.want).toEqual(request.have.filter((file) => file !== HASH));
 });
 
-test("a comparison with an empty collection tells all ids", () => {
+test("a comparison with an empty collection returns all ids", () => {
   const [question, answer] = exchange("comparison").map(({ body }) => parseRanges(bytesOf(body)));
   expect(question).toMatchObject([{ kind: "ids", ids: { length: 0 } }]);
   expect(answer?.map((range) => (range.kind === "ids" ? Buffer.from(range.ids).toString("hex") : ""))).toEqual([HASH]);

@@ -1,6 +1,6 @@
 /**
- * The examples in the pages of the protocol's reference. Each is a code block with a name behind its language. Readers do not see
- * the name; it is for the program that records the examples and for the tests that check them.
+ * The examples in the protocol reference. Each is a code block with a name after its language. Readers do not see the
+ * name; the recorder and the tests use it.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -12,7 +12,7 @@ const BLOCK = /^```(http|json|text) ([a-z-]+)\n(?:([\s\S]*?)\n)??```$/gm;
 /** No line of JSON is longer, unless a single value is. */
 const LINE_CHARS = 120;
 
-/** Stands in examples for a peer record that another example shows. */
+/** Placeholder for a peer record that another example shows. */
 const RECORD_NAME = /^\{(signed )?record of ([AB])\}$/;
 
 export interface Message {
@@ -34,7 +34,7 @@ export function readExamples(): ReadonlyMap<string, string> {
   return examples;
 }
 
-/** Puts new examples in the place of those with the same names. @throws {Error} when a page has one that is not given */
+/** Replaces examples by name. @throws {Error} if a page has an example that is not given */
 export function writeExamples(examples: ReadonlyMap<string, string>): void {
   for (const { file, text } of pages()) {
     const written = text.replace(BLOCK, (_block, language: string, name: string) => {
@@ -53,7 +53,7 @@ function pages(): readonly { readonly file: string; readonly text: string }[] {
   });
 }
 
-/** Request and answer of an example in HTTP. */
+/** Request and response of an HTTP example. */
 export function messagesOf(example: string): readonly [request: Message, answer: Message] {
   const at = example.indexOf("\n\nHTTP/1.1 ");
   return [messageOf(example.slice(0, at)), messageOf(example.slice(at + 2))];
@@ -70,7 +70,7 @@ function messageOf(text: string): Message {
   return { head, headers, body: end < 0 ? "" : text.slice(end + 2) };
 }
 
-/** JSON as people read it: whatever fits on a line is on one. */
+/** Readable JSON: whatever fits on one line stays on one line. */
 export function jsonText(value: unknown, indent = ""): string {
   const line = onOneLine(value);
   if (indent.length + line.length <= LINE_CHARS || typeof value !== "object" || value === null) return line;
@@ -92,7 +92,7 @@ function onOneLine(value: unknown): string {
 /** Peer records that have an example of their own, by the name of their node. */
 export type KnownRecords = Readonly<Record<"A" | "B", SignedPeerRecord>>;
 
-/** Puts names in the place of records that have an example of their own. */
+/** Replaces records that have their own example with their names. */
 export function withNames(value: unknown, known: KnownRecords): unknown {
   if (typeof value !== "object" || value === null) return value;
   for (const [node, signed] of Object.entries(known)) {

@@ -1,4 +1,4 @@
-/** The tables in the protocol's reference say what this program accepts. */
+/** The tables in the protocol reference match what this program accepts. */
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { TSchema } from "typebox";
@@ -48,7 +48,7 @@ import { PROBLEMS } from "../../node/src/web/responses/problem.ts";
 
 const FOLDER = resolve(import.meta.dirname, "../../docs/reference/protocol");
 
-/** By the name that stands in a comment before the table. */
+/** By the name in the comment before the table. */
 const MESSAGES: Readonly<Record<string, TSchema>> = {
   delegation: DelegationSchema.properties.delegation,
   record: PeerRecordSchema,
@@ -103,7 +103,7 @@ interface Schema {
   readonly maximum?: number;
 }
 
-/** Cells of the rows of a table, without its head. */
+/** Cells of the rows of a table, without its header. */
 function rowsBehind(text: string, from: number): readonly (readonly string[])[] {
   const lines = text.slice(text.indexOf("|", from)).split("\n");
   const end = lines.findIndex((line) => !line.startsWith("|"));
@@ -126,13 +126,13 @@ function tableOf(page: string, heading: string): readonly (readonly string[])[] 
 
 const codeIn = (cell = ""): readonly string[] => Array.from(cell.matchAll(/`([^`]+)`/g), ([, code = ""]) => code);
 
-/** How tables write the limits of a value: `1 to 16`, `to 16`, `from 1`. Of lengths the lowest is left out when it is 0. */
+/** How tables write the limits of a value: `1 to 16`, `to 16`, `from 1`. A minimum length of 0 is omitted. */
 function rangeOf(least = 0, most = Number.MAX_SAFE_INTEGER): string {
   if (most === Number.MAX_SAFE_INTEGER) return least === 0 ? "" : `from ${least}`;
   return `${least === 0 ? "" : `${least} `}to ${most.toLocaleString("en")}`;
 }
 
-/** What a table has to say of the type of a member. */
+/** The expected table entry for the type of a member. */
 function typeOf({ type, items, ...limits }: Schema): string {
   if (type === "array") {
     const length = rangeOf(limits.minItems, limits.maxItems).replace(/^to /, "");

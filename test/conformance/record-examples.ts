@@ -1,6 +1,6 @@
 /**
- * Records the examples in the pages of the protocol's reference. The messages are those that node A of the vectors sends to node B; the
- * recorder sends them with A's keys.
+ * Records the examples in the protocol reference. The messages are those that node A of the vectors sends to node B;
+ * the recorder sends them with A's keys.
  */
 import { hash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -46,9 +46,9 @@ interface Answer {
 }
 
 interface Shown {
-  /** Headers of the answer that are shown. */
+  /** Response headers that are shown. */
   readonly headers?: readonly string[];
-  /** How the answer's body is shown. Absent: as JSON. */
+  /** How the response body is shown. Absent: as JSON. */
   readonly as?: "hex" | "text";
 }
 

@@ -1,4 +1,4 @@
-/** Rules of peer records: whose a node takes, and what its own must be. */
+/** Rules for peer records: which a node accepts, and what its own must contain. */
 import { createPublicKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { signDelegation } from "../../node/src/contract/delegation.ts";
 import { signSuccession } from "../../node/src/contract/succession.ts";
@@ -9,7 +9,7 @@ import { must, type Rule, type Visit } from "./rule.ts";
 
 const DAY_MS = 86_400_000;
 
-/** A record that must not be taken. */
+/** A record that must be rejected. */
 function refuses(id: string, says: string, recordOf: (visit: Visit) => SignedPeerRecord): Rule {
   const check = async (visit: Visit) => {
     const first = visit.peer.firstRound(null, { record: recordOf(visit) });

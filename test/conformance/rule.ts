@@ -1,4 +1,4 @@
-/** What a rule is, and what it finds a node with. */
+/** The definition of a rule, and the context in which it checks a node. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { FirstAnswer, FirstRound } from "../../node/src/protocol/handshake.ts";
 import { HANDSHAKE_PATH } from "../../node/src/protocol/handshake.ts";
@@ -7,24 +7,24 @@ import type { EngineeredAnswer, EngineeredConnection, EngineeredPeer } from "../
 export interface Subject {
   /** `https://host:port`, without base path. */
   readonly url: string;
-  /** Node id that it should have, when it is known. */
+  /** The expected node id, if known. */
   readonly nodeId: string | undefined;
 }
 
 export interface Rule {
-  /** Stays the same: others refer to it. */
+  /** Stable: other documents refer to it. */
   readonly id: string;
   readonly says: string;
   /** @throws {Broken} @throws {NotApplicable} */
   readonly check: (visit: Visit) => Promise<void>;
 }
 
-/** The node breaks the rule. */
+/** The node violates the rule. */
 export class Broken extends Error {
   override readonly name = "Broken";
 }
 
-/** The node offers nothing to which the rule applies, or not to strangers. */
+/** The node lacks the feature that the rule checks, or does not offer it to unknown peers. */
 export class NotApplicable extends Error {
   override readonly name = "NotApplicable";
 }
@@ -33,20 +33,20 @@ export function must(isSo: boolean, otherwise: string): asserts isSo {
   if (!isSo) throw new Broken(otherwise);
 }
 
-/** Nodes may limit handshakes of strangers; longer than this no limit makes them wait. */
+/** Nodes may rate limit handshakes of unknown peers, but never for longer than this. */
 const LONGEST_WAIT_MS = 65_000;
 
 /** Lets time pass for the node, milliseconds. */
 export type Wait = (ms: number) => Promise<unknown>;
 
-/** One peer that is a stranger to the node, for all rules. */
+/** One peer that the node does not know, shared by all rules. */
 export class Visit {
   readonly subject: Subject;
   readonly peer: EngineeredPeer;
   readonly wait: Wait;
   #oldest: (Met & { readonly atMs: number }) | undefined;
   #session: VisitorSession | undefined;
-  /** What the node said when it had to be asked later. */
+  /** The node's responses that asked for a retry. */
   #later: EngineeredAnswer | undefined;
 
   constructor(subject: Subject, peer: EngineeredPeer, wait: Wait = delay) {
@@ -63,7 +63,7 @@ export class Visit {
     return this.peer.connect(this.subject.url);
   }
 
-  /** Sends to the handshake path; a node that says "later" is asked again then. */
+  /** Sends to the handshake path, and retries after the delay that the node requests. */
   async shake(connection: EngineeredConnection, body: unknown): Promise<EngineeredAnswer> {
     const answer = await connection.post(HANDSHAKE_PATH, body);
     const waitMs = Number(answer.headers["retry-after"]) * 1_000;
@@ -74,7 +74,7 @@ export class Visit {
     return connection.post(HANDSHAKE_PATH, body);
   }
 
-  /** The first round, answered as it must be. */
+  /** A first round with a valid response. */
   async meet(change: Partial<FirstRound> = {}): Promise<Met> {
     const connection = await this.connect();
     const first = this.peer.firstRound(this.subject.nodeId ?? null, change);
@@ -85,7 +85,7 @@ export class Visit {
     return met;
   }
 
-  /** The first meeting of this visit, once it is so old. */
+  /** The first handshake of this run, once it has reached the given age. */
   async oldMeeting(ageMs: number): Promise<Met> {
     if (this.#oldest === undefined) await this.meet();
     const { atMs, ...met } = this.#oldest as Met & { readonly atMs: number };
@@ -93,7 +93,7 @@ export class Visit {
     return met;
   }
 
-  /** What came of a whole handshake: made once, for all rules that need a session. */
+  /** The result of a complete handshake: performed once, for all rules that need a session. */
   async session(change: Partial<FirstRound> = {}): Promise<VisitorSession> {
     if (this.#session !== undefined) return this.#session;
     const { connection, first, answer } = await this.meet(change);
@@ -107,7 +107,7 @@ export class Visit {
    * Headers of a session.
    *
    * @param change - of the first round, if there is no session yet
-   * @throws {NotApplicable} when the node lets in no strangers
+   * @throws {NotApplicable} if the node admits no unknown peers
    */
   async authorization(change: Partial<FirstRound> = {}): Promise<{ readonly authorization: string }> {
     const { status, token } = await this.session(change);

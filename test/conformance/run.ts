@@ -1,4 +1,4 @@
-/** Checks a node against all rules, one after the other, as a stranger from outside. */
+/** Checks a node against all rules in order, as an unknown external peer. */
 import { type EngineeredPeer, engineeredPeer } from "../testkit/engineered-peer.ts";
 import { CALL_RULES } from "./call-rules.ts";
 import { HANDSHAKE_RULES } from "./handshake-rules.ts";
@@ -12,7 +12,7 @@ export const RULES: readonly Rule[] = [
   ...RECORD_RULES,
   ...MEMBERSHIP_RULES,
   ...SIGNATURE_RULES,
-  // The last of them looks back at the others.
+  // The last rule checks what happened during the others.
   ...CALL_RULES,
 ];
 
@@ -20,13 +20,13 @@ export interface Finding {
   readonly id: string;
   readonly says: string;
   readonly result: "pass" | "fail" | "skip";
-  /** Why not. */
+  /** The reason, if it did not pass. */
   readonly reason: string | undefined;
 }
 
 /**
- * @param visitor - one that the node knows already is not made to wait; otherwise a stranger comes
- * @param wait - instead of letting time pass for everybody
+ * @param visitor - a peer that the node knows is not rate limited; default: an unknown peer
+ * @param wait - replaces waiting in real time
  */
 export async function* findings(subject: Subject, visitor?: EngineeredPeer, wait?: Wait): AsyncGenerator<Finding> {
   await using stranger = visitor === undefined ? await engineeredPeer() : undefined;

@@ -1,4 +1,4 @@
-/** Rules of signed requests, profile `sig`: each is good once, for one node, path and body. */
+/** Rules for signed requests, profile `sig`: each is valid once, for one node, path and body. */
 
 import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
 import { checkAnswer, type Headers, SIGNATURES, signRequest } from "../../node/src/protocol/message-signature.ts";
@@ -15,7 +15,7 @@ interface Change {
   readonly aheadMs?: number;
 }
 
-/** A push that is signed for something else than it is sent as. */
+/** A push whose signature covers something other than what is sent. */
 async function push(visit: Visit, { to, path = "/peers", body = BODY, aheadMs = 0 }: Change) {
   await visit.authorization();
   const { answer } = await visit.session();
@@ -37,7 +37,7 @@ function refuses(id: string, says: string, change: Change): Rule {
   return { id, says, check };
 }
 
-/** Behind or ahead by more than a request may be. */
+/** Behind or ahead by more than the allowed clock skew. */
 function inTime(id: string, aheadMs: number, how: string): Rule {
   const check = async (visit: Visit) => {
     const { status, body } = await (await push(visit, { aheadMs })).send();

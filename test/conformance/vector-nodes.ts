@@ -74,7 +74,7 @@ export async function startVectorNodes(ports: { readonly a: number; readonly b: 
   return { a, b, client, [Symbol.asyncDispose]: () => all.disposeAsync() };
 }
 
-/** Writes keys as a node would make them itself. */
+/** Writes keys in the layout that a node generates. */
 async function writeKeys(folder: string, { nodeId, identityKey, serviceKey }: VectorKeys): Promise<void> {
   const period = { notBefore: Date.now() - 60_000, notAfter: Date.now() + 90 * DAY_MS };
   const { key, certificate } = await selfSigned({

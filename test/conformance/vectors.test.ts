@@ -1,4 +1,4 @@
-/** The vectors that are written down are what this program signs and hashes, and they verify by nothing but the platform's crypto. */
+/** The committed vectors match what this program signs and hashes, and verify with the platform's crypto alone. */
 import { createHash, createPublicKey, verify } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { makeVectors, type Vectors } from "./vectors.ts";
 
 const written = JSON.parse(readFileSync(join(import.meta.dirname, "vectors/asfp-v1.json"), "utf8")) as Vectors;
 
-test("this program signs and hashes what is written down; a change breaks every peer", async () => {
+test("this program reproduces the committed vectors; a change breaks every peer", async () => {
   expect(JSON.parse(JSON.stringify(await makeVectors()))).toEqual(written);
 });
 

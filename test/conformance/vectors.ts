@@ -1,6 +1,6 @@
 /**
- * Golden vectors: for everything that ASFP signs or hashes, an example with its bytes. Keys come from written-down seeds and
- * Ed25519 is deterministic, so that any implementation in any language must come to the same signatures.
+ * Golden vectors: for everything that ASFP signs or hashes, an example with its bytes. Keys come from fixed seeds and
+ * Ed25519 is deterministic, so every implementation must produce the same signatures.
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { Readable } from "node:stream";
@@ -35,7 +35,7 @@ const FILE_HASH = createHash("sha256").update("a file").digest("hex");
 
 export interface SignedVector {
   readonly name: string;
-  /** Put before the canonical bytes. */
+  /** Prepended to the canonical bytes. */
   readonly domain: Domain;
   /** Which of the keys signs. */
   readonly key: string;
@@ -48,7 +48,7 @@ export interface SignedVector {
 
 export interface HashedVector {
   readonly name: string;
-  /** What the hash is made of, in words. */
+  /** A description of the hash input. */
   readonly of: string;
   readonly value: unknown;
   /** UTF-8 text, or base64url bytes for keys, that goes into SHA-256. */
@@ -61,7 +61,7 @@ export interface MessageVector {
   readonly name: string;
   readonly key: string;
   readonly request: { readonly method: string; readonly url: string; readonly headers: Headers; readonly body: string };
-  /** When it is the answer to the request that is signed. */
+  /** Set if the signed message is the response to the request. */
   readonly answer?: { readonly status: number; readonly body: string };
   /** Those that the signature adds. */
   readonly headers: Headers;
@@ -106,7 +106,7 @@ function recordOf(node: "A" | "B", change: Partial<PeerRecord> = {}) {
   return signPeerRecord(record, service);
 }
 
-/** A meeting of A, who calls, and B. */
+/** A handshake from A to B. */
 function meeting() {
   const a = recordOf("A");
   const b = recordOf("B");
@@ -175,7 +175,7 @@ function signedVectors(): readonly SignedVector[] {
     signed("handshake: A proves itself to B", DOMAINS.handshakeProof, "service A", transcriptOfCaller(of, "abc", a)),
     signed("suspicion of B by A", DOMAINS.suspicion, "service A", suspicion),
     signed("revocation of A", DOMAINS.revocation, "identity A", revocation),
-    // Stands for the key of a certificate, which may be of another kind.
+    // Placeholder for the key of a certificate, which may be of another type.
     signed("certificate's key speaks for A", DOMAINS.certificate, "service B", { node_id: a.record.node_id }),
     signed("succession from A to B, by the old key", DOMAINS.succession, "identity A", succession),
     signed("succession from A to B, by the new key", DOMAINS.succession, "identity B", succession),
@@ -240,7 +240,7 @@ function messageVectors(): readonly MessageVector[] {
   ];
 }
 
-/** Of a file of 100 bytes, of which all are asked for in two ranges. */
+/** Of a file of 100 bytes, all of which are requested in two ranges. */
 async function auditVector(): Promise<HashedVector> {
   const file = Buffer.from("0123456789".repeat(10));
   const hash = createHash("sha256").update(file).digest("hex");

@@ -1,4 +1,4 @@
-/** `npm run conformance:examples`: records the examples in the pages of the protocol's reference anew, after messages have changed. */
+/** `npm run conformance:examples`: records the examples in the protocol reference again, after messages have changed. */
 import { writeExamples } from "./page-examples.ts";
 import { recordExamples } from "./record-examples.ts";
 import { startVectorNodes } from "./vector-nodes.ts";

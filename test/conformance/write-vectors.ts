@@ -1,4 +1,4 @@
-/** `npm run conformance:vectors`: writes the vectors anew, after something was added to what is signed. */
+/** `npm run conformance:vectors`: regenerates the vectors, after a signed structure was added. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeVectors } from "./vectors.ts";

@@ -1,4 +1,4 @@
-/** The parts of a configuration that the manual shows are valid. What it shows of our kinds is a matter of `crds.test.ts`. */
+/** The configuration snippets in the manual are valid. `crds.test.ts` checks its examples of our custom resources. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Value } from "typebox/value";

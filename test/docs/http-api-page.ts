@@ -100,7 +100,7 @@ function parameterTable(parameters: readonly Parameter[]): string {
   return table(["parameter", "in", "type", "default", "meaning"], rows);
 }
 
-/** Members of JSON answers; equal ones of several statuses, such as 200 and 201, are shown once. */
+/** Members of JSON responses; those shared by several statuses, such as 200 and 201, are shown once. */
 function answerSections(responses: Readonly<Record<string, Answer>>): readonly string[] {
   const seen = new Map<string, string[]>();
   for (const [status, { description = "", content = {} }] of Object.entries(responses)) {

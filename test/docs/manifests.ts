@@ -1,4 +1,4 @@
-/** Finds the objects of our kinds that the manual shows, also those of which it shows a part of the spec only. */
+/** Finds the custom resources in the manual, including partial specs. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { KINDS, type KindName } from "@archivestream/crds";

@@ -1,7 +1,7 @@
 /** `docs/reference/metrics.md`, from the metrics themselves and the chart's alerts. Pure. */
 import { code, GENERATED, page, sentence, table } from "./markdown.ts";
 
-/** What the library tells of a metric. */
+/** A metric as the library describes it. */
 export interface KnownMetric {
   readonly name: string;
   readonly help: string;
@@ -53,7 +53,7 @@ function metricTable(metrics: readonly KnownMetric[]): string {
   return table(["name", "type", "labels", "meaning"], rows);
 }
 
-/** All values are known where the metric begins with each of them at 0. A single one is an example. */
+/** All values are known if the metric initializes each of them to 0. A single value is only an example. */
 function labelsOf({ labelNames, values }: KnownMetric): string {
   return labelNames
     .map((label) => {

@@ -1,4 +1,4 @@
-/** Registries with every metric of a node and of the operator, as they are after a start. No process runs behind them. */
+/** Registries with every metric of a node and of the operator, as they are after startup, without a running process. */
 
 import { createKubeMetrics } from "@archivestream/kube-runtime/client/metrics.ts";
 import { createControllerMetrics } from "@archivestream/kube-runtime/runtime/controller-metrics.ts";

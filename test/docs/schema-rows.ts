@@ -3,7 +3,7 @@
 export interface DescribedSchema {
   readonly type?: string | readonly string[];
   readonly description?: string;
-  /** What holds when the member is absent, in words. */
+  /** A description of the default. */
   readonly "x-absent"?: string;
   readonly default?: unknown;
   readonly const?: string | number | boolean;

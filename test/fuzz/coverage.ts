@@ -1,4 +1,4 @@
-/** Which parts of the watched code ran, by the engine's own precise coverage: an input that reaches a new part is kept. */
+/** Tracks the coverage of the watched code with V8's precise coverage: an input that reaches a new block is kept. */
 import { type Profiler, Session } from "node:inspector";
 
 export interface CoverageProbe {
@@ -8,7 +8,7 @@ export interface CoverageProbe {
   close(): void;
 }
 
-/** Watches the thread it is called on. @param watched - addresses of scripts */
+/** Watches the calling thread. @param watched - script URLs */
 export function startCoverage(watched: RegExp): CoverageProbe {
   const session = new Session();
   session.connect();
@@ -28,7 +28,7 @@ export function startCoverage(watched: RegExp): CoverageProbe {
   };
 }
 
-/** Calls on the own thread answer before they return. */
+/** Inspector calls on the same thread complete synchronously. */
 function takeCoverage(session: Session): Profiler.ScriptCoverage[] {
   let result: Profiler.ScriptCoverage[] = [];
   session.post("Profiler.takePreciseCoverage", (error, answer) => {
@@ -38,7 +38,7 @@ function takeCoverage(session: Session): Profiler.ScriptCoverage[] {
   return result;
 }
 
-/** A part that did not run tells as much as one that did: the engine names no part that ran as often as what it is in. */
+/** Blocks that did not run are informative too: V8 omits blocks that ran as often as their parent. */
 function addRanges(script: Profiler.ScriptCoverage, seen: Set<string>): void {
   for (const { ranges } of script.functions) {
     if (ranges[0]?.count === 0) continue;

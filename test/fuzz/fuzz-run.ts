@@ -38,13 +38,13 @@ export interface FuzzOptions {
   readonly durationMs: number;
 }
 
-/** Far beyond what an input of 64 KiB takes on the busiest machine: only what never ends is left; see `maxCpuMs` for the rest. */
+/** Far more than a 64 KiB input takes on a busy machine, so it catches only hangs; `maxCpuMs` catches slow inputs. */
 const MAX_INPUT_MS = 60_000;
 /** Growth of the whole process that no input of 64 KiB may cause, bytes. */
 const MAX_GROWTH_BYTES = 1 << 30;
 const WATCH_MS = 250;
 
-/** A parser did what it must never do. The message names target, seed, file and cause. */
+/** A parser violated an invariant. The message names target, seed, file and cause. */
 export class FuzzFinding extends Error {
   override readonly name = "FuzzFinding";
   /** The input. */

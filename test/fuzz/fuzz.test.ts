@@ -8,7 +8,7 @@ const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const READER_SECONDS = 8;
 const OTHER_SECONDS = 1;
 
-/** `npm run fuzz` takes as long as the full size; this is its share in every test run. */
+/** A short fuzzing run for every test run. At full size it takes as long as `npm run fuzz`. */
 function secondsOf(target: TargetName): number {
   if (FULL) return TARGETS[target].seconds;
   return target === "reader" ? READER_SECONDS : OTHER_SECONDS;
@@ -16,7 +16,7 @@ function secondsOf(target: TargetName): number {
 
 test.each(PARSERS.map((target) => ({ target, seconds: secondsOf(target) })))(
   "$target: $seconds s of mutated inputs never end in an escaped error, a hang or growth",
-  // A finding is one, whatever a second try says: how many inputs that has time for differs.
+  // A finding counts even if a retry passes: the number of inputs per run varies.
   { timeout: FULL ? 900_000 : 180_000, retry: 0 },
   async ({ target, seconds }) => {
     const result = await fuzz({ target, seed: testSeed(), durationMs: seconds * 1000 });
@@ -27,7 +27,7 @@ test.each(PARSERS.map((target) => ({ target, seconds: secondsOf(target) })))(
   },
 );
 
-test("a planted fault that only coverage leads to is found, and its input kept", async () => {
+test("a planted bug that only coverage guidance can reach is found, and its input is saved", async () => {
   const finding = await fuzz({ target: "planted", seed: 1, durationMs: 120_000 }).catch((error: unknown) => error);
   expect(finding).toBeInstanceOf(FuzzFinding);
   const { message, path } = finding as FuzzFinding;

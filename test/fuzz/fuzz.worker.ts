@@ -1,6 +1,6 @@
 /**
- * The fuzzing loop, on a thread of its own: the main thread sees a hang and still has the input, which lies in shared memory
- * while it is worked on.
+ * The fuzzing loop, in a worker thread. The current input is in shared memory, so the main thread still has it after a
+ * hang.
  */
 import { setImmediate } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
@@ -18,14 +18,14 @@ const state = new Int32Array(share.state);
 const current = new Uint8Array(share.input);
 const target = await TARGETS[share.target].load();
 
-/** The processor's time of this thread counts: the clock's depends on what else the machine does. */
+/** Measures this thread's CPU time: wall time depends on machine load. */
 async function run(bytes: Buffer): Promise<void> {
   current.set(bytes);
   state[1] = bytes.length;
   Atomics.add(state, 0, 1);
   const before = process.threadCpuUsage();
   await target.exercise(bytes, share.folder);
-  // An error that nobody handles ends the thread only after that: while the input that caused it is still the current one.
+  // An unhandled error ends the thread only after that, while the input that caused it is still the current one.
   await setImmediate();
   const { user, system } = process.threadCpuUsage(before);
   const cpuMs = Math.round((user + system) / 1_000);

@@ -1,7 +1,7 @@
 /**
- * `npm run fuzz -- [--target NAME] [--seconds N] [--seed N] [FILE...]`: fuzzes every parser of foreign bytes in turn, or one:
- * ten minutes for the archive reader, two for each other. With files, runs those inputs once each on the target instead, to
- * look at a finding again.
+ * `npm run fuzz -- [--target NAME] [--seconds N] [--seed N] [FILE...]`: fuzzes every parser of untrusted input in turn,
+ * or one: ten minutes for the archive reader, two for each other. With files, runs each of them once on the target
+ * instead, to reproduce a finding.
  */
 import { readFile } from "node:fs/promises";
 import { parseArgs } from "node:util";

@@ -18,7 +18,7 @@ export interface FuzzInput {
 export const MAX_INPUT_BYTES = 1 << 16;
 const MAX_PIECES = 12;
 
-/** What numbers in headers and lengths of chunks become. */
+/** Replacement values for numbers in headers and for chunk lengths. */
 const NUMBERS = [
   "0",
   "1",
@@ -51,12 +51,12 @@ export function wrapped(input: FuzzInput): Buffer {
 /** What mutations draw from. */
 export interface MutationSource {
   readonly corpus: readonly FuzzInput[];
-  /** Pieces that the parser treats in a way of its own. */
+  /** Tokens that the parser treats specially. */
   readonly words: readonly Uint8Array[];
   readonly random: Random;
 }
 
-/** One to four changes to pieces or wrapping; one most often, because every further one may spoil what the first did. */
+/** One to four changes to pieces or wrapping; most often one, because each further change may undo the first. */
 export function mutateInput(input: FuzzInput, source: MutationSource): FuzzInput {
   let mutant = input;
   for (let left = 1 + source.random.below(1 + source.random.below(4)); left > 0; left--)
@@ -110,12 +110,12 @@ export function mutateBytes(bytes: Buffer, guest: Buffer, { words, random }: Omi
   }
 }
 
-/** Long runs are rare: they take longer, and in what is kept of them the places that matter are hit less often. */
+/** Long runs are rare: they are slower, and later mutations of them hit the relevant bytes less often. */
 function runLength(most: number, random: Random): number {
   return random.below(random.below(16) === 0 ? most : 32);
 }
 
-/** The same part over and over: work that grows faster than the input shows itself. */
+/** Repeats one part many times, which exposes superlinear work. */
 function repeated(part: Uint8Array, random: Random): Buffer {
   return part.length === 0 ? Buffer.alloc(0) : Buffer.alloc(runLength(MAX_INPUT_BYTES, random), part);
 }

@@ -1,4 +1,4 @@
-/** What mutations are chosen by: a seed determines all of it, so that a run of the fuzzer can be repeated. */
+/** Seeded randomness for mutations, so that a fuzzer run can be reproduced. */
 import { randomFrom } from "../testkit/seeded-random.ts";
 
 export interface Random {

@@ -1,20 +1,20 @@
-/** What a fuzz target is: a parser of foreign bytes, inputs to start from, and what must hold for every other input. */
+/** A fuzz target: a parser of untrusted input, seed inputs, and invariants that must hold for every input. */
 import type { FuzzInput } from "./mutate.ts";
 
 export interface FuzzTarget {
   /** Scripts whose coverage guides the fuzzer: all of ours that the target loads, and libraries that parse. */
   readonly watched: RegExp;
-  /** Run first in every run: usual inputs of every kind, and those that were findings once. */
+  /** Run first in every run: typical inputs of every kind, and earlier findings. */
   readonly seeds: () => readonly FuzzInput[];
-  /** Pieces that the parser treats in a way of its own. */
+  /** Tokens that the parser treats specially. */
   readonly words: readonly (string | Uint8Array)[];
   /** Processor time that one input of 64 KiB may take, milliseconds. Several times what the worst seed takes. */
   readonly maxCpuMs: number;
-  /** Throws when the parser did what it must never do. @param folder - for files, removed afterwards */
+  /** Throws if the parser violates an invariant. @param folder - for files, removed afterwards */
   readonly exercise: (bytes: Uint8Array, folder: string) => void | Promise<void>;
 }
 
-/** Lets refusals pass that the parser promises. */
+/** Ignores the errors that the parser is specified to throw. */
 export function unlessRefused<T>(refusal: abstract new (...args: never[]) => Error, work: () => T): T | undefined {
   try {
     return work();
@@ -24,7 +24,7 @@ export function unlessRefused<T>(refusal: abstract new (...args: never[]) => Err
   }
 }
 
-/** A finding of a target's own. */
+/** A finding that the target itself detected. */
 export function mustHold(holds: boolean, what: string): void {
   if (!holds) throw new Error(what);
 }

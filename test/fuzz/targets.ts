@@ -1,8 +1,8 @@
-/** Every parser of foreign bytes has a target here; each is loaded alone, so that only its code is watched. */
+/** Every parser of untrusted input has a target here; each is loaded alone, so that only its code is watched. */
 import type { FuzzTarget } from "./target.ts";
 
 export interface TargetPlace {
-  /** Share of `npm run fuzz` and of full-size tests, seconds. Small parsers stop growing long before. */
+  /** Duration in `npm run fuzz` and in full-size tests, seconds. Coverage of small parsers saturates much earlier. */
   readonly seconds: number;
   readonly load: () => Promise<FuzzTarget>;
 }
@@ -23,7 +23,7 @@ export const TARGETS = {
   wacz: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/wacz.ts")).wacz },
   office: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/office.ts")).office },
   pdf: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/pdf.ts")).pdf },
-  /** No parser of ours: proves that the fuzzer finds what only coverage leads to. */
+  /** Not a real parser: proves that coverage guidance works. */
   planted: { seconds: 0, load: async () => (await import("./targets/planted.ts")).planted },
 } as const satisfies Readonly<Record<string, TargetPlace>>;
 

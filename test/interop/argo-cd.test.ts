@@ -4,10 +4,10 @@ import { NOTHING, statusOf } from "../testkit/archive-node-status.ts";
 import { startArgoHealth } from "../testkit/argo-health.ts";
 
 const condition = (type: string, status: string) => ({ type, status, reason: "Any", message: `${type} is ${status}` });
-/** Of the generation 2. */
+/** For generation 2. */
 const seen = (...conditions: readonly object[]) => ({ observedGeneration: 2, conditions });
 
-test("Argo CD shows the health of all three kinds as their conditions say", async () => {
+test("Argo CD derives the health of all three kinds from their conditions", async () => {
   await using argo = await startArgoHealth();
   const health = (status: object, generation = 2) => argo.health({ metadata: { generation }, status });
 

@@ -1,9 +1,10 @@
 /**
- * Makes Python environments of the programs that tests compare with or run, once per machine, and gives the paths of their
+ * Creates Python environments for the programs that tests use, once per machine, and returns the paths of their
  * interpreters.
  *
- * Each lives in the cache folder, named by a digest of its pinned list, so that a new pin makes a new environment.
- * Run directly, it makes all of them and prints the interpreters' paths: `npm test` does so before the tests lose the network.
+ * Each is in the cache folder, named by a digest of its pinned packages, so that a new pin creates a new environment.
+ * Run directly, this creates all of them and prints the interpreters' paths: `npm test` does so before it isolates the
+ * network.
  */
 import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
@@ -16,7 +17,7 @@ import { needNetwork } from "../testkit/closed-network.ts";
 
 const run = promisify(execFile);
 
-/** What the environments of tests hold. All run as programs of their own and are part of nothing we ship. */
+/** The packages of the test environments. All run as separate programs, and none is shipped. */
 export const PYTHON_PINS = {
   /** Two readers, and the indexer whose lines ours must equal. */
   readers: ["warcio==1.8.1", "cdxj-indexer==1.5.0", "fastwarc==2.0.1"],
@@ -37,9 +38,9 @@ export interface PythonEnv {
 }
 
 /**
- * @param pins - `name==version` of each package wanted
- * @returns the environment, made on first call (needs PyPI)
- * @throws when Python 3 or PyPI is missing; callers skip by name
+ * @param pins - `name==version` of each package
+ * @returns the environment, created on first call (needs PyPI)
+ * @throws if Python 3 or PyPI is missing; callers then skip their tests
  */
 export async function pythonEnv(pins: readonly string[]): Promise<PythonEnv> {
   const name = createHash("sha256").update(pins.join("\n")).digest("hex").slice(0, 12);
@@ -54,7 +55,7 @@ export async function pythonEnv(pins: readonly string[]): Promise<PythonEnv> {
 
 let pip: Promise<PythonEnv> | undefined;
 
-/** It installs into all others: an environment with a pip of its own takes 4 s of processor time. */
+/** One pip installs into all environments: a separate pip for each takes 4 s of CPU time. */
 function pipEnv(): Promise<PythonEnv> {
   pip ??= madeOnce("pip", async (home) => void (await run("python3", ["-m", "venv", home])));
   return pip;
@@ -71,7 +72,7 @@ async function madeOnce(name: string, make: (home: string) => Promise<void>): Pr
   return done;
 }
 
-/** The mark comes last and at once, so that an install that was cut off is made anew. */
+/** The marker is written last and atomically, so that an interrupted install is redone. */
 async function markReady(home: string): Promise<void> {
   const draft = join(home, `ready.${randomUUID()}`);
   await mkdir(draft);

@@ -1,4 +1,4 @@
-/** The same questions to pywb's CDX server and to ours, over the same index lines: the answers are equal byte for byte. */
+/** The same queries to pywb's CDX server and to ours, over the same index lines, give byte-identical responses. */
 import { execFile } from "node:child_process";
 import { access, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ const FIXTURES = process.env["ARCHIVE_FIXTURES"] ?? join(import.meta.dirname, ".
 const INDEX = join(FIXTURES, "pywb", "iana.cdxj");
 const COLLECTION = "iana";
 
-/** Asks pywb's own handler; fuzzy matching belongs to its replay and is off. */
+/** Calls pywb's own handler; fuzzy matching belongs to its replay and is off. */
 const PEER = `
 import json, sys
 from pywb.utils.format import query_to_dict
@@ -107,7 +107,7 @@ const QUERIES: readonly string[] = [
   "output=json",
   "url=",
   "url=iana.org&output=unknown",
-  // Values that nobody should send, and some do.
+  // Invalid values that some clients send.
   ...[
     "limit=abc",
     "limit=1.5",
@@ -162,7 +162,7 @@ const QUERIES: readonly string[] = [
   `${FONT}&collapse=digest&offset=3&y=2`,
 ];
 
-/** What pywb answers with rows that were not asked for, or with none; ours says what is wrong. */
+/** Queries for which pywb returns unrelated rows, or none; ours reports the error. */
 const REFUSED: readonly (readonly [query: string, parameter: string])[] = [
   [`${FONT}&limit=-2`, "limit"],
   [`${FONT}&from=abc`, "from"],
@@ -176,7 +176,7 @@ const ASKED = [...QUERIES, ...REFUSED.map(([query]) => query)];
 
 type Answer = { readonly type: string; readonly text: string } | { readonly error: true };
 
-/** Ours names the character set of plain text, which pywb leaves to the reader, and has a link to the page in every line. */
+/** Ours declares the character set of plain text, which pywb omits, and has a link to the page in every line. */
 function withoutAdditions({ type, text: lines }: Extract<Answer, { readonly type: string }>): Answer {
   return { type: type.replace("; charset=utf-8", ""), text: lines.replace(/, "replay": "[^"]*"(?=\}$)/gm, "") };
 }
@@ -204,7 +204,7 @@ const hasFixtures = await access(INDEX).then(
 );
 const peer = hasFixtures ? await pythonEnv(PYTHON_PINS.pywb).catch(() => undefined) : undefined;
 
-describe.skipIf(peer === undefined)(`answers of ${PIN} over pywb/iana.cdxj (needs PyPI and the fixtures)`, () => {
+describe.skipIf(peer === undefined)(`responses of ${PIN} over pywb/iana.cdxj (needs PyPI and the fixtures)`, () => {
   const theirs = new Map<string, Answer>();
 
   beforeAll(async () => {
@@ -226,7 +226,7 @@ describe.skipIf(peer === undefined)(`answers of ${PIN} over pywb/iana.cdxj (need
     expect("type" in answer ? withoutAdditions(answer) : answer).toEqual(expected);
   });
 
-  test.each(REFUSED)("%s is refused, and %s named, where pywb answers all the same", async (query, parameter) => {
+  test.each(REFUSED)("%s is rejected with an error that names %s, although pywb accepts it", async (query, parameter) => {
     expect(theirs.get(query)).toHaveProperty("text");
     await expect(ask(query, await readFile(INDEX, "utf8"))).rejects.toMatchObject({
       code: "BAD_QUERY",
@@ -234,7 +234,7 @@ describe.skipIf(peer === undefined)(`answers of ${PIN} over pywb/iana.cdxj (need
     });
   });
 
-  test("the questions are answered with something", () => {
+  test("the queries return results", () => {
     const filled = [...theirs.values()].filter((answer) => "text" in answer && answer.text !== "");
     expect(filled.length).toBeGreaterThan(45);
   });

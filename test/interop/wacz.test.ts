@@ -1,4 +1,4 @@
-/** A collection that a node gives as a WACZ file is a right one to the program that defines them (py-wacz). */
+/** A node's WACZ export passes validation by the reference implementation (py-wacz). */
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Python's warcio and cdxj-indexer beside ours over the same files: the same records, and index lines equal to the byte. */
+/** Compares our reader with Python's warcio and cdxj-indexer: the same records, and byte-identical index lines. */
 import { type ChildProcessByStdio, execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -31,8 +31,8 @@ const run = promisify(execFile);
 const RUN_MS = 120_000;
 
 /**
- * Reads a path from each line, and answers with a line of JSON: type, address, date, and the block by length and digest, of every
- * record; then the index lines. One process for all files: it takes longer to start than to read one.
+ * Reads a path from each line, and prints a line of JSON: type, URL, date, and block length and digest of every record;
+ * then the index lines. One process handles all files, because starting it takes longer than reading one.
  */
 const PEER = `
 import hashlib, json, sys, tempfile
@@ -110,7 +110,7 @@ afterAll(async () => {
   await ended;
 });
 
-/** @throws {Error} what theirs said */
+/** @throws {Error} with the Python tool's message */
 async function theirReading(path: string): Promise<TheirReading> {
   peer.stdin.write(`${path}\n`);
   const { value } = (await answers.next()) as { readonly value?: string };
@@ -145,7 +145,7 @@ async function ourReading(path: string): Promise<OurReading> {
   return { records, damaged };
 }
 
-/** @param expected - exit code, 1 when something in the file is damaged; the rest is indexed all the same */
+/** @param expected - exit code, 1 if something in the file is damaged; the rest is still indexed */
 async function ourLines(path: string, expected: 0 | 1): Promise<string> {
   const said = { stdout: "", stderr: "" };
   const output = (name: keyof typeof said): CommandOutput => ({

@@ -1,4 +1,4 @@
-/** Clients that people have for the Wayback Machine and for Archive-It read this archive: only the address is another one. */
+/** Existing clients for the Wayback Machine and for Archive-It read this archive when only the address is changed. */
 import { execFile } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -65,7 +65,7 @@ test("waybackpy, wayback and cdx_toolkit find all captures, page after page", as
   });
 });
 
-test("wasapi-client downloads the files of a collection and finds their checksums right", async () => {
+test("wasapi-client downloads the files of a collection and verifies their checksums", async () => {
   const { bin } = await pythonEnv(PYTHON_PINS.clients);
   await using node = await startArchiveNode({ web: true });
   await using archive = new NodeArchive(node);

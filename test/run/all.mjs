@@ -59,7 +59,7 @@ async function plan(env) {
   return { check: undefined, files };
 }
 
-/** Rejects when the time is up. The work itself ends with this process. */
+/** Rejects at the deadline. The work itself ends with this process. */
 function within(signal, work) {
   return new Promise((resolve, reject) => {
     const late = () => reject(new PlainError("Not everything that tests need was ready in time."));
@@ -69,7 +69,7 @@ function within(signal, work) {
   });
 }
 
-/** A step that fails here is one failed test: the rest runs on, and the closing line tells. */
+/** A step that fails here counts as one failed test: the run continues, and the summary reports it. */
 async function attempt(what, work) {
   try {
     if ((await work()) !== false) return counts();
@@ -84,7 +84,7 @@ async function runAll({ check, files }, env, signal) {
   const projects = PROJECTS.filter((name) => files.has(name));
   const untilReady = await prepareTests(projects, env);
   const parts = [];
-  /** Runs one part and keeps what came of it, with its duration. */
+  /** Runs one part and records its result and duration. */
   const part = async (name, work) => {
     const start = performance.now();
     const found = await work();
@@ -111,7 +111,7 @@ function retriedTests() {
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
 }
 
-/** Ends what runs when the time is up; what ran until then is counted. */
+/** Stops running programs at the deadline; results up to then are counted. */
 function startDeadline() {
   const controller = new AbortController();
   const timer = setTimeout(() => {

@@ -1,4 +1,4 @@
-/** Which files differ from the main branch, and which tests that concerns. Node 20, no dependencies. */
+/** Which files differ from the main branch, and which tests they affect. Node 20, no dependencies. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { output } from "./command.mjs";
@@ -16,18 +16,18 @@ export async function changedFiles(root) {
 
 const CODE = /\.(ts|mjs|js)$/;
 const TEST = /\.test\.ts$/;
-/** Texts in code that can be paths: of imports, threads, programs, and files that are read. */
+/** String literals that can be paths: of imports, threads, programs, and files that are read. */
 const QUOTED_PATH = /["'`]([\w@.-]*\/[\w@./-]*\w\/?)["'`]/g;
 /** Imports between our packages. */
 const OUR_PACKAGE = /^@archivestream\/([\w-]+)(.*)/;
 
-/** The folders that a file is in, but for those that hold nearly everything. */
+/** The ancestor folders of a file, except those that hold nearly everything. */
 function foldersOf(path) {
   const above = dirname(path);
   return /^[\w-]+\/(?!src$)/.test(above) ? [above, ...foldersOf(above)] : [];
 }
 
-/** What a text in a file can mean. */
+/** The paths that a string in a file can refer to. */
 function placesOf(quoted, path) {
   const imported = OUR_PACKAGE.exec(quoted);
   if (imported !== null) return [join(imported[1], "src", imported[2], "index.ts")];
@@ -52,7 +52,7 @@ function whoNames(texts, paths) {
   return namedBy;
 }
 
-/** The files themselves, and all that depend on them. Who names a folder depends on all that is in it. */
+/** The files themselves, and all that depend on them. A file that names a folder depends on everything in it. */
 function dependents(changed, namedBy) {
   const reached = new Set(changed.flatMap((path) => [path, ...foldersOf(path)]));
   for (const path of reached) for (const other of namedBy.get(path) ?? []) reached.add(other);
@@ -60,10 +60,10 @@ function dependents(changed, namedBy) {
 }
 
 /**
- * The tests that changes concern, but for those of the cluster.
+ * The tests that changes affect, except the cluster tests.
  *
- * Nearly all code of the node is part of each test in `test/node`, since they run whole nodes, most of them as processes. After a
- * change in `node/src/NAME` those in `test/node/NAME` run.
+ * Nearly all code of the node is part of each test in `test/node`, since they run whole nodes, most of them as
+ * processes. After a change in `node/src/NAME` those in `test/node/NAME` run.
  *
  * @param {string[]} changed
  * @param {string[]} paths of all files, the changed ones too

@@ -37,12 +37,12 @@ test.each([
   ["files of a folder that a test names", "charts/archive-operator/values.yaml", ["charts/tests/values"]],
   ["a test itself", "test/node/web/answer.test.ts", ["test/node/web/answer"]],
   ["nothing", "README.md", []],
-])("a change concerns %s", (_name, changed, expected) => {
+])("a change affects %s", (_name, changed, expected) => {
   const affected = affectedTests([changed], [...Object.keys(CODE), ...OTHERS], new Map(Object.entries(CODE)));
   expect(affected.toSorted()).toEqual(expected.map((path) => `${path}.test.ts`));
 });
 
-test("what a branch changed, what is not committed and what is new differ from the main branch", async () => {
+test("changed files include the branch's commits, uncommitted changes and new files", async () => {
   await using folder = await tempDir("changed-files");
   const git = (...args: string[]) =>
     output("git", ["-c", "user.name=Test", "-c", "user.email=test@example.org", ...args], { cwd: folder.path });

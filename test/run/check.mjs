@@ -1,7 +1,7 @@
 /**
- * `npm run check`: format, lint, types, layers, unused code, generated files, paths in the documentation. Everything
- * is run before the verdict, so one run shows all there is to do. With paths of changed files it runs only the checks that these
- * concern. Node 20, no dependencies.
+ * `npm run check`: format, lint, types, layers, unused code, generated files, paths in the documentation. All checks
+ * run even after a failure, so one run shows every problem. With paths of changed files it runs only the affected
+ * checks. Node 20, no dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { cruise, LAYERED_FOLDERS, plantedViolationsFire } from "./planted-violat
 import { runScript } from "./script.mjs";
 import { PlainError, startBeside, step } from "./steps.mjs";
 
-/** dependency-cruiser ends well after looking at nothing; well below this number something is wrong with its eyes. */
+/** dependency-cruiser succeeds even if it finds no files; far fewer than this means that it is misconfigured. */
 const FEWEST_MODULES = 60;
 
 function tool(program, args) {
@@ -21,7 +21,7 @@ function tool(program, args) {
     try {
       await output(program, args, { cwd: ROOT, env: toolEnv() });
     } catch {
-      // Once more for the person to see: tools colour and fold their output when they talk to one.
+      // Run again for the user: tools colour and format their output on a terminal.
       await shown(program, args, { cwd: ROOT, env: toolEnv() });
       throw new PlainError(`${program} found something.`);
     }
@@ -63,7 +63,7 @@ async function documentationIsRight() {
 const ANYTHING = /./;
 const CODE = /\.(ts|mjs|js|json|jsonc)$/;
 
-/** Each with the files that it looks at. The longest come first. */
+/** Each with the files that it checks. The slowest come first. */
 const CHECKS = [
   ["typed lint", CODE, tool("oxlint", ["--type-aware"])],
   ["types", CODE, tool("tsc", ["-p", "tsconfig.json"])],
@@ -102,7 +102,7 @@ await runScript(async () => {
   const changed = process.argv.slice(2);
   const isConcerned = ([, concerns]) => changed.length === 0 || changed.some((path) => concerns.test(path));
   const failed = await run([GENERATED].filter(isConcerned));
-  // Two at a time: some of them use one processor alone.
+  // Two at a time: some of them use only one core.
   const checks = CHECKS.filter(isConcerned);
   const lanes = await Promise.all([startBeside(() => run(checks)), startBeside(() => run(checks))]);
   failed.push(...lanes.flat());

@@ -1,11 +1,11 @@
 /**
- * The programs that an entry script has running. When the script is stopped (Ctrl-C, SIGTERM, a closed terminal, its
- * own deadline) they end with it, and with them all that they started. Node 20, no dependencies.
+ * The child processes of an entry script. When the script is stopped (Ctrl-C, SIGTERM, a closed terminal, its own
+ * deadline), they and their descendants are terminated. Node 20, no dependencies.
  */
 import { spawn } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
 
-/** Programs that save something when they end get this long. */
+/** Grace period for programs that save state on exit. */
 const GRACE_MS = 15_000;
 const LOOK_MS = 50;
 
@@ -32,11 +32,11 @@ export function signalChild(child, signal) {
     if (isManaged) process.kill(-child.pid, signal);
     else child.kill(signal);
   } catch {
-    // it ended in this moment
+    // it has just exited
   }
 }
 
-/** True once `endChildren` was called: what fails now fails because of it. */
+/** True once `endChildren` was called: later failures are caused by it. */
 export const areChildrenEnding = () => isStopping;
 
 /** Whether the program, or another of the group that it led, still runs. */
@@ -50,8 +50,8 @@ function isAlive(child) {
 }
 
 /**
- * Ends every program with its group: asks, and after `GRACE_MS` does not ask. None is started after it. A group can outlive its
- * leader: debootstrap still unmounts what it had mounted.
+ * Terminates every program with its group: SIGTERM, then SIGKILL after `GRACE_MS`. No program starts afterwards. A
+ * group can outlive its leader: debootstrap still unmounts what it had mounted.
  */
 export async function endChildren() {
   isStopping = true;

@@ -8,7 +8,7 @@ import { PlainError } from "./steps.mjs";
 const LOGS = join(CACHE, "log");
 const QUOTED_LINES = 25;
 
-/** @param {"exit" | "close"} event `close` comes when the last of its output has come, too */
+/** @param {"exit" | "close"} event `close` also waits for the end of its output */
 function ended(child, event = "exit") {
   return new Promise((resolve, reject) => {
     child.once("error", reject);
@@ -32,10 +32,10 @@ export async function logged(name, program, args, { cwd, env } = {}) {
   throw new PlainError(`${name} failed (${code}). The end of ${path}:\n${tail}`);
 }
 
-/** A program that was asked to end gets this long. */
+/** Grace period after a program is asked to exit. */
 const GRACE_MS = 20_000;
 
-/** Runs a program that talks to the person itself; resolves with its exit code. `signal` ends it and what it started. */
+/** Runs a program with inherited output; resolves with its exit code. `signal` terminates it and its descendants. */
 export async function shown(program, args, { cwd, env, signal } = {}) {
   const stdio = ["ignore", "inherit", "inherit"];
   const child = startChild(program, args, { cwd, env: { ...process.env, ...env }, stdio });
@@ -61,14 +61,14 @@ export async function output(program, args, { cwd, env, input } = {}) {
   const child = startChild(program, args, { cwd, env: { ...process.env, ...env }, stdio: ["pipe", "pipe", "pipe"] });
   const chunks = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"]) child[name].setEncoding("utf8").on("data", (text) => (chunks[name] += text));
-  child.stdin.on("error", () => {}); // it may end without reading; its exit code says what that means
+  child.stdin.on("error", () => {}); // it may exit without reading; its exit code shows whether that is a failure
   child.stdin.end(input);
   const code = await ended(child, "close");
   if (code !== 0) throw new Error(`${program} ${args.join(" ")}: ${code}\n${chunks.stderr.trim()}`);
   return chunks.stdout.trimEnd();
 }
 
-/** True when the program exists and ends well. */
+/** True if the program exists and succeeds. */
 export async function succeeds(program, args, options) {
   return await output(program, args, options).then(
     () => true,

@@ -1,8 +1,8 @@
-/** What to do about failures that have nothing to do with the sources: pure. */
+/** Hints for failures that are caused by the environment. Pure. */
 
 const NODE_MINIMUM = 20;
 const MIB = 2 ** 20;
-/** Below this a disk counts as full: programs clean up behind a failed write, so it is rarely at zero afterwards. */
+/** Below this a disk counts as full: programs clean up after a failed write, so it is rarely at zero afterwards. */
 const FULL_BELOW = 100 * MIB;
 
 /** @param {string} version of the Node that runs the scripts, like "20.11.1" */
@@ -17,7 +17,7 @@ export function nodeProblem(version) {
  * @returns {string | undefined} a line that says what to do
  */
 export function failureHint(message, folders) {
-  if (message.includes("ARCHIVE_CACHE")) return undefined; // it says what to do itself
+  if (message.includes("ARCHIVE_CACHE")) return undefined; // the message already contains a hint
   const full = folders.find(([, bytes]) => bytes !== undefined && bytes < FULL_BELOW);
   if (full !== undefined) {
     return `The disk is full at ${full[0]}. Free some space there, or set ARCHIVE_CACHE and TMPDIR to folders on a larger disk, and run the same command again.`;

@@ -3,12 +3,12 @@ import { failureHint, nodeProblem } from "./failure-hint.mjs";
 
 const GIB = 2 ** 30;
 
-test("a Node too old is told which one to install; the first and the coming ones that do are not", () => {
+test("a Node version that is too old gets an installation hint; supported versions do not", () => {
   expect(nodeProblem("18.20.4")).toMatch(/^Node is 18\.20\.4, too old\. Install Node 20 or newer/);
   for (const version of ["20.0.0", "24.21.0", "100.1.0"]) expect(nodeProblem(version)).toBeUndefined();
 });
 
-describe("a failure that has nothing to do with the sources says what to do", () => {
+describe("a failure caused by the environment gets a hint", () => {
   test.each([
     ["a full cache, whatever the program said", "exit code 1", 3 * 2 ** 20, /full at \/cache.*ARCHIVE_CACHE/],
     ["another full disk", "write /other/x: no space left on device", 50 * GIB, /df -h/],
@@ -25,7 +25,7 @@ describe("a failure that has nothing to do with the sources says what to do", ()
     expect(line).not.toContain("\n");
   });
 
-  test("and nothing about others, or about one that has said it", () => {
+  test("other failures, and those that already have a hint, get none", () => {
     expect(
       failureHint("Free some, or set ARCHIVE_CACHE to a folder on a larger disk.", [["/cache", 0]]),
     ).toBeUndefined();

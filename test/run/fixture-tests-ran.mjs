@@ -1,6 +1,6 @@
 /**
- * Fails when the fixture files are there and a test that needs them was skipped all the same. Such tests carry
- * "fixture" in their name. Reads the report of the last `npm test`. Node 20, no dependencies.
+ * Fails if a test that needs the fixture files was skipped although they exist. Such tests have "fixture" in their
+ * name. Reads the report of the last `npm test`. Node 20, no dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";

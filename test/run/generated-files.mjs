@@ -1,4 +1,4 @@
-/** Proves that the committed generated files are what their generator writes today. */
+/** Checks that the committed generated files are up to date. */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ function snapshot(root) {
   return hashes;
 }
 
-/** @throws {PlainError} a file changed; it now has its new content, to be looked at and committed */
+/** @throws {PlainError} a file changed; it now has its new content, to be reviewed and committed */
 export async function generatedFilesAreCurrent(root, env) {
   if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} is not there.`);
   const before = snapshot(root);

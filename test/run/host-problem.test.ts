@@ -16,7 +16,7 @@ const READY = {
   cache: "/big/disk",
 };
 
-describe("a machine that cannot run clusters is told what to do", () => {
+describe("a machine that cannot run clusters gets a hint", () => {
   test.each([
     ["not Linux", { platform: "darwin" }, /needs Linux/],
     ["not root", { userId: 1000 }, /needs root.*sudo/],
@@ -37,10 +37,10 @@ describe("a machine that cannot run clusters is told what to do", () => {
     ["newer Go", { goVersion: "go1.30" }],
     ["programs can be installed: Go is not needed", { mustCompile: false, goVersion: undefined, freeBytes: 9 * GIB }],
     ["all built: Go is not needed", { isWarm: true, goVersion: undefined, freeBytes: 5 * GIB }],
-  ])("no complaint: %s", (_name, change) => expect(hostProblem({ ...READY, ...change })).toBeUndefined());
+  ])("no problem reported: %s", (_name, change) => expect(hostProblem({ ...READY, ...change })).toBeUndefined());
 });
 
-test("a taken port is named, with the command that shows who has it", async () => {
+test("a port in use is reported, with the command that shows its owner", async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
   const address = other.address();

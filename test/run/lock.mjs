@@ -1,5 +1,5 @@
 /**
- * Locks between processes, by `flock` of util-linux: the kernel frees them however their owner ends. Node 20, no
+ * Locks between processes, using `flock` of util-linux: the kernel releases them however their owner exits. Node 20, no
  * dependencies.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { startChild } from "./children.mjs";
 import { PlainError } from "./steps.mjs";
 
 const LOCKS = join(CACHE, "locks");
-/** Of flock when someone else has the lock. Not 1, which means that flock itself failed. */
+/** Exit code of flock if another process holds the lock. Not 1, which means that flock itself failed. */
 const TAKEN = 75;
 
 /** Runs flock, which holds the lock until its input ends: at `release`, or when this process is gone. */
@@ -30,7 +30,7 @@ function tryLock(path, flags) {
     child.stdout.once("data", () => resolve(release));
     exited.then((code) => {
       if (code === TAKEN) resolve(undefined);
-      else reject(new Error(`flock ${path}: ${code}`)); // says nothing when the lock was held
+      else reject(new Error(`flock ${path}: ${code}`)); // has no effect if the lock was acquired
     });
   });
 }
@@ -55,7 +55,7 @@ async function acquire(name, onTaken) {
   return release;
 }
 
-/** Holds the lock NAME while `work` runs; says whom it waits for when another process has it. */
+/** Holds the lock NAME while `work` runs; if another process holds it, prints the owner and waits. */
 export async function locked(name, work) {
   const release = await acquire(name, (owner) => {
     process.stdout.write(`  waiting for ${owner}, which is busy with the same: ${name}\n`);

@@ -1,4 +1,4 @@
-/** Finds what the documentation points to and what is not there: paths in code spans, linked files, and headings in them. */
+/** Finds broken references in the documentation: paths in code spans, linked files, and headings in them. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 

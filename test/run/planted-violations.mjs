@@ -33,7 +33,7 @@ const PLANTED = {
 /** What dependency-cruiser finds in the layered folders, as it reports it. */
 export async function cruise(root, env) {
   const args = [...LAYERED_FOLDERS, "--config", ".dependency-cruiser.mjs", "--output-type", "json"];
-  // Violations make it end with their number; the report is printed all the same.
+  // Its exit code is the number of violations; the report is printed regardless.
   const script = '"$@" || true';
   return JSON.parse(await output("bash", ["-c", script, "bash", "depcruise", ...args], { cwd: root, env }));
 }

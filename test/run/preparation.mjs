@@ -1,6 +1,6 @@
 /**
- * What test projects need beyond npm dependencies. All of it is downloaded, built and started beside the checks and the tests that
- * need less. Node 20, no dependencies.
+ * What test projects need beyond npm dependencies. It is downloaded, built and started in parallel with the checks and
+ * the tests that need less. Node 20, no dependencies.
  */
 import { basename } from "node:path";
 import { checkHost, installPackages } from "../cluster/host.mjs";
@@ -32,7 +32,7 @@ const PACKAGES = [
   "redis-tools",
   "unzip",
 ];
-/** Tests that need these are skipped where they cannot be had. */
+/** Tests that need these are skipped where they are unavailable. */
 const OPTIONAL_PACKAGES = ["haproxy", "chromium"];
 
 async function providePackages() {
@@ -43,8 +43,8 @@ async function providePackages() {
 }
 
 /**
- * Everything that tests of nodes would download: where they run there is no network. One that is missing is no reason to stop; the
- * tests that need it fail and name it.
+ * Everything that node tests would download, because they run without a network. A failed download does not stop the
+ * run; the tests that need it fail and name it.
  */
 async function downloadForNodes(env) {
   const download = (name, path) => step(name, () => logged(basename(path, ".ts"), "node", [path], { cwd: ROOT, env }));
@@ -89,7 +89,7 @@ export async function prepareTests(projects, env) {
     );
   return async (project) => {
     if (project === "unit") return;
-    // The cluster comes up while the tests before it run, and not sooner: it takes a part of a processor all the time.
+    // The cluster starts during the preceding tests, and not sooner: it uses CPU even when idle.
     const isNext = projects[projects.indexOf(project) + 1] === "e2e" || project === "e2e";
     if (isNext && !prepared.has("e2e"))
       prepared.set(

@@ -1,4 +1,4 @@
-/** Runs test projects of vitest and counts what came of them. Node 20, no dependencies. */
+/** Runs vitest projects and counts their results. Node 20, no dependencies. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown, succeeds } from "./command.mjs";
@@ -6,9 +6,9 @@ import { ROOT } from "./dependencies.mjs";
 
 /** In the order in which they run. */
 export const PROJECTS = ["unit", "node", "integration", "e2e"];
-/** Those whose tests need servers, a cluster or time: one slow moment of a shared machine is given a second try. */
+/** Projects whose tests depend on servers, a cluster or timing are retried once, because shared machines can stall. */
 const RETRIED_PROJECTS = ["node", "integration", "e2e"];
-/** Makes an empty network namespace, where nobody but the tests themselves can be called. */
+/** Creates an empty network namespace, in which tests can reach only each other. */
 const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
 
 /**
@@ -67,7 +67,7 @@ export async function runProject(project, options) {
   return { ...found, skipped: found.skipped + 1, skippedNames: [...found.skippedNames, name] };
 }
 
-/** @param before words that start vitest */
+/** @param before command prefix that starts vitest */
 async function runVitest(project, { env, signal, reports, files = [] }, before = []) {
   const report = join(reports, `${project}.json`);
   rmSync(report, { force: true });
@@ -84,7 +84,7 @@ function readReport(path) {
   try {
     return JSON.parse(readFileSync(path, "utf8"));
   } catch {
-    return undefined; // it died before it could write
+    return undefined; // it crashed before writing a report
   }
 }
 
@@ -100,7 +100,7 @@ function countTests(report, exitCode, isFull) {
   const skippedNames = notRun.filter((one) => isFull || !one.tags.includes("full")).map((one) => one.name);
   return {
     passed: withStatus("passed"),
-    // A file that cannot be loaded, an error between tests, or a run without a report has no test to its name.
+    // A file that cannot be loaded, an error between tests, or a missing report is not attributed to any test.
     failed: Math.max(withStatus("failed"), exitCode === 0 ? 0 : 1),
     skipped: skippedNames.length,
     skippedNames,

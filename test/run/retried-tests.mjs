@@ -1,7 +1,7 @@
 /**
- * A vitest reporter that notes which tests passed only when they were tried again, with what failed at first and where. `npm test`
- * prints them, so that a slow moment of a shared machine costs no run and hides no flaw. Appends to the file in
- * ARCHIVE_RETRIED_TESTS, a line each.
+ * A vitest reporter that records tests that passed only on retry, with the first failure and its location. `npm test`
+ * prints them, so that a stall of a shared machine neither fails the run nor hides a bug. Appends one line each to the
+ * file in ARCHIVE_RETRIED_TESTS.
  */
 import { appendFileSync } from "node:fs";
 import { relative } from "node:path";

@@ -1,4 +1,4 @@
-/** A test that fails once and then passes: the run is green, and says so by name. */
+/** A test that fails once and then passes: the run succeeds and names the test. */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -17,7 +17,7 @@ test("passes at the second try", () => {
 });
 `;
 
-test("a test that passes when it is tried again is named with what failed", async () => {
+test("a test that passes on retry is reported with its first failure", async () => {
   await using folder = await tempDir("retried");
   const noted = join(folder.path, "retried.ndjson");
   await writeFile(join(folder.path, "flaky.test.ts"), FLAKY);

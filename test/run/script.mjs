@@ -1,6 +1,6 @@
 /**
- * What all entry scripts have in common: the Node they need, ending with everything they started, and failures that
- * say what to do. Runs before `npm install`; on a Node older than 20 it must get as far as saying so.
+ * Shared by all entry scripts: the Node version check, termination of child processes, and failure hints. Runs before
+ * `npm install`; on a Node older than 20 it must still be able to report the version problem.
  */
 import { statfsSync } from "node:fs";
 import { CACHE } from "../cluster/cache-folder.mjs";
@@ -8,7 +8,7 @@ import { areChildrenEnding, endChildren, endChildrenOnSignals } from "./children
 import { failureHint, nodeProblem } from "./failure-hint.mjs";
 import { PlainError } from "./steps.mjs";
 
-/** As shells count: 128 and the signal's number. */
+/** Shell convention: 128 plus the signal number. */
 const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
 
 function freeBytes(folder) {
@@ -24,7 +24,7 @@ function freeBytes(folder) {
  * Runs a script's `main`, turns its failure into an exit code, and prints only what helps.
  *
  * @param {() => Promise<number | void>} main
- * @param {{whenStopped?: string}} options what a person is told who stopped it
+ * @param {{whenStopped?: string}} options the message after an interruption
  */
 export async function runScript(main, { whenStopped = "Run the same command again: finished steps are kept." } = {}) {
   const problem = nodeProblem(process.versions.node);
@@ -39,7 +39,7 @@ export async function runScript(main, { whenStopped = "Run the same command agai
   try {
     process.exitCode = (await main()) ?? 0;
   } catch (error) {
-    if (areChildrenEnding()) return; // the signal is the reason, and says so itself
+    if (areChildrenEnding()) return; // the signal is the cause, and is reported separately
     process.stderr.write(`\n${error instanceof PlainError ? error.message : error.stack}\n`);
     const hint = failureHint(
       error.message,
@@ -48,5 +48,5 @@ export async function runScript(main, { whenStopped = "Run the same command agai
     if (hint !== undefined) process.stderr.write(`\n${hint}\n`);
     process.exitCode = 1;
   }
-  await endChildren(); // what still runs beside the step that failed, or beyond a deadline
+  await endChildren(); // programs still running in parallel with the failed step, or past a deadline
 }

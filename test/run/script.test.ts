@@ -1,4 +1,4 @@
-/** The entry scripts as processes: what a person sees who runs two at once, or stops one. */
+/** The entry scripts as processes: what a user sees when running two at once, or stopping one. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { ROOT } from "./dependencies.mjs";
 
-/** Holds the lock while a program runs that a file ends, and that has started another. */
+/** Holds the lock while a program runs. That program starts a child, and exits when a file appears. */
 const SCRIPT = (how: string) => `
 import { writeFileSync } from "node:fs";
 import { ${how} as hold } from "${ROOT}test/run/lock.mjs";
@@ -38,7 +38,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   for (const { child, exit } of running) {
-    child.kill("SIGTERM"); // it ends its programs, which SIGKILL would leave
+    child.kill("SIGTERM"); // it terminates its children, which SIGKILL would leave running
     await exit;
   }
   await folder.remove();
@@ -65,7 +65,7 @@ function start(how: "locked" | "alone", name: string): Script {
 const prints = (script: Script, text: string) =>
   waitUntil(`"${text}"`, () => Promise.resolve(script.printed.includes(text)), { deadlineMs: 20_000, everyMs: 20 });
 
-/** The process that the script's program has started itself. */
+/** The script's grandchild process. */
 async function grandchild(name: string): Promise<number> {
   const path = join(folder.path, `${name}.pid`);
   // The shell makes the file before it writes into it.
@@ -73,7 +73,7 @@ async function grandchild(name: string): Promise<number> {
   return Number(await waitUntil(path, written, { deadlineMs: 20_000, everyMs: 20 }));
 }
 
-/** False for one that has ended and was not yet asked about. */
+/** False for a zombie process. */
 async function isAlive(pid: number): Promise<boolean> {
   const state = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "x (x) Z");
   return !/\) [ZX]/.test(state);
@@ -81,7 +81,7 @@ async function isAlive(pid: number): Promise<boolean> {
 
 const endWork = () => mkdir(join(folder.path, "end"));
 
-test("of two at once the second names the first, waits, and goes on after it", async () => {
+test("the second of two concurrent scripts names the first, waits, and then continues", async () => {
   const first = start("locked", "first");
   await prints(first, "first begins");
   const second = start("locked", "second");
@@ -92,7 +92,7 @@ test("of two at once the second names the first, waits, and goes on after it", a
   expect(second.printed).toContain("second ends");
 });
 
-test("where waiting makes no sense, the second ends at once with one line that names the first", async () => {
+test("a second script that must not wait exits at once with one line that names the first", async () => {
   const first = start("alone", "first");
   await prints(first, "first begins");
   const second = start("alone", "second");
@@ -103,7 +103,7 @@ test("where waiting makes no sense, the second ends at once with one line that n
 });
 
 test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(
-  "%s ends all that the script started, and says how to go on",
+  "%s terminates everything that the script started, and explains how to resume",
   async (signal) => {
     const script = start("locked", "first");
     const pid = await grandchild("first");
@@ -112,7 +112,7 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(
     expect(await script.exit).toBe({ SIGINT: 130, SIGTERM: 143, SIGHUP: 129 }[signal]);
     expect(script.printed).toContain(`Stopped (${signal}). Run the same command again`);
     expect(script.printed).not.toContain("at "); // no stack
-    expect(await isAlive(pid)).toBe(false); // waited for, though what had started it was gone already
+    expect(await isAlive(pid)).toBe(false); // waited for, although its parent had already exited
   },
 );
 

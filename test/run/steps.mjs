@@ -1,9 +1,8 @@
 /**
- * What a person sees while something long runs: a line per step with its duration, a bar on the long ones.
- * Runs before `npm install`, on Node 20.
+ * Progress output: a line per step with its duration, and a bar for long ones. Runs before `npm install`, on Node 20.
  *
- * The bar compares with the time the same step took last, kept in the cache; it is a guess and never reaches its end
- * by itself. Without a terminal (CI) the bar is a line now and then, so that a log shows life.
+ * The bar is based on the step's last duration, kept in the cache; it is an estimate and never completes by itself.
+ * Without a terminal (CI) a line is printed periodically instead.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -24,7 +23,7 @@ function lastDurations() {
   try {
     return JSON.parse(readFileSync(DURATIONS_PATH, "utf8"));
   } catch {
-    return {}; // first run, or a file cut short: nothing to compare with
+    return {}; // first run, or a truncated file: nothing to compare with
   }
 }
 
@@ -47,7 +46,7 @@ function bar(share) {
 
 function progressLine(name, elapsedMs, expectedMs) {
   if (expectedMs === undefined) return `  ${name} ... ${formatDuration(elapsedMs)}`;
-  // Beyond the expected time the bar creeps towards its end instead of lying there.
+  // Past the expected time the bar keeps approaching its end slowly.
   const share = Math.min(0.98, 1 - Math.exp((-2 * elapsedMs) / expectedMs) + (0.1353 * elapsedMs) / expectedMs);
   return `  ${name} ${bar(share)} ${formatDuration(elapsedMs)} of about ${formatDuration(expectedMs)}`;
 }
@@ -55,8 +54,8 @@ function progressLine(name, elapsedMs, expectedMs) {
 const background = new AsyncLocalStorage();
 
 /**
- * Starts work that others need later, beside what the person looks at: each of its steps prints one line, when it is done. The result
- * can be awaited at any time; until then a failure waits, too.
+ * Starts background work that is needed later: each of its steps prints one line when it is done. The result can be
+ * awaited at any time; a failure is deferred until then.
  */
 export function startBeside(work) {
   const done = background.run(true, async () => await work());

@@ -1,4 +1,4 @@
-/** What a run of tests ends with: pure. */
+/** The summary of a test run. Pure. */
 import { formatDuration } from "./steps.mjs";
 
 const SLOWEST_FILES = 20;

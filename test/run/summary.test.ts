@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { counts } from "./projects.mjs";
 import { closingLines, totalOf } from "./summary.mjs";
 
-test("a run ends with its slowest files, what needed a second try and where, and one line that machines read", () => {
+test("the summary lists the slowest files and the retried tests, and ends with one machine-readable line", () => {
   const files = Array.from({ length: 30 }, (_none, at) => ({ path: `test/${at}.test.ts`, durationMs: at * 1_000 }));
   const parts = [
     { name: "npm run check", ...counts({ failed: 1 }), durationMs: 30_000 },

@@ -29,7 +29,7 @@ test.each(
       ]
     : [{ honest: 4, hours: 1 }],
 )(
-  "one peer that a person named is enough for $honest honest nodes to hear of each other among nine times as many others",
+  "one configured peer is enough for $honest honest nodes to learn of each other among nine times as many Sybils",
   async ({ honest, hours }) => {
     const nodes = 10 * honest;
     const isHonest = (node: number) => node < honest;

@@ -1,4 +1,4 @@
-/** How well many nodes that want the same file at the same time share the work of sending it. */
+/** How well many nodes that fetch the same file concurrently share the upload work. */
 import { expect, test } from "vitest";
 import { testSeed } from "../testkit/seeded-random.ts";
 import { swarm } from "./swarm.ts";
@@ -6,7 +6,7 @@ import { swarm } from "./swarm.ts";
 const SLOW_MACHINE_MS = 180_000;
 
 test(
-  "from one node to fifty: each receives at 70 % of what its link carries, and 2 % at most comes twice",
+  "from one node to fifty: each receives at 70 % of its link capacity, with at most 2 % duplicates",
   async () => {
     const pieces = 512;
     const piecesPerSecond = 16;

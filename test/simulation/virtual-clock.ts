@@ -43,7 +43,7 @@ export class VirtualClock implements GossipClock {
     return promise;
   };
 
-  /** What is stopped is waited for until its time is over. */
+  /** Stopping waits until the deadline. */
   readonly within = (ms: number): Deadline =>
     Object.assign(new AbortController().signal, { untilMs: this.nowMs() + ms });
 

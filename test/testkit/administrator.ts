@@ -1,6 +1,6 @@
 /**
- * The administrator of a test's API server, which may be too busy to answer in time. The operator comes again by itself,
- * and so does the administrator: what fails here is no test's.
+ * An administrator client for a test's API server. It retries when the server is too busy to respond, as the operator
+ * does, so that such timeouts fail no test.
  */
 import { KubeError, type KubeErrorCode } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
@@ -8,7 +8,7 @@ import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-r
 import { type ProxyTarget, startApiServerProxy } from "./api-server-proxy.ts";
 import { connectTo, type KubeConnection } from "./kube-connection.ts";
 
-/** May have been carried out all the same. */
+/** The request may have succeeded anyway. */
 const UNANSWERED: ReadonlySet<KubeErrorCode> = new Set(["TIMEOUT", "CONNECTION"]);
 const TRIES = 3;
 

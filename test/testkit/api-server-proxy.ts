@@ -1,8 +1,8 @@
 /**
- * Stands between a client and a real API server and breaks things on request; keeps a log of what was asked.
+ * A fault-injecting proxy between a client and a real API server. It logs all requests.
  *
  * Plain HTTP towards the client, mutual TLS towards the server. Faults are rules: the first that matches a request is
- * used and counted down; requests without a rule pass untouched.
+ * applied and counted down; requests without a rule pass unchanged.
  */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -10,18 +10,18 @@ import { Agent, request as httpsRequest } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 
 export type Fault =
-  /** Pass the request on after this long. */
+  /** Forward the request after this delay. */
   | { readonly kind: "delay"; readonly ms: number }
-  /** Pass the request on when the test says so. */
+  /** Forward the request when the test releases it. */
   | { readonly kind: "hold"; readonly until: Promise<unknown> }
   | { readonly kind: "answer"; readonly status: number; readonly retryAfterSeconds?: number }
-  /** Close the connection without an answer. */
+  /** Close the connection without a response. */
   | { readonly kind: "reset" }
-  /** Send the first bytes of the real answer, then end in good order inside the JSON. */
+  /** Send the first bytes of the real response, then end it cleanly in the middle of the JSON. */
   | { readonly kind: "truncate"; readonly bytes: number }
-  /** Answer a watch with one line that is no JSON. */
+  /** Respond to a watch with one line of invalid JSON. */
   | { readonly kind: "garbage" }
-  /** Answer a watch with an `ERROR` event of this code. */
+  /** Respond to a watch with an `ERROR` event of this code. */
   | { readonly kind: "watchError"; readonly code: number };
 
 export interface LoggedRequest {
@@ -42,16 +42,16 @@ export interface FaultRule {
 export interface ApiServerProxy extends AsyncDisposable {
   readonly url: string;
   readonly requests: readonly LoggedRequest[];
-  /** Mutating requests but those for leases. */
+  /** Mutating requests, except those for leases. */
   readonly writes: readonly LoggedRequest[];
   readonly openSockets: number;
   /** Connections accepted so far. */
   readonly acceptedSockets: number;
   readonly openWatches: number;
   addFault(rule: FaultRule): void;
-  /** Breaks every open watch off. */
+  /** Aborts every open watch. */
   cutWatches(): void;
-  /** Open watches stay open and silent for ever; new ones work. */
+  /** Open watches stay open but deliver no more events; new ones work. */
   stallWatches(): void;
 }
 
@@ -87,7 +87,7 @@ class Proxying implements ApiServerProxy {
     const { cert, key } = target.admin;
     this.#upstream = new Agent({ keepAlive: true, ca: target.caPem, cert, key });
     this.#server = createServer((request, response) => this.#receive(request, response));
-    // On a busy machine Node's five seconds end just when the client sends: a fault that nobody asked for.
+    // On a busy machine Node's five-second idle timeout can expire just as the client sends: an unintended fault.
     this.#server.keepAliveTimeout = 0;
     this.#server.on("connection", (socket: Socket) => {
       this.acceptedSockets += 1;

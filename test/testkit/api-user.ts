@@ -1,8 +1,8 @@
-/** One user of an API server, in plain HTTP terms: tests of the API itself judge statuses and bodies, not a client's view. */
+/** A plain HTTP client for one user of an API server: tests of the API itself check status codes and bodies. */
 import { Agent, request } from "undici";
 import { readKubeconfig } from "../cluster/kubeconfig.ts";
 
-/** Far above what an idle API server takes; a hung one ends the test with a name to it. */
+/** Far above the latency of an idle API server; a hung one fails the test with a clear error. */
 const ANSWER_DEADLINE_MS = 30_000;
 
 export interface ApiRequest {
@@ -33,11 +33,11 @@ export interface ApiAnswer {
 }
 
 export interface ApiUser extends AsyncDisposable {
-  /** Any status is an answer. @throws {Error} no answer within 30 s, or none at all */
+  /** Resolves for any status. @throws {Error} no response within 30 s, or the connection failed */
   ask(asked: ApiRequest): Promise<ApiAnswer>;
 }
 
-/** Whoever the kubeconfig at `path` speaks for. */
+/** The user of the kubeconfig at `path`. */
 export async function apiUser(path: string): Promise<ApiUser> {
   const { url, caPem, user } = await readKubeconfig(path);
   const agent = new Agent({ connect: { ca: caPem, cert: user.cert, key: user.key } });
@@ -61,7 +61,7 @@ function defaultContentType(method: ApiRequest["method"]): string {
   return method === "PATCH" ? "application/merge-patch+json" : "application/json";
 }
 
-/** Text goes as it is: a manifest in YAML. */
+/** A string, such as a YAML manifest, is sent unchanged. */
 function textOf(body: unknown): string {
   return typeof body === "string" ? body : JSON.stringify(body);
 }

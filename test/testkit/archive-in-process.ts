@@ -1,4 +1,4 @@
-/** An archive opened in the test's own process, with the routes that peers call, and callers known by a word. */
+/** An archive in the test's own process, with the peer routes. Callers are identified by a keyword. */
 import { createHash } from "node:crypto";
 import { Registry } from "prom-client";
 import { AccessPolicy } from "../../node/src/archive/access.ts";
@@ -20,7 +20,7 @@ import { nodeClient } from "./node-client.ts";
 import { NodeArchive } from "./uploads.ts";
 
 const TOKEN = "0123456789abcdef";
-/** As sent in `Authorization`; nobody sends nothing. */
+/** Values of `Authorization`; an anonymous caller sends none. */
 export const CALLERS = {
   anonymous: {},
   token: { authorization: `Bearer ${TOKEN}` },
@@ -42,7 +42,7 @@ export function configOf(dataDir: string, collections: NodeConfig["collections"]
   };
 }
 
-/** Started; stop it. */
+/** The caller must stop it. */
 export async function startedArchive(config: NodeConfig, registry = new Registry()): Promise<Archive> {
   const archive = openArchive({ config, logger: createLogger("error", "test"), registry, state: new NodeState() });
   await archive.start(AbortSignal.timeout(CALL_MS));
@@ -75,7 +75,7 @@ const NOT_VOUCHING: SyncOptions["vouching"] = { pieceList: async () => "busy" };
 type AppOptions = Omit<SyncOptions, Optional> &
   Partial<Pick<SyncOptions, Optional>> & {
     readonly monotonicMs?: () => number;
-    /** Whose captures it shows beside its own; absent: it has no peers. */
+    /** Peers whose captures it also shows; absent: it has no peers. */
     readonly peers?: PeersOfArchive;
   };
 
@@ -97,7 +97,7 @@ export function federationApp(
   });
 }
 
-/** The app of the listener that a node has for readers on its machine. */
+/** The app of the listener for local readers. */
 export function localWebApp(archive: Archive, config: NodeConfig) {
   const shared = sharedOptions(archive, config, { monotonicMs: () => performance.now() });
   return createArchiveApp({ ...shared, listener: "web", sites: new SiteHosts(), isForThisMachine: true });
@@ -147,7 +147,7 @@ const ALONE = {
 const DEFAULT: NodeConfig["collections"] = [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }];
 
 /**
- * The archive in a folder, with the API that a running node has, for tests that open many: no TLS, no peers, and its modules
+ * Opens the archive in a folder with the API of a running node, for tests that open many: no TLS, no peers, and modules
  * are loaded once.
  */
 export async function openFolder(dataDir: string, collections = DEFAULT): Promise<NodeArchive> {

@@ -1,4 +1,7 @@
-/** One archive kept by several real processes, as by the pods of a StatefulSet: the same keys, token and configuration, a folder each. */
+/**
+ * One archive run by several real processes, like the pods of a StatefulSet: the same keys, token and configuration,
+ * and one folder each.
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../node/src/contract/config-schema.ts";

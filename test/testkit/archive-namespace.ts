@@ -1,4 +1,4 @@
-/** What tests do with the ArchiveNodes of one namespace, and what they wait for there. */
+/** Test helpers that change the ArchiveNodes of one namespace and wait for their status. */
 import type { ArchiveNode, ArchiveNodeConditionType, ArchiveNodeSpec } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
@@ -16,15 +16,15 @@ export interface ArchiveNamespace {
   node(name: string): Promise<StoredNode | undefined>;
   create(name: string, spec?: ArchiveNodeSpec): Promise<void>;
   condition(name: string, type: ArchiveNodeConditionType): Promise<Condition | undefined>;
-  /** Waits until the condition has this status, and gives it back. */
+  /** Waits until the condition has this status, and returns it. */
   until(name: string, type: ArchiveNodeConditionType, status: string): Promise<Condition>;
   /** Waits until the condition has this reason. */
   reason(name: string, type: ArchiveNodeConditionType, wanted: string): Promise<void>;
-  /** Creates nodes that are not there yet, and waits until all are ready. */
+  /** Creates missing nodes, and waits until all are ready. */
   ready(...names: readonly string[]): Promise<void>;
   edit(kind: KnownKind, name: string, mergePatch: object): Promise<void>;
   remove(kind: KnownKind, name: string): Promise<void>;
-  /** Has the operator look at a node again, as a person would who changed something that makes no event. */
+  /** Triggers a reconcile of a node, as a user would after a change that causes no event. */
   nudge(name: string): Promise<void>;
 }
 
@@ -32,7 +32,7 @@ export interface ArchiveNamespaceOptions {
   readonly admin: KubeClient;
   readonly signal: AbortSignal;
   readonly namespace: string;
-  /** Of one wait. */
+  /** Timeout of each wait. */
   readonly deadlineMs: number;
 }
 
@@ -49,7 +49,7 @@ export function archiveNamespace({ admin, signal, namespace, deadlineMs }: Archi
         const conditions = (await node(name))?.status?.conditions ?? [];
         const found = conditions.find((one) => one.type === type);
         if (found?.status === status) return found;
-        // Thrown, so that a wait that ends in vain says what stood in the way.
+        // Thrown so that a timeout reports the cause.
         throw new Error(conditions.map((one) => `${one.type}=${one.status} ${one.reason}: ${one.message}`).join("\n"));
       },
       wait,

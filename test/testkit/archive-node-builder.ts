@@ -1,4 +1,4 @@
-/** ArchiveNodes for tests: as the API server would hand them out, with only what the test cares about spelled out. */
+/** Builds ArchiveNodes as the API server would return them. Tests specify only the fields they need. */
 import { API_VERSION, type ArchiveNode, type ArchiveNodeSpec, type ArchiveNodeStatus } from "@archivestream/crds";
 
 export interface ArchiveNodeParts {

@@ -1,4 +1,4 @@
-/** A real `archive-node serve` on free ports of 127.0.0.1, with its own data folder unless told otherwise. */
+/** A real `archive-node serve` on free ports of 127.0.0.1, with its own data folder by default. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ import { tempDir } from "./temp-dir.ts";
 
 const PROGRAM = resolve(import.meta.dirname, "../../node/bin/archive-node");
 const READY_MS = 120_000;
-/** What pods are given. */
+/** The termination grace period of pods. */
 const STOP_MS = 60_000;
 
 export interface ArchiveNodeOptions {
@@ -19,7 +19,7 @@ export interface ArchiveNodeOptions {
   readonly dataDir?: string;
   /** Of the federation listener; otherwise a free one. */
   readonly port?: number;
-  /** More of the command line, such as `["--config", file]`. */
+  /** Additional arguments, such as `["--config", file]`. */
   readonly args?: readonly string[];
   /** Also open the plain-HTTP listeners. */
   readonly web?: boolean;
@@ -39,11 +39,11 @@ export interface ArchiveNodeProcess extends AsyncDisposable {
   readonly nodeId: string;
   readonly dataDir: string;
   readonly pid: number;
-  /** `http://127.0.0.1:<port>`, or `http://localhost:<port>` of the listener that a node has unless told otherwise. */
+  /** `http://127.0.0.1:<port>`, or `http://localhost:<port>` for the default listener. */
   readonly webUrl: string | undefined;
-  /** Logs in whoever opens it first. */
+  /** Single-use login link. */
   readonly loginLink: string | undefined;
-  /** When asked for. */
+  /** Only if requested. */
   readonly replayUrl: string | undefined;
   readonly metricsUrl: string | undefined;
   /** Everything written to standard error so far. */
@@ -57,9 +57,9 @@ export interface ArchiveNodeProcess extends AsyncDisposable {
 }
 
 /**
- * Starts a node and waits until it says it is ready.
+ * Starts a node and waits until it reports that it is ready.
  *
- * @throws {Error} with its standard error when it ends first, or is not ready within two minutes
+ * @throws {Error} with its standard error if it exits first, or is not ready within two minutes
  */
 export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promise<ArchiveNodeProcess> {
   const temporary = options.dataDir === undefined ? await tempDir("node") : undefined;
@@ -76,7 +76,7 @@ export async function startArchiveNode(options: ArchiveNodeOptions = {}): Promis
   child.stderr.on("data", (chunk: Buffer) => {
     log += chunk.toString();
   });
-  // "close" comes once its output is read to the end, so that what it said last is in `log`; "exit" may come before.
+  // "close" fires after all output was read, so `log` is complete; "exit" may fire earlier.
   const exited = once(child, "close").then(([code]) => code as number | null);
   const { line, loginLink } = await readyLine(child, exited, () => log);
   const field = (name: string) => new RegExp(`${name}=(\\S+)`).exec(line)?.[1] ?? "";
@@ -138,7 +138,7 @@ async function readyLine(child: ChildProcess, exited: Promise<number | null>, lo
   }
 }
 
-/** Where a node keeps the token and keys it made itself. */
+/** Paths of the token and keys that a node generated. */
 export function localFiles(dataDir: string) {
   return { token: join(dataDir, "access-token"), keys: join(dataDir, "keys"), trust: join(dataDir, "trust.json") };
 }

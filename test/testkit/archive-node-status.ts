@@ -1,4 +1,4 @@
-/** What the operator sees of an ArchiveNode whose one pod runs with everything, but for what a test says is different. */
+/** What the operator observes of a healthy ArchiveNode with one pod, with overrides from the test. */
 import type { ArchiveNodeConditionType, ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
 import type { ConditionInput } from "../../operator/src/controllers/archive-node/conditions.ts";
@@ -24,7 +24,7 @@ export const SETTINGS: OperatorSettings = {
   operatorNamespace: "archive-operator",
   operatorPodLabels: { "app.kubernetes.io/name": "archive-operator" },
 };
-/** Of a pod that has everything. */
+/** The status response of a pod that is up to date. */
 export const ANSWER: AdminStatus = {
   nodeID: NODE_ID,
   version: "1.2.3",
@@ -46,7 +46,7 @@ export function facts(answer: Partial<AdminStatus> = {}): NodeFacts {
   };
 }
 
-/** Of a node that was just created. */
+/** The observed state of a node that was just created. */
 export const NOTHING: ObservedState = {
   statefulSet: undefined,
   claims: [],

@@ -1,4 +1,4 @@
-/** A node that keeps no file on its volume once a bucket of a real S3 service has it. The bucket can be away. */
+/** A node that evicts each file from its volume once a real S3 bucket has it. The bucket can be made unavailable. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -12,7 +12,7 @@ import { waitUntil } from "./wait-until.ts";
 
 export const SOON = { deadlineMs: 120_000 };
 const UNPACED = 1024 ** 3;
-/** No service is there. */
+/** The service is unreachable. */
 const NOWHERE = 1;
 const PREFIX = "files-of/";
 
@@ -40,7 +40,7 @@ export async function bucketPlace(): Promise<BucketPlace> {
   };
 }
 
-/** Its key. */
+/** The object key of a file. */
 export const objectOf = (nodeId: string, { sha256 }: SampleFile) => `${PREFIX}warcs/${nodeId}/${sha256}`;
 
 export const isOnVolume = (dataDir: string, { sha256 }: SampleFile): boolean =>
@@ -49,7 +49,7 @@ export const isOnVolume = (dataDir: string, { sha256 }: SampleFile): boolean =>
 export const offloaded = (dataDir: string, file: SampleFile): Promise<true> =>
   waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), SOON);
 
-/** A data folder with its configuration, of which one process can run at a time. */
+/** A data folder with its configuration, for one process at a time. */
 export async function archiveWithBucket(
   { objectStore }: Pick<BucketPlace, "objectStore">,
   options: Partial<ConfiguredNodeOptions> = {},
@@ -86,7 +86,7 @@ async function running(dataDir: string, { configFile }: ConfiguredNode) {
   };
 }
 
-/** All that a user can read of a file is as it was sent. */
+/** Checks that the node serves a file and its captures exactly as uploaded. */
 export async function expectWhole({ archive, content }: RunningArchive, file: SampleFile): Promise<void> {
   const { bytes, urls } = file;
   expect(Buffer.compare((await content(file)).bytes, bytes)).toBe(0);

@@ -1,4 +1,4 @@
-/** An API server with our kinds, an operator's rights and one namespace, and what tests of the operator ask of it. */
+/** A test environment for the operator: an API server with our CRDs, the operator's permissions and one namespace. */
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { startApiServer } from "../cluster/api-server.ts";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
@@ -15,38 +15,41 @@ export interface ArchiveWorld extends ArchiveNamespace, AsyncDisposable {
   readonly admin: KubeClient;
   readonly signal: AbortSignal;
   readonly installation: Installation;
-  /** Makes another namespace. Operators that start later act there too. */
+  /** Creates another namespace. Operators that start later also watch it. */
   beside(namespace: string): Promise<ArchiveNamespace>;
   /** The same namespace with another deadline, milliseconds. */
   within(deadlineMs: number): ArchiveNamespace;
-  /** Starts the operator of this world, or a further one. It ends with the world, unless the test ends it before. */
+  /** Starts an operator. It stops with the environment, unless the test stops it earlier. */
   startOperator(options?: OperatorOptions): Promise<RunningOperator>;
   /** Requests of the operator so far, in order. */
   requests(): Promise<readonly AuditedRequest[]>;
   /** Its writes so far, in order. */
   writes(): Promise<readonly AuditedRequest[]>;
-  /** Waits until the operators have done all they want to do. @returns the number of writes so far */
+  /** Waits until the operators have no more work. @returns the number of writes so far */
   quiet(): Promise<number>;
 }
 
 export interface ArchiveWorldOptions {
   readonly namespace: string;
-  /** Of one wait; default 90 s. */
+  /** Timeout of each wait; default 90 s. */
   readonly deadlineMs?: number;
-  /** Whether a server of its own gets our kinds; default true. */
+  /** Whether to install our CRDs on a dedicated server; default true. */
   readonly kinds?: boolean;
-  /** Of a server of its own. */
+  /** For a dedicated server. */
   readonly controllerManagerFlags?: readonly string[];
-  /** Which addresses a server of its own, its Services and its pods have; default `ipv4`. */
+  /** IP family of a dedicated server, its Services and its pods; default `ipv4`. */
   readonly addresses?: "ipv4" | "ipv6";
 }
 
-/** A name that no other test has on the shared server. */
+/** A name that is unique on the shared server. */
 export function freshName(name: string): string {
   return `${name}-${crypto.randomUUID().slice(0, 8)}`;
 }
 
-/** A world on the shared server, whose operator acts in the namespaces of this test alone. @param options - `namespace`: a {@link freshName} */
+/**
+ * An environment on the shared server, whose operator watches only this test's namespaces.
+ * @param options - `namespace`: a {@link freshName}
+ */
 export async function archiveWorld(options: ArchiveWorldOptions): Promise<ArchiveWorld> {
   const { namespace } = options;
   const account = { user: `operator-of-${namespace}`, namespace: `operator-${namespace}` };
@@ -54,8 +57,8 @@ export async function archiveWorld(options: ArchiveWorldOptions): Promise<Archiv
 }
 
 /**
- * A world with a server of its own, for tests that break the server or change what is in it for all, and for operators that act in
- * every namespace.
+ * An environment with a dedicated server, for tests that break the server or change cluster-wide objects, and for
+ * operators that watch all namespaces.
  */
 export async function archiveWorldAlone(options: ArchiveWorldOptions): Promise<ArchiveWorld> {
   const server = await startApiServer({

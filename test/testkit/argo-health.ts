@@ -1,4 +1,4 @@
-/** The health check that the manual gives for Argo CD, run by the Lua of Redis: the same version of the language. */
+/** Runs the documented Argo CD health check in the Lua interpreter of Redis, which has the same language version. */
 import { readFile } from "node:fs/promises";
 import { parse } from "yaml";
 import { startRedis } from "./redis-server.ts";

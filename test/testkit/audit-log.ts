@@ -1,10 +1,10 @@
-/** What users asked of an API server, by its audit log. */
+/** Reads the requests of users from an API server's audit log. */
 import { open } from "node:fs/promises";
 
-/** One answered request. */
+/** One completed request. */
 export interface AuditedRequest {
   readonly verb: string;
-  /** In microseconds, as text of ISO 8601. */
+  /** ISO 8601, with microseconds. */
   readonly requestReceivedTimestamp: string;
   readonly userAgent?: string;
   readonly user: { readonly username: string };
@@ -50,9 +50,9 @@ export class AuditLog {
       const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES, this.#offset);
       if (bytesRead === 0) return;
       this.#offset += bytesRead;
-      // Names and paths are ASCII: a cut inside a character cannot happen where it would be read.
+      // Names and paths are ASCII, so a chunk boundary cannot split a character that matters.
       const lines = (this.#rest + chunk.toString("latin1", 0, bytesRead)).split("\n");
-      // What follows the last line break is being written right now, for a request that is not answered yet.
+      // Text after the last line break is still being written, for a request that has not completed.
       this.#rest = lines.pop() ?? "";
       for (const line of lines) this.#take(line);
     }
@@ -65,13 +65,13 @@ export class AuditLog {
   }
 }
 
-/** What counts as a write: everything that changes the cluster, but Lease renewals. */
+/** A write is any request that changes the cluster, except Lease renewals. */
 export function writesOf(requests: readonly AuditedRequest[]): readonly AuditedRequest[] {
   const reading = ["get", "list", "watch"];
   return requests.filter((one) => !reading.includes(one.verb) && one.objectRef?.resource !== "leases");
 }
 
-/** `apiGroup/resource verb` of every right that requests used. */
+/** `apiGroup/resource verb` of every permission that the requests used. */
 export function usedRights(requests: readonly AuditedRequest[]): ReadonlySet<string> {
   return new Set(
     requests.flatMap(({ objectRef, verb }) => {

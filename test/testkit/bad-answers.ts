@@ -1,4 +1,4 @@
-/** Ways in which a peer that is alive, and proves who it is, can spoil the answer to a search. */
+/** Invalid search responses that a live, authenticated peer can send. */
 
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
@@ -10,7 +10,7 @@ const DRIP_MS = 50;
 const FLOOD_BYTES = 100_000_000;
 const PIECE = Buffer.alloc(64 * 1024, " ");
 
-/** As many bytes as are taken, up to 100 MB. */
+/** As many bytes as the client reads, up to 100 MB. */
 async function flood(response: ServerResponse): Promise<void> {
   response.writeHead(200, JSON_TYPE).write('{"results":[');
   const ended = once(response, "close");

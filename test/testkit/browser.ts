@@ -1,4 +1,4 @@
-/** Chromium of the machine, without a window. It calls nobody by itself, and finds no host but this machine. */
+/** The installed Chromium, headless. It makes no background requests and resolves no host except this machine. */
 import { execFileSync } from "node:child_process";
 import { type Browser, chromium } from "playwright-core";
 import { PLAYWRIGHT_SWITCHES } from "../../node/src/collect/browser/playwright-switches.ts";
@@ -11,7 +11,10 @@ const QUIET = [
   "--disable-quic",
   "--no-first-run",
 ];
-/** Playwright turns storage partitioning off. Readers' browsers have it, and start no service worker in a frame of another site without it. */
+/**
+ * Playwright disables storage partitioning. Users' browsers enable it, and need it to start a service worker in a
+ * cross-site frame.
+ */
 const PARTITIONED_STORAGE = PLAYWRIGHT_SWITCHES.filter((one) => one.startsWith("--disable-features=")).map((one) =>
   one.replace("ThirdPartyStoragePartitioning,", ""),
 );
@@ -20,7 +23,7 @@ const START_MS = 60_000;
 
 export const hasBrowser = () => possible(() => execFileSync("chromium", ["--version"], { stdio: "ignore" }));
 
-/** @param hosts - names that it finds on this machine, and whose certificates it does not check */
+/** @param hosts - names that resolve to this machine, and whose certificates are not verified */
 export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
   const executablePath = execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
   const rules = [...hosts.map((host) => `MAP ${host} 127.0.0.1`), THIS_MACHINE].join(", ");

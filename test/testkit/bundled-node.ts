@@ -1,6 +1,6 @@
 /**
- * For tests that start archive nodes: they start the bundle that users install, made once for all of them. The variable
- * `ARCHIVE_TEST_BUNDLE` tells `node/bin/archive-node` to run it.
+ * Builds the bundle that users install, once for all tests that start archive nodes. The variable `ARCHIVE_TEST_BUNDLE`
+ * makes `node/bin/archive-node` run it.
  */
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";

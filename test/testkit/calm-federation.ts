@@ -1,14 +1,14 @@
-/** What pods report while all goes well: made of nothing but the federation document that each was given. */
+/** Reports of pods in a healthy federation, derived only from the federation document that each pod received. */
 import type { AdminDiscoveries, AdminPeers, AdminPolicies, FederationDocument } from "@archivestream/node/contract";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import type { PodStandIn } from "./pod-stand-in.ts";
 
 const COLLECTION = "default";
 
-/** What policies that are only tried would copy. */
+/** What dry-run policies would copy. */
 export const TRIED = { files: 12, bytes: 18_000_000, isComplete: true } as const;
 
-/** Every pod speaks with its peers, has pulled all that its policies want, and has met nobody else. */
+/** Every pod is connected to its peers, has finished syncing, and has discovered no other peer. */
 export function reportCalm({ reports }: PodStandIn): void {
   reports.set(ADMIN_PATHS.peers, peersReached);
   reports.set(ADMIN_PATHS.policies, policiesDone);

@@ -1,4 +1,4 @@
-/** A small certificate authority for tests of mutual TLS: makes a CA, and leaf certificates signed by it. */
+/** A small certificate authority for mutual TLS tests: creates a CA and leaf certificates. */
 import "reflect-metadata";
 import { createPrivateKey, type JsonWebKey, randomBytes, webcrypto } from "node:crypto";
 import {
@@ -13,7 +13,7 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const DAY_MS = 86_400_000;
 
 export interface IssuedPair {
-  /** PEM, both. */
+  /** Both in PEM. */
   readonly key: string;
   readonly cert: string;
 }
@@ -23,7 +23,7 @@ export interface LeafRequest {
   readonly usage: "clientAuth" | "serverAuth";
   readonly dnsNames?: readonly string[];
   readonly uris?: readonly string[];
-  /** Valid from yesterday; ended this many days from now (negative: expired). */
+  /** Valid from yesterday until this many days from now (negative: expired). */
   readonly days?: number;
 }
 

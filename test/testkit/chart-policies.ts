@@ -1,4 +1,4 @@
-/** The chart's admission policies: as `helm` renders them, and put in force on a test's API server. */
+/** Renders the chart's admission policies with `helm` and applies them to a test's API server. */
 import type { ApiUser } from "./api-user.ts";
 import { type Manifest, renderIn } from "./chart.ts";
 import { pathOf } from "./kinds-in-cluster.ts";
@@ -14,12 +14,12 @@ const PLURALS: Readonly<Record<string, string>> = {
   ValidatingAdmissionPolicyBinding: "validatingadmissionpolicybindings",
 };
 
-/** Where the API server keeps a policy or a binding. */
+/** API path of a policy or a binding. */
 export function policyPath({ kind, metadata }: Manifest): string {
   return `/apis/admissionregistration.k8s.io/v1/${PLURALS[kind] ?? kind}/${metadata.name}`;
 }
 
-/** Applies the policies as an administrator, who is a person to them. */
+/** Applies the policies as an administrator, whom they treat as an ordinary user. */
 export async function applyPolicies(person: ApiUser, policies: readonly Manifest[]): Promise<void> {
   for (const policy of policies) {
     const { status, body } = await person.ask({
@@ -32,7 +32,7 @@ export async function applyPolicies(person: ApiUser, policies: readonly Manifest
   }
 }
 
-/** Waits until a person cannot make a discovered peer: the API server takes policies up in its own time. */
+/** Waits until a user cannot create a discovered peer: the API server loads policies asynchronously. */
 export async function policiesEnforced(person: ApiUser, namespace: string): Promise<void> {
   const body = {
     apiVersion: "archivestream.io/v1alpha1",

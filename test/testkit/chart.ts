@@ -52,7 +52,7 @@ export async function renderRelease(release: Release, values: readonly string[])
   return manifestsOf(await template(values, ["template", "--skip-tests"], release));
 }
 
-/** What `helm test` makes, runs and removes. */
+/** The objects that `helm test` creates, runs and deletes. */
 export async function renderTests(...values: readonly string[]): Promise<readonly Manifest[]> {
   const all = manifestsOf(await template(values, ["template"]));
   return all.filter(({ metadata }) => metadata.annotations?.["helm.sh/hook"] === "test");
@@ -69,7 +69,7 @@ export async function renderNotes(...values: readonly string[]): Promise<string>
   return text.slice(text.indexOf("NOTES:"));
 }
 
-/** The part of the notes that a person pastes into a shell to get a first archive. */
+/** The commands in the notes that create a first archive. */
 export function firstArchive(notes: string): string {
   const [, commands] = /^Make a first archive:\n\n(.*?)\n\nThe token/ms.exec(notes) ?? [];
   if (commands === undefined) throw new Error(`the notes have no commands for a first archive:\n${notes}`);

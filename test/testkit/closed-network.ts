@@ -1,6 +1,6 @@
 /**
- * For all tests of nodes together: whatever they are told, no packet of theirs leaves the machine. `npm test` starts them in a network
- * namespace of their own and sets `ARCHIVE_TEST_NETWORK=closed`. Without that, nothing is watched.
+ * Checks that no node test sends a packet to another machine. `npm test` starts these tests in an isolated network
+ * namespace and sets `ARCHIVE_TEST_NETWORK=closed`. Without that, nothing is monitored.
  */
 import { tempDir } from "./temp-dir.ts";
 import { watchedNetwork } from "./watched-network.ts";
@@ -8,10 +8,10 @@ import { watchedNetwork } from "./watched-network.ts";
 export const isClosed = () => process.env["ARCHIVE_TEST_NETWORK"] === "closed";
 
 /**
- * Called before something is downloaded for tests.
+ * Call before downloading something for tests.
  *
- * @param command - what downloads it where there is a network
- * @throws where there is none
+ * @param command - the command that downloads it outside the isolated network
+ * @throws in the isolated network
  */
 export function needNetwork(what: string, command: string): void {
   if (!isClosed()) return;

@@ -1,4 +1,4 @@
-/** One of everything that operator and node hand each other, with every member set: what compatibility is tried with. */
+/** A sample of each message between operator and node, with every field set, for compatibility tests. */
 import type { AdminStatus } from "../../node/src/contract/admin-api.ts";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../node/src/contract/config-schema.ts";
 import type { FederationDocument, TrustDocument } from "../../node/src/contract/documents.ts";

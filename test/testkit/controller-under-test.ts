@@ -1,4 +1,4 @@
-/** A controller under a clock that the test moves, with what became of its runs, its log and its metrics. */
+/** A controller on a fake clock, with its reconcile results, log and metrics. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { OwnWrites } from "@archivestream/kube-runtime/client/own-writes.ts";
@@ -12,7 +12,7 @@ import { createFakeClock } from "./fake-clock.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export const DEADLINE = { deadlineMs: 20_000, everyMs: 1 };
-/** Of the object that most tests wake. */
+/** Key of the object that most tests enqueue. */
 export const KEY = { namespace: "n", name: "a" };
 const OBJECT = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "", uid: "u", generation: 7 } };
 
@@ -32,10 +32,10 @@ export function controllerUnderTest(reconcile: Reconciler, { ownWrites, ...optio
   const registry = new Registry();
   const runs: Run[] = [];
   const metrics = createControllerMetrics(registry);
-  /** Of the object that is woken; may be changed. */
+  /** Of the enqueued object; mutable. */
   const metadata = { ...OBJECT.metadata };
   const heldBack: boolean[] = [];
-  /** Lines about failures, and the Events. */
+  /** Log lines about failures, and the Events. */
   const told: string[] = [];
   const warn = ({ failures, uid, generation }: Readonly<Record<string, unknown>>, text: string) =>
     void told.push(`${text} ${String(failures)} ${String(uid)}/${String(generation)}`);
@@ -77,7 +77,7 @@ export function controllerUnderTest(reconcile: Reconciler, { ownWrites, ...optio
     abort,
     running,
     settled,
-    /** Wakes `KEY` and waits for the end of the run. */
+    /** Enqueues `KEY` and waits until the reconcile ends. */
     wake: async () => {
       controller.enqueue(KEY, 0);
       await settled();

@@ -1,4 +1,4 @@
-/** The files of this checkout as the only commit of a new repository: what changes files or needs a clean checkout does not disturb others. */
+/** Copies this checkout into a new repository with one commit, for tests that change files or need a clean checkout. */
 import { execFile } from "node:child_process";
 import { appendFile, cp, mkdir, symlink } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -14,7 +14,7 @@ export async function copiedRepository(): Promise<TempDir> {
   const listed = await run("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], { cwd: ROOT });
   for (const file of listed.stdout.split("\0").filter((name) => name !== "")) {
     await mkdir(dirname(join(copy.path, file)), { recursive: true });
-    // A file that is listed and no more there was removed since the last commit.
+    // A listed file that does not exist was deleted since the last commit.
     await cp(join(ROOT, file), join(copy.path, file)).catch(() => {});
   }
   const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
@@ -26,7 +26,7 @@ export async function copiedRepository(): Promise<TempDir> {
     await run("git", [...author, ...command], { cwd: copy.path });
   }
   await symlink(join(ROOT, "node_modules"), join(copy.path, "node_modules"));
-  // Where `.gitignore` expects a folder, git takes the link for a new file.
+  // `.gitignore` matches only a folder, so git would treat the symlink as a new file.
   await appendFile(join(copy.path, ".git/info/exclude"), "node_modules\n");
   return copy;
 }

@@ -1,4 +1,4 @@
-/** Real nodes that copy files from each other: each on a folder and a port that outlive its process. */
+/** Real nodes that sync files with each other. Each keeps its folder and port across restarts. */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
@@ -15,12 +15,12 @@ export const COPYING_MS = 120_000;
 
 const ended: (() => Promise<unknown>)[] = [];
 
-/** Ends everything that was started, last first. */
+/** Stops everything that was started, in reverse order. */
 export async function endNodes(): Promise<void> {
   for (const end of ended.splice(0).reverse()) await end();
 }
 
-/** A node on a folder and a port that outlive it. */
+/** A node that keeps its folder and port across restarts. */
 export class Place {
   readonly dataDir: string;
   readonly #port: number;
@@ -56,7 +56,7 @@ export class Place {
     await this.#node?.stop();
   }
 
-  /** A metric's present value, by its name and labels as they stand in the text. @throws {Error} there is none such */
+  /** A metric's current value, by its name and labels as in the Prometheus text. @throws {Error} it does not exist */
   async metric(series: string): Promise<number> {
     const text = await (await fetch(`${this.node.metricsUrl}/metrics`)).text();
     const line = text.split("\n").find((one) => one.startsWith(`${series} `));
@@ -64,22 +64,22 @@ export class Place {
     return Number(line.slice(series.length + 1));
   }
 
-  /** What lies on its volume under a hash. */
+  /** The stored bytes of the file with this hash. */
   storedFile(hash: string): Promise<Buffer> {
     return readFile(join(this.dataDir, "blobs", "sha256", hash.slice(0, 2), hash.slice(2, 4), hash));
   }
 
-  /** Bytes that came from peers since it started. */
+  /** Bytes received from peers since it started. */
   receivedBytes(): Promise<number> {
     return this.metric('archivestream_sync_bytes_total{direction="received"}');
   }
 
-  /** What the command does to a running node, without a process of its own for each. */
+  /** Runs the command through the control socket, without starting a process. */
   ask<C extends CommandName>(name: C, params: CommandParams<C>): Promise<CommandResults[C]> {
     return askNode(this.dataDir, name, params);
   }
 
-  /** @param url - where it finds the other, such as a proxy before it */
+  /** @param url - address of the other node, or of a proxy in front of it */
   addPeer({ node }: Place, url = node.url): Promise<void> {
     return addPeer(this, { url, nodeId: node.nodeId });
   }
@@ -90,7 +90,7 @@ export class Place {
   }
 }
 
-/** A node that is killed, or ended by `endNodes`. */
+/** Starts a node. The test kills it, or `endNodes` stops it. */
 export async function place(args: readonly string[] = [], env: Readonly<Record<string, string>> = {}): Promise<Place> {
   const dir = await tempDir("federation-sync");
   const made = new Place(dir.path, await freePort(), args, env);
@@ -103,7 +103,7 @@ export async function place(args: readonly string[] = [], env: Readonly<Record<s
 /**
  * Two private nodes that added each other.
  *
- * @param wayToFirst - where the second finds the first, such as a proxy before it; its own address when absent
+ * @param wayToFirst - the address at which the second reaches the first, such as a proxy; default: its own
  */
 export async function pair(wayToFirst: (a: Place) => string = (a) => a.node.url) {
   const a = await place();
@@ -122,7 +122,7 @@ export async function upload(at: Place, file: SampleFile, name: string): Promise
 export const copied = (b: Place, count: number, deadlineMs = COPYING_MS) =>
   policyRow(b, `${count} files held`, (row) => row.held === count, deadlineMs);
 
-/** Waits until a policy of the node stands so. @throws {Error} with how it stood last, and the end of the node's log */
+/** Waits until a policy's status meets the condition. @throws {Error} with the last status and the end of the node's log */
 export async function policyRow(
   b: Place,
   what: string,
@@ -146,7 +146,7 @@ export function partSize(b: Place, hash: string): Promise<number> {
   );
 }
 
-/** Waits until more than so many bytes of a file came, or all of it did. */
+/** Waits until more than the given number of bytes of a file have arrived, or all of it. */
 export async function under(b: Place, hash: string, bytes: number): Promise<number> {
   return waitUntil("the transfer", async () => (await partSize(b, hash)) || undefined, {
     deadlineMs: COPYING_MS,

@@ -1,6 +1,6 @@
 /**
- * Books as archive files: GNU wget fetches their pages through a proxy on loopback that answers for the books' hosts. So the files
- * are as those of a crawl of the web, and each book has a host of its own.
+ * Books as archive files: GNU wget fetches their pages through a loopback proxy that serves the books' hosts. The files
+ * resemble those of a web crawl, and each book has its own host.
  */
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
@@ -12,15 +12,15 @@ import { type BookName, openCorpus } from "./documentation-corpus.ts";
 import { wget } from "./wget-crawl.ts";
 
 export interface CrawledBook {
-  /** Paths of WARC files, not compressed. Another one begins after 20 MB. */
+  /** Paths of uncompressed WARC files. A new one starts after 20 MB. */
   readonly files: readonly string[];
   /** Of the pages in them, without downloads. */
   readonly urls: readonly string[];
 }
 
 /**
- * @param parent - gets a folder with the files
- * @param downloads - how often the program of Node is offered beside the pages, some 120 MB each time
+ * @param parent - receives a folder with the files
+ * @param downloads - how many copies of the Node binary are offered as downloads, about 120 MB each
  */
 export async function crawledBook(name: BookName, parent: string, downloads = 0): Promise<CrawledBook> {
   const { pages } = await openCorpus([name]);

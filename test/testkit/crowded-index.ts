@@ -1,6 +1,6 @@
 /**
- * A full-text index whose pages all have the same many words, and words that begin alike: the worst there is for a question. It is
- * made by the index's own writers, without pages behind it.
+ * The worst case for a query: a full-text index whose pages all share many words, and many words with one prefix. It is
+ * built with the index's own writers, without real pages.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { ByteWriter } from "../../node/src/search/index/byte-writer.ts";
@@ -67,7 +67,7 @@ function* entries(terms: readonly string[], pages: Pages): Generator<TermPosting
   }
 }
 
-/** @param rank - among the common words. @returns on how many pages it is */
+/** @param rank - among the common words. @returns the number of pages that contain it */
 function addCommon(writer: PostingsWriter, rank: number, { first, last, random }: Pages): number {
   const share = 0.95 / (1 + rank / 60);
   const places = placesOf(Math.ceil(20 / (1 + rank / 4)));
@@ -81,7 +81,7 @@ function addCommon(writer: PostingsWriter, rank: number, { first, last, random }
   return count;
 }
 
-/** Every eleventh word of a text, as postings pack it. */
+/** Every eleventh position of a text, encoded as in postings. */
 function placesOf(count: number): Uint8Array {
   const writer = new ByteWriter();
   for (let at = 0; at < count; at += 1) {

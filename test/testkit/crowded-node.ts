@@ -1,4 +1,4 @@
-/** A node that knows many engineered peers from its first moment: their documents are written before it starts. */
+/** A node that starts with many scripted peers: their documents are written before it starts. */
 import { openLocalDocuments } from "../../node/src/federation/identity/local-documents.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "./archive-node-process.ts";
 import type { EngineeredPeer } from "./engineered-peer.ts";

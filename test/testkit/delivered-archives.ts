@@ -1,4 +1,4 @@
-/** Archives of the end-to-end tests that install the operator in a way of their own. They share one namespace, one test file at a time. */
+/** Archives for the end-to-end tests that install the operator themselves. They share one namespace, one test file at a time. */
 import { API_VERSION } from "@archivestream/crds";
 import { CLUSTERS } from "../cluster/kind.mjs";
 import { type E2eCluster, kubectl, machineAddress } from "./e2e-cluster.ts";

@@ -4,7 +4,7 @@ import { ZipFile } from "yazl";
 
 export interface PdfLine {
   readonly text: string;
-  /** Size of its letters. 12 if not given. */
+  /** Font size; default 12. */
   readonly size?: number;
 }
 
@@ -14,16 +14,16 @@ export interface PdfSpec {
   readonly language?: string;
   /** Titles of the table of contents. */
   readonly chapters?: readonly string[];
-  /** Stands between the pages and is never shown, as pictures of a print are. */
+  /** Unreferenced data between the pages, in place of the images of a print file. */
   readonly picture?: Uint8Array;
-  /** Takes the place of the content of the first page: bytes that were packed with deflate. */
+  /** Replaces the content stream of the first page: deflate-compressed bytes. */
   readonly packedContent?: Uint8Array;
 }
 
 const LINE_HEIGHT = 20;
 const TOP = 780;
 
-/** A text as PDF writes it. Only letters of Windows-1252 that Latin-1 has, too. */
+/** A PDF string. Supports only characters that are in both Windows-1252 and Latin-1. */
 const literal = (text: string): string => `(${text.replace(/[\\()]/g, "\\$&")})`;
 
 function contentOf(lines: PdfSpec["pages"][number]): Buffer {

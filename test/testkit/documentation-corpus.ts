@@ -21,7 +21,7 @@ interface Book {
   readonly package: string;
   readonly folder: string;
   readonly host: string;
-  /** The book's index; absent: its pages are there to be mistaken for others. */
+  /** The book's index; absent: its pages only serve as distractors. */
   readonly index?: { readonly file: string; readonly entries: (html: string) => readonly Entry[] };
 }
 
@@ -92,7 +92,7 @@ async function unpack(book: Book): Promise<string> {
   return target;
 }
 
-/** A machine may have no package lists yet, or lists that name editions which are gone. */
+/** The machine's package lists may be missing or outdated. */
 async function download(name: string, folder: string): Promise<void> {
   const attempt = () => run("apt-get", ["download", name], { cwd: folder, timeout: DOWNLOAD_MS });
   await attempt().catch(async () => {
@@ -101,7 +101,7 @@ async function download(name: string, folder: string): Promise<void> {
   });
 }
 
-/** Pages that only list links or lead on (indexes, search forms) are left out: they answer every question and explain nothing. */
+/** Navigation pages (indexes, search forms) are omitted: they match every query and have no content. */
 const LISTS = /(^|\/)(bookindex|genindex|search|py-modindex|contents|download|XREF|[A-Z][\w-]*-Index\.)[^/]*(html)?$/;
 
 async function pagesOf(book: Book, root: string): Promise<CorpusPage[]> {
@@ -184,7 +184,7 @@ function linkedEntries(html: string): Entry[] {
   return entries;
 }
 
-/** The corpus, downloaded when it is not there yet. */
+/** Opens the corpus, and downloads it if necessary. */
 export async function openCorpus(names: readonly BookName[]): Promise<Corpus> {
   const pages: CorpusPage[] = [];
   const answers: (readonly KnownAnswer[])[] = [];

@@ -1,13 +1,13 @@
 /**
- * Makes the cluster of the end-to-end tests ready: with the images, and with the operator freshly installed. The cluster stays, and
- * the operator goes after the last test.
+ * Prepares the cluster of the end-to-end tests: loads the images and reinstalls the operator. After the last test the
+ * operator is removed; the cluster stays.
  */
 import type { TestProject } from "vitest/node";
 import { provideBrowserImage, provideImages } from "../cluster/images.mjs";
 import { clusterUp } from "../cluster/kind.mjs";
 import { type E2eCluster, givenCluster, reinstallOperator, removeOperator } from "./e2e-cluster.ts";
 
-/** The image with Chromium takes a minute and more to build. */
+/** The image with Chromium takes over a minute to build. */
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 
 /** Called by Vitest before the first test. What it returns is called after the last one. */

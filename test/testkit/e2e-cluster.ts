@@ -16,7 +16,7 @@ export interface E2eCluster {
   readonly kubeconfig: string;
   /** For helm and kubectl: which cluster, and where the programs are. */
   readonly env: Record<string, string>;
-  /** Undefined: those that the chart names. */
+  /** Undefined: the chart's default images. */
   readonly images: { readonly node: Image; readonly operator: Image; readonly browser?: Image } | undefined;
 }
 
@@ -26,7 +26,7 @@ declare module "vitest" {
   }
 }
 
-/** Namespaces that tests make; `e2e-cluster.setup.ts` removes them. */
+/** Namespaces that tests create; `e2e-cluster.setup.ts` removes them. */
 export const E2E_NAMESPACES = [
   "lifecycle",
   "federation",
@@ -39,13 +39,13 @@ export const E2E_NAMESPACES = [
   "promotion",
 ].map((name) => `archive-e2e-${name}`);
 
-/** The definitions of our kinds. */
+/** Our CRDs. */
 export const KINDS = ["archivenodes", "federationpeers", "syncpolicies"].map((plural) => `${plural}.archivestream.io`);
 
-/** As `e2e-cluster.setup.ts` made it ready. */
+/** The cluster that `e2e-cluster.setup.ts` prepared. */
 export const e2eCluster = (): E2eCluster => inject("e2eCluster");
 
-/** Someone else's, which ARCHIVE_TEST_KUBECONFIG names, with the images that ARCHIVE_TEST_IMAGES names. */
+/** The existing cluster of ARCHIVE_TEST_KUBECONFIG, with the images of ARCHIVE_TEST_IMAGES. */
 export function givenCluster(): E2eCluster | undefined {
   const given = process.env["ARCHIVE_TEST_KUBECONFIG"];
   if (!given) return undefined;
@@ -73,21 +73,21 @@ export function helm({ env }: E2eCluster, args: readonly string[]): Promise<stri
   return output("helm", [...args], { env });
 }
 
-/** Makes a namespace in which pods run under the Pod Security level `restricted`. */
+/** Creates a namespace with the Pod Security level `restricted`. */
 export async function provideRestrictedNamespace(cluster: E2eCluster, name: string): Promise<void> {
   await provideNamespace(cluster, name);
   await kubectl(cluster, ["label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted", "--overwrite"]);
 }
 
-/** Address of the cluster's machine, where NodePorts answer. */
+/** Address of the cluster's machine, for NodePorts. */
 export function machineAddress(cluster: E2eCluster): Promise<string> {
   const path = `{.items[0].status.addresses[?(@.type=="InternalIP")].address}`;
   return kubectl(cluster, ["get", "node", "-o", `jsonpath=${path}`]);
 }
 
-/** Removes the tests' namespaces, the operator, and our kinds with every object of them; nothing need be there. */
+/** Removes the tests' namespaces, the operator, and our CRDs with all their objects, if they exist. */
 export async function removeOperator(cluster: E2eCluster): Promise<void> {
-  // First, while the operator is there to clean up behind the objects.
+  // First, while the operator can still finalize the objects.
   await kubectl(cluster, ["delete", "namespace", ...E2E_NAMESPACES, "--ignore-not-found", "--timeout=120s"]);
   await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--ignore-not-found", "--wait"]);
   await kubectl(cluster, ["delete", "namespace", OPERATOR_NAMESPACE, "--ignore-not-found", "--timeout=120s"]);
@@ -99,7 +99,7 @@ export async function removeOperator(cluster: E2eCluster): Promise<void> {
   await kubectl(cluster, ["delete", ...guard, "--ignore-not-found"]);
 }
 
-/** A fresh installation, whatever a run that was cut short or a test with its own installation left. */
+/** Installs from scratch, regardless of what an interrupted run or another test left behind. */
 export async function reinstallOperator(cluster: E2eCluster): Promise<void> {
   await removeOperator(cluster);
   await provideRestrictedNamespace(cluster, OPERATOR_NAMESPACE);

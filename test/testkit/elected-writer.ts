@@ -1,4 +1,4 @@
-/** An elector on a namespace of its own, and a client whose writes go through the fence that it moves. */
+/** A leader elector in its own namespace, and a client whose writes are fenced by it. */
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { type Clock, systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { LeaseFence } from "@archivestream/kube-runtime/client/write-fence.ts";
@@ -13,7 +13,7 @@ import type { ApiServer } from "../cluster/api-server.ts";
 import { CONFIG_MAPS } from "./kube-connection.ts";
 import { type ProxiedNamespace, proxiedNamespace } from "./proxied-namespace.ts";
 
-/** Short enough to lose within a test, long enough for a busy machine to renew. */
+/** Short enough to lose the lease within a test, long enough for a busy machine to renew it. */
 export const QUICK: LeaseTimings = { leaseDurationMs: 5_000, renewDeadlineMs: 3_000, retryMs: 300 };
 
 interface ElectorParts {
@@ -47,7 +47,7 @@ export interface ElectedWriter extends ProxiedNamespace {
   write(name: string): Promise<unknown>;
 }
 
-/** A namespace whose `client` writes through the fence that its elector moves. */
+/** A namespace whose `client` is fenced by its elector. */
 export async function electedWriter(
   server: ApiServer,
   timings: LeaseTimings = QUICK,

@@ -1,6 +1,6 @@
 /**
- * A peer with keys of its own that can misbehave: it calls real nodes with whatever a test makes of a handshake, and
- * answers them as a test wants. What it does not change is done as the protocol says.
+ * A scripted peer with its own keys that can misbehave: a test can alter the handshakes it sends and the responses it
+ * gives. Otherwise it follows the protocol.
  */
 import { generateKeyPairSync, type KeyObject, randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -41,18 +41,18 @@ export interface EngineeredAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly body: Record<string, unknown>;
-  /** The body as it came. */
+  /** The raw body. */
   readonly text: string;
 }
 
-/** A connection of the peer's to a node; requests go one after the other over the same socket. */
+/** A connection from the peer to a node; requests are sent sequentially over one socket. */
 export interface EngineeredConnection extends AsyncDisposable {
   readonly channel: Uint8Array;
   readonly authority: string;
-  /** DER, of the node. */
+  /** The node's certificate, DER. */
   readonly certificate: Uint8Array;
   readonly socket: TLSSocket;
-  /** A string is sent as it is: it may be JSON that no value has. */
+  /** A string is sent unchanged, so it can be JSON that no value serializes to. */
   post(path: string, body: unknown, headers?: Readonly<Record<string, string>>): Promise<EngineeredAnswer>;
   get(path: string, headers?: Readonly<Record<string, string>>): Promise<EngineeredAnswer>;
 }
@@ -72,7 +72,7 @@ export interface EngineeredPeer extends AsyncDisposable {
   readonly identityKey: KeyObject;
   /** Base URL while it listens. */
   readonly endpoint: string;
-  /** What it answered to, in order. */
+  /** The requests it has served, in order. */
   readonly requests: readonly string[];
   record(change?: Partial<PeerRecord>): SignedPeerRecord;
   firstRound(to: string | null, change?: Partial<FirstRound>): FirstRound;
@@ -96,12 +96,12 @@ export interface EngineeredOptions {
   readonly clockAheadMs?: number;
   /** Its certificate and the key, PEM, instead of self-signed ones. */
   readonly tls?: Pick<NodeKeys["tls"], "key" | "cert">;
-  /** Accepts connections and requests, and never answers. */
+  /** Accepts connections and requests, and never responds. */
   readonly isSilent?: boolean;
-  /** Takes everything that it is sent for good, over any TLS; or has no time for anything. */
+  /** Accepts every request, over any TLS version; or rejects every request as too busy. */
   readonly isCredulous?: boolean;
   readonly isDeaf?: boolean;
-  /** Answers everything but handshakes, of those who showed a session; 404 without. */
+  /** Handles all requests with a session, except handshakes; absent: 404. */
   readonly answer?: (request: IncomingMessage, response: ServerResponse, caller: string) => void;
 }
 
@@ -216,7 +216,7 @@ async function connectionTo(nodeUrl: string): Promise<EngineeredConnection> {
   await once(socket, "secureConnect");
   const certificate = socket.getPeerCertificate().raw;
   const client = new Client(origin, {
-    // Later, as a connection would be there: the client is not ready for one at once.
+    // Asynchronously, like a real connection: the client is not ready for it immediately.
     connect: (_options, callback) => void setImmediate(() => callback(null, socket)),
     pipelining: 1,
     headersTimeout: CALL_MS,
@@ -242,7 +242,7 @@ async function connectionTo(nodeUrl: string): Promise<EngineeredConnection> {
   };
 }
 
-/** Lets everyone in. */
+/** Admits every caller. */
 function answering(
   keys: NodeKeys,
   own: OwnRecord,
@@ -292,7 +292,7 @@ function answering(
   });
 }
 
-/** What those who take everything for good answer to what they should refuse. */
+/** How a peer that accepts everything responds to requests that it should reject. */
 const WELCOME = {
   status: "accepted",
   challenge: "A".repeat(80),
@@ -311,7 +311,7 @@ async function answerHandshake(
   const channel = (request.socket as TLSSocket).exportKeyingMaterial(CHANNEL.bytes, CHANNEL.label, Buffer.alloc(0));
   try {
     const body: unknown = JSON.parse(Buffer.concat(chunks).toString("utf8"));
-    // Each call comes from elsewhere, so that no limit on strangers changes the answers.
+    // Each call has another source address, so that rate limits for unknown peers do not affect the responses.
     const address = randomBytes(8).toString("hex");
     const call = { body, authority: request.headers.host ?? "", channel, address };
     const answer = await service.answer(call);

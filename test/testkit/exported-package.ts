@@ -1,4 +1,4 @@
-/** A collection that a node gives as a WACZ file, as Python reads it. */
+/** A collection that a node exports as WACZ, read with Python. */
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { tempDir } from "./temp-dir.ts";
 
 const run = promisify(execFile);
-/** Prints an entry of a ZIP file, after the checksums of all entries were compared. */
+/** Verifies the checksums of all entries of a ZIP file, then prints one entry. */
 const READ =
   "import sys, zipfile; file = zipfile.ZipFile(sys.argv[1]); assert file.testzip() is None; print(file.read(sys.argv[2]).decode())";
 

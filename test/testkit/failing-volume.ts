@@ -1,4 +1,7 @@
-/** A volume whose disk loses sectors. It needs root, `mkfs.ext4` and `filefrag` (e2fsprogs); callers skip by name without them. */
+/**
+ * A volume with unreadable sectors. It needs root, `mkfs.ext4` and `filefrag` (e2fsprogs); callers skip their tests
+ * without them.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,13 +12,13 @@ const BLOCK_BYTES = 4_096;
 export interface FailingVolume extends Disposable {
   readonly path: string;
   /**
-   * Has the disk end within a file: reading it from there on is an input/output error. Writing elsewhere works, and makes the disk longer
-   * again.
+   * Truncates the disk within a file: reads beyond that point fail with an I/O error. Writes elsewhere succeed and
+   * extend the disk again.
    */
   breakFile(file: string, from: number): void;
 }
 
-/** @throws when the machine lets nobody mount, or lacks a program */
+/** @throws if mounting is not permitted, or a program is missing */
 export function failingVolume(bytes: number): FailingVolume {
   const folder = mkdtempSync(join(tmpdir(), "archive-failing-"));
   const image = join(folder, "image");
@@ -40,7 +43,7 @@ export function failingVolume(bytes: number): FailingVolume {
       const [, first] = /^ +0: +0\.\. *\d+: +(\d+)\.\./m.exec(run("filefrag", "-v", file)) ?? [];
       if (first === undefined) throw new Error(`nobody knows where ${file} is on the disk`);
       truncateSync(image, Number(first) * BLOCK_BYTES + from);
-      // What was read or written lately would still come from memory.
+      // Recently used data would still be served from the page cache.
       run("dd", `of=${file}`, "oflag=nocache", "conv=notrunc,fdatasync", "count=0");
     },
     [Symbol.dispose]: () => {

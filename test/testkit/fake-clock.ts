@@ -1,12 +1,12 @@
-/** A clock that moves when the test says so; timers due on the way fire in order. */
+/** A clock that the test advances; due timers fire in order. */
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
 
 export interface FakeClock extends Clock {
-  /** Moves on and fires what is due, in order of time. */
+  /** Advances the time and fires due timers in order. */
   advance(ms: number): void;
-  /** Moves on without firing anything, as a process that is stopped and resumed sees it. */
+  /** Advances the time without firing timers, as seen by a process that was suspended. */
   sleepThrough(ms: number): void;
-  /** Timers that have yet to fire: more than none means that somebody waits for time to pass. */
+  /** Number of pending timers. */
   readonly waiting: number;
 }
 

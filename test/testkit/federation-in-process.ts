@@ -1,4 +1,4 @@
-/** The federated search of one archive over others in the same process: what they answer goes through JSON, as on the wire. */
+/** Federated search over archives in one process. Responses pass through JSON, as on the wire. */
 import { Registry } from "prom-client";
 import type { ArchiveServices, FederatedRequest, FederatedSearchService } from "../../node/src/archive/archive.ts";
 import type { Withheld } from "../../node/src/archive/withheld.ts";
@@ -19,7 +19,7 @@ import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts
 import type { SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
 import { scorePage } from "../../node/src/search/query/score-page.ts";
 
-/** How a peer answers. */
+/** How a peer responds. */
 export type PeerAnswers = (
   message: SearchRequestMessage,
   signal: AbortSignal,
@@ -36,11 +36,11 @@ export interface ShownPage {
 
 export interface FederationOptions {
   readonly peers?: Readonly<Record<string, PeerAnswers>>;
-  /** What peers say of what they hold; a peer without an entry says nothing. */
+  /** Summaries of the peers' holdings; a peer without an entry has none. */
   readonly profiles?: Readonly<Record<string, () => ProfileMessage | Promise<ProfileMessage>>>;
-  /** The pages of peers as they show them, by the path that is asked for. Default: they show none. */
+  /** The pages that peers serve, by request path. Default: none. */
   readonly captures?: (nodeId: string, path: string, signal: AbortSignal) => Promise<ShownPage | undefined>;
-  /** What differs from a peer that is alive and connected. */
+  /** Overrides for a peer that is alive and connected. */
   readonly known?: Readonly<Record<string, Partial<KnownPeer>>>;
   readonly clock?: Clock;
   readonly maxPeers?: number;
@@ -49,11 +49,11 @@ export interface FederationOptions {
   /** Where metrics are counted. */
   readonly registry?: Registry;
   readonly mayAskAnonymously?: () => boolean;
-  /** Where answers are kept; default the memory of this archive. */
+  /** The response cache; default: this archive's memory. */
   readonly store?: Pick<Coordination, "keep" | "recall">;
   /** Hits of peers that this archive does not show; default: none. */
   readonly withheld?: Withheld;
-  /** Of files withdrawn from the archive that is asked. */
+  /** Of files withdrawn from the queried archive. */
   readonly textOutUpTo?: () => number;
 }
 
@@ -140,13 +140,13 @@ function healthy(nodeId: string): KnownPeer {
   };
 }
 
-/** What the archive of a leaf says of itself. */
+/** The profile of a leaf's archive. */
 export function leafProfile(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]) {
   return async (): Promise<ProfileMessage> =>
     JSON.parse((await leaf.profile(collections, new AbortController().signal)).text) as ProfileMessage;
 }
 
-/** A peer that answers as its leaf does. */
+/** A peer that responds with the results of its leaf. */
 export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerAnswers {
   return async (message, signal) => {
     const { query, size = 20, features = false, stats = false, timeout_ms: budgetMs = 2_000 } = message;

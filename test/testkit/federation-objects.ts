@@ -1,4 +1,4 @@
-/** Peers, policies and allow lists in a test's namespace, and the documents that the operator makes of them. */
+/** Peers, policies and allow lists in a test's namespace, and the documents that the operator generates from them. */
 import { API_VERSION, type FederationPeer, SECRET_TYPES, type SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { DOCUMENT_FILES, type FederationDocument, type TrustDocument } from "@archivestream/node/contract";

@@ -1,4 +1,4 @@
-/** Real archive files that are not part of the project: tests that need them are skipped by name without them. */
+/** Real archive files from outside the project. Tests that need them are skipped if they are missing. */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 
@@ -6,7 +6,7 @@ const FOLDER = resolve(
   process.env["ARCHIVE_FIXTURES"] ?? join(import.meta.dirname, "..", "..", "..", "shared", "fixtures"),
 );
 
-/** @returns `undefined` when the file is not there */
+/** @returns `undefined` if the file does not exist */
 export function fixturePath(name: string): string | undefined {
   const path = join(FOLDER, name);
   return existsSync(path) ? path : undefined;

@@ -1,4 +1,4 @@
-/** Picks TCP ports on loopback for servers that must be told their port before they start. */
+/** Picks TCP ports on loopback for servers that need their port before they start. */
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
@@ -7,23 +7,23 @@ import { createServer } from "node:net";
  * nothing listens on stays free until its server binds it, however many connections are opened meanwhile.
  */
 const PORTS = { first: 12_000, end: 30_000 };
-/** Every port of a machine taken is not the reason when this many draws fail. */
+/** If this many attempts fail, the cause is not port exhaustion. */
 const MOST_DRAWS = 200;
 
 /**
- * Test files that run at the same time draw from different ports, by the number of their worker: seconds lie between a draw and
- * the server that binds it, in which the other worker draws too.
+ * Concurrent test files use disjoint ports, by worker number: seconds can pass between picking a port and binding it,
+ * while other workers pick theirs.
  */
 const WORKERS = 8;
 const OWN = Number(process.env["VITEST_POOL_ID"] ?? 0) % WORKERS;
 const DRAWS = Math.floor((PORTS.end - PORTS.first) / WORKERS);
 
-/** Handed out by this process: their servers may yet have to bind them. */
+/** Ports that this process has returned: their servers may not have bound them yet. */
 const given = new Set<number>();
 
 type HeldPort = { readonly port: number; readonly close: () => Promise<void> };
 
-/** Holds the port; undefined when someone else listens on it. */
+/** Binds the port; undefined if it is in use. */
 function hold(port: number): Promise<HeldPort | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer();

@@ -20,7 +20,7 @@ import { waitUntil } from "./wait-until.ts";
 export interface FullTextArchive extends AsyncDisposable {
   readonly file: string;
   readonly events: readonly IndexerEvent[];
-  /** Why threads of the indexer ended by themselves. */
+  /** Causes of unexpected exits of indexer threads. */
   readonly ends: readonly Error[];
   readonly index: FullTextIndex;
   readonly search: SearchService;
@@ -30,7 +30,7 @@ export interface FullTextArchive extends AsyncDisposable {
   /** Adds a blob without waiting; returns its sequence. */
   append(captures: readonly ListedCapture[], collection?: string): Promise<number>;
   indexed(sequence: number): Promise<void>;
-  /** Withdraws a blob and waits until its text is out. */
+  /** Withdraws a blob and waits until its text is removed from the index. */
   withdraw(blob: number): Promise<void>;
   /** Moves everything from the write-ahead log into the database file. */
   checkpoint(): void;
@@ -66,7 +66,7 @@ export async function temporaryFullTextArchive(options: Omit<FullTextArchiveOpti
   };
 }
 
-/** Starts over what the folder holds already, so that tests can restart. */
+/** Starts with the folder's existing content, so that tests can restart. */
 export async function openFullTextArchive(options: FullTextArchiveOptions): Promise<FullTextArchive> {
   const { openSearch, taggedKeys } = options;
   const list = join(options.dir, "captures.jsonl");
@@ -96,7 +96,7 @@ export async function openFullTextArchive(options: FullTextArchiveOptions): Prom
   await indexer.start(AbortSignal.timeout(60_000));
   const pool = {
     readers: options.readers ?? 1,
-    // No deadline is what these tests are about: a busy machine is to give the same answers.
+    // These tests are not about deadlines: results must be the same on a busy machine.
     softMs: 20_000,
     hardMs: 60_000,
     queue: 100,

@@ -1,4 +1,4 @@
-/** One GET of a node's federation listener, its own certificate trusted. */
+/** One GET request to a node's federation listener, trusting its certificate. */
 import { request } from "node:https";
 import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 

@@ -1,4 +1,4 @@
-/** HAProxy before nodes of this machine, as an Ingress: it passes TLS on, or ends it and connects by TLS again. */
+/** HAProxy in front of local nodes, like an Ingress: with TLS passthrough or re-encryption. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
@@ -14,7 +14,7 @@ interface ProxiedPort {
   readonly port: number;
   /** Of 127.0.0.1. */
   readonly nodePort: number;
-  /** PEM of certificate and key that the proxy shows. Absent: TLS is passed on. */
+  /** The proxy's certificate and key, PEM. Absent: TLS passthrough. */
   readonly certificate?: string;
   /** Whether the proxy connects to the node by plain HTTP. */
   readonly isPlain?: boolean;

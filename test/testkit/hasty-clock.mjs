@@ -1,6 +1,6 @@
 /**
- * Loaded into a node before everything else: its clock is ahead by `ARCHIVE_TEST_AHEAD_MS`, which may be less than nothing. With each SIGUSR2 it goes
- * ahead by 61 seconds more, and says so.
+ * Preloaded into a node to offset its clock by `ARCHIVE_TEST_AHEAD_MS`, which may be negative. Each SIGUSR2 advances it
+ * by another 61 seconds and prints a confirmation.
  */
 const now = Date.now;
 let aheadMs = Number(process.env["ARCHIVE_TEST_AHEAD_MS"] ?? 0);

@@ -1,14 +1,14 @@
-/** Reads many pages that are as heavy as they can be at the same time, and says how many links each has. */
+/** Parses many worst-case pages concurrently, and reports the number of links in each. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import type { FetchedPage } from "../../node/src/collect/crawl/fetched-page.ts";
 import { PageReader } from "../../node/src/collect/crawl/page-reader.ts";
 
-/** A little less than crawls read of a page. */
+/** Slightly below the page size limit of crawls. */
 const PAGE_BYTES = 8 * 1024 ** 2 - 1024;
 const LINKS = 20_000;
-/** Small pages name the longest links when these are relative. */
+/** Relative links let small pages produce the longest URLs. */
 const PLACE = `http://site.example/${"long".repeat(500)}/`;
 
 function filled(begin: string, part: (number: number) => string, end = ""): string {
@@ -54,7 +54,7 @@ async function pageOf(folder: string, name: string, number: number): Promise<Fet
   };
 }
 
-/** More are read at once than by one crawl. Only the first two have more links than usual pages. */
+/** More concurrency than in one crawl. Only the first two have more links than typical pages. */
 const COPIES: Readonly<Record<string, number>> = { links: 24, sitemap: 24 };
 
 const { folder } = workerData as { readonly folder: string };

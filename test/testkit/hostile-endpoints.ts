@@ -1,6 +1,6 @@
-/** Endpoints by which a peer could make a node knock at its own network, each with why it must not be dialled. */
+/** Endpoints by which a peer could make a node call its own network (SSRF), each with the reason for rejecting it. */
 
-/** Hosts as they stand in a URL, by the range that the filter must see in them. */
+/** Hosts as written in a URL, by the address range that the filter must detect. */
 const HOSTS: Readonly<Record<string, string>> = {
   loopback: `
     127.0.0.1 127.0.0.2 127.0.1.1 127.1.2.3 127.255.255.254 127.255.255.255
@@ -59,7 +59,7 @@ const HOSTS: Readonly<Record<string, string>> = {
   segmentRouting: "[5f00::1]",
 };
 
-/** Whole endpoints whose host is public or says nothing, by what is wrong with them. */
+/** Endpoints with a public or neutral host, by their defect. */
 const URLS: Readonly<Record<string, string>> = {
   "it is not https": `
     http://8.8.8.8:443/ http://peer.example/ ftp://8.8.8.8/ file:///etc/passwd file://8.8.8.8/share gopher://8.8.8.8:443/_GET
@@ -90,7 +90,7 @@ const URLS: Readonly<Record<string, string>> = {
 
 export interface HostileEndpoint {
   readonly endpoint: string;
-  /** Part of the reason that must be given. */
+  /** Part of the expected reason. */
   readonly why: string;
 }
 
@@ -123,7 +123,7 @@ const ANSWERS = [
   { address: "", why: "is not an IP address" },
 ];
 
-/** Addresses that a look-up may give: those of the table in the form that a resolver gives, and some that it should not. */
+/** Possible DNS results: the table's addresses as a resolver returns them, and some that it should never return. */
 export const HOSTILE_ANSWERS: readonly { readonly address: string; readonly why: string }[] = [
   ...new Map(ANSWERS.map((answer) => [answer.address, answer])).values(),
 ];

@@ -10,8 +10,8 @@ const PROGRAM = "docker-registry";
 const START_MS = 10_000;
 
 /**
- * @param within - the program and arguments that start it somewhere else, such as in the network of a container
- * @returns what ends it
+ * @param within - command prefix that starts it elsewhere, such as in a container's network
+ * @returns a function that stops it
  */
 export async function startRegistry(
   folder: string,

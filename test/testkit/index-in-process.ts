@@ -1,4 +1,4 @@
-/** A full-text index in this thread, with the searches over it: many of them start in milliseconds. */
+/** A full-text index and its searches in this thread. It starts in milliseconds. */
 import { Registry } from "prom-client";
 import type { LeafSearchService, SearchService } from "../../node/src/archive/archive.ts";
 import { SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
@@ -19,7 +19,7 @@ export interface IndexInProcess extends Disposable {
 }
 
 const openToAll = (name: string): CollectionScope => ({ name, cutoff: undefined, exclude: [] });
-/** What these tests ask does not depend on how busy the machine is. */
+/** Results must not depend on machine load. */
 const NO_DEADLINE_MS = Number.MAX_SAFE_INTEGER;
 
 export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInProcess {

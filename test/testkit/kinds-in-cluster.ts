@@ -1,4 +1,4 @@
-/** Our kinds in a test's API server: applied as users apply them, and addressed by kind. */
+/** Our CRDs in a test's API server: applied as users apply them, and addressed by kind. */
 import { readFile } from "node:fs/promises";
 import { KINDS, type KindName } from "@archivestream/crds";
 import type { ApiUser } from "./api-user.ts";
@@ -45,7 +45,7 @@ async function applyKind(admin: ApiUser, kind: KindName): Promise<KindStatus> {
       const status = body["status"] as KindStatus | undefined;
       const established = status?.conditions?.some((one) => one.type === "Established" && one.status === "True");
       const served = await admin.ask({ method: "GET", path: pathOf(kind, "default") });
-      // Another controller of the API server's lists the kind, in its own time.
+      // Another controller of the API server lists the kind, asynchronously.
       const { body: discovery } = await admin.ask({ method: "GET", path: GROUP_PATH });
       const listed = (discovery["resources"] as { name: string }[] | undefined)?.some(({ name }) => name === plural);
       return established === true && served.status === 200 && listed === true ? status : undefined;
@@ -54,7 +54,7 @@ async function applyKind(admin: ApiUser, kind: KindName): Promise<KindStatus> {
   );
 }
 
-/** Makes a namespace, where nothing is in the way. */
+/** Creates an empty namespace. */
 export async function makeNamespace(admin: ApiUser, name: string): Promise<void> {
   const body = { apiVersion: "v1", kind: "Namespace", metadata: { name } };
   const { status, body: answer } = await admin.ask({ method: "POST", path: "/api/v1/namespaces", body });

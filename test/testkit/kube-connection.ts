@@ -1,4 +1,4 @@
-/** A Kubernetes client of the operator's own making, aimed at a test's API server or at the proxy before it. */
+/** The operator's Kubernetes client, connected to a test's API server or its proxy. */
 
 import { createKubeClient, type KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";

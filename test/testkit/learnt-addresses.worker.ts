@@ -1,6 +1,6 @@
 /**
- * Tells a node of addresses that it must not call, in a network where every packet is seen. Prints as JSON where packets went and
- * what the node says of each address.
+ * Advertises forbidden addresses to a node, in a network where all packets are captured. Prints as JSON the packets'
+ * destinations and the node's status for each address.
  */
 
 import { dial } from "../../node/src/platform/outgoing/tls-dialler.ts";
@@ -17,7 +17,7 @@ const ALLOWED = "198.18.77.0/24";
 const FLIPPING = "flipping.example";
 const HIDDEN = "hidden.example";
 const LOOK = { deadlineMs: 120_000, everyMs: 1_000 };
-/** Of each kind of address one, so that the node comes to all of them soon. */
+/** One address of each kind, so that the node soon tries all of them. */
 const TOLD = [
   "127.0.0.2",
   "10.0.0.1",

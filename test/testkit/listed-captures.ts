@@ -1,6 +1,6 @@
 /**
- * An archive reduced to what the full-text indexer sees: a file with one blob of captures per line. Runs the real indexer,
- * readers and search over texts of a test's choosing; tests append lines while the indexer runs.
+ * A minimal archive for the full-text indexer: a file with one blob of captures per line. Runs the real indexer,
+ * readers and search over the test's texts; tests append lines while the indexer runs.
  */
 import { appendFile, readFile } from "node:fs/promises";
 import type { IndexSource, SourceBlob, SourceCapture, WithdrawnBlob } from "../../node/src/search/index/source.ts";
@@ -21,7 +21,7 @@ export interface ListedBlob extends SourceBlob {
   readonly captures: readonly ListedCapture[];
 }
 
-/** The blob of an earlier line is no more. */
+/** Withdraws the blob of an earlier line. */
 export interface ListedWithdrawal extends WithdrawnBlob {
   readonly captures?: never;
 }
@@ -36,7 +36,7 @@ export function listedKey(url: string): string {
   return `${hostname.split(".").toReversed().join(",")})${pathname}${search}`.toLowerCase();
 }
 
-/** Texts at which reading fails, or its thread hangs, outgrows its heap, or ends. */
+/** Texts that make reading fail, or make the thread hang, run out of memory, or exit. */
 export const POISON = {
   unreadable: "\u0000unreadable",
   endless: "\u0000endless",

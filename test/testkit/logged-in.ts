@@ -1,4 +1,4 @@
-/** A person who has logged in, as the archive's pages see him: without a browser, which takes seconds to start. */
+/** A logged-in user of the web pages, without a browser, which takes seconds to start. */
 import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 
 export interface PageAnswer {

@@ -1,8 +1,8 @@
-/** Calls to peers over plain HTTP on this machine: what is under test is what is asked and what is made of the answers. */
+/** Calls to peers over plain HTTP on loopback, for testing the requests and how responses are handled. */
 import { Agent, request } from "undici";
 import type { PeerCall, PeerCalls } from "../../node/src/federation/peers/peer-calls.ts";
 
-/** As the real calls throw it when a peer cannot be reached. */
+/** The error that real calls throw for an unreachable peer. */
 class PeerError extends Error {
   override readonly name = "PeerError";
   readonly code = "DIAL_FAILED";
@@ -22,8 +22,8 @@ function sent(body: unknown): { readonly body?: string | Uint8Array } {
 }
 
 /**
- * @param addressOf - base URL of a node id, without the path of the federation; `undefined`: it cannot be reached
- * @param authorization - who we are
+ * @param addressOf - base URL for a node id, without the federation path; `undefined`: unreachable
+ * @param authorization - identifies the caller
  */
 export function loopbackCalls(addressOf: (nodeId: string) => string | undefined, authorization: string): LoopbackCalls {
   const agent = new Agent({ keepAliveTimeout: 1_000 });

@@ -1,19 +1,19 @@
 /**
- * A way on which packets come late and get lost, for a process that `unshare --net` started. It is made in a program and not by
- * `tc netem`, which many kernels lack. Needs root, the device `/dev/net/tun` and Python, because Node cannot open such devices.
+ * A link with latency and packet loss, for a process started by `unshare --net`. It runs in user space because many
+ * kernels lack `tc netem`. Needs root, `/dev/net/tun` and Python, because Node cannot open such devices.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 
-/** Whoever calls this address comes over the link to the servers of its own network namespace. */
+/** Connections to this address cross the link and reach the servers of the caller's own network namespace. */
 export const FAR_ADDRESS = "198.18.0.2";
 const OWN_ADDRESS = "198.18.0.1/24";
 const DEVICE = "lossy";
 
 /**
- * Reads the packets to the far address and sends them back later, with both addresses exchanged: so they seem to come from there.
- * Checksums stay right, because they are sums. Prints for each second how many packets there were, and how many got lost.
+ * Reads packets for the far address and returns them after a delay, with source and destination swapped. Checksums stay
+ * valid because they are sums. Prints the numbers of total and lost packets every second.
  */
 const LINK = `
 import fcntl, heapq, os, random, select, struct, sys, time
@@ -37,7 +37,7 @@ while True:
     heapq.heappush(flying, (time.monotonic() + delay, read, swapped))
 `;
 
-/** Whether this machine lets us make such a link. */
+/** Whether such a link can be created on this machine. */
 export function canLosePackets(): boolean {
   try {
     const tun = `ip tuntap add ${DEVICE} mode tun`;
@@ -54,8 +54,8 @@ export interface LossyLink {
 }
 
 /**
- * @param delayMs - of each packet, so that an answer takes twice as long
- * @param loss - the share of the packets of each direction that never arrive
+ * @param delayMs - one-way delay; a round trip takes twice as long
+ * @param loss - fraction of packets dropped in each direction
  */
 export async function lossyLink({ delayMs, loss }: { readonly delayMs: number; readonly loss: number }) {
   const link = spawn("python3", ["-c", LINK, String(delayMs), String(loss)], { stdio: ["ignore", "pipe", "inherit"] });

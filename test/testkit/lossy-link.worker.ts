@@ -1,4 +1,4 @@
-/** Copies files between two real nodes over a link that loses this share of packets, and prints as JSON what became of them. */
+/** Copies files between two real nodes over a link with the given packet loss, and prints the results as JSON. */
 import { randomBytes } from "node:crypto";
 import { federationUrl } from "../../node/src/contract/federation-url.ts";
 import { FAULTS } from "../../node/src/federation/sync/pieces/verdict.ts";
@@ -7,13 +7,13 @@ import { freePort } from "./free-port.ts";
 import { FAR_ADDRESS, lossyLink } from "./lossy-link.ts";
 import { sampleFile, sha256Of } from "./uploads.ts";
 
-/** The larger one takes dozens of round trips, and comes by itself. */
+/** The larger one takes dozens of round trips and is not batched. */
 const FILES = [
   ...["one", "two", "three"].map((name) => sampleFile({ name, pages: 1 })),
   sampleFile({ name: "large", pages: 1, padding: randomBytes(96 * 1024) }),
 ];
 
-/** At 30 % of packets lost, once more than two minutes. */
+/** With 30% packet loss it can take more than two minutes. */
 const ENOUGH_MS = 280_000;
 
 const { packets } = await lossyLink({ delayMs: 100, loss: Number(process.argv[2]) });

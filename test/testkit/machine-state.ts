@@ -1,8 +1,8 @@
-/** What containers leave on a machine: compared before and after a cluster was there. */
+/** Host state that containers leave behind, for comparison before and after a cluster ran. */
 import { readdir, readFile } from "node:fs/promises";
 import { output } from "../run/command.mjs";
 
-/** What the kernel holds for containers, as lines: without counters, so that they can be compared. */
+/** The kernel's container state, as lines without counters, so that they can be compared. */
 export async function containersOnMachine(): Promise<ReadonlySet<string>> {
   const folder = async (path: string) => (await readdir(path).catch(() => [])).map((name) => `${path}/${name}`);
   const mounts = (await readFile("/proc/self/mountinfo", "utf8")).split("\n").map((line) => line.split(" ")[4]);

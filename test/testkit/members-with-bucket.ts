@@ -1,4 +1,4 @@
-/** The members of an archive whose files are in a bucket of a real S3 service. Each reaches it through a proxy of its own. */
+/** The members of an archive whose files are in a real S3 bucket. Each reaches it through its own proxy. */
 import { readFile, writeFile } from "node:fs/promises";
 import { Bucket } from "../../node/src/archive/s3/bucket.ts";
 import { configuredBucket } from "../../node/src/archive/s3/settings.ts";

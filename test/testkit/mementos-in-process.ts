@@ -1,4 +1,4 @@
-/** The captures of one archive and of its peers, as a node shows them, in the test's own process. */
+/** The combined captures of an archive and its peers, in the test's own process. */
 import type { ArchiveServices, CaptureSearchService } from "../../node/src/archive/archive.ts";
 import { AskedPeers } from "../../node/src/federation/captures/ask-peers.ts";
 import { createFederatedCaptures } from "../../node/src/federation/captures/federated-captures.ts";

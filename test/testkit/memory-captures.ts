@@ -1,9 +1,9 @@
-/** A capture index in memory, for tests of what reads one; also made from the lines of a CDXJ file. */
+/** An in-memory capture index for testing its readers. It can be built from a CDXJ file. */
 import type { CaptureRange, CaptureReader, StoredCapture } from "../../node/src/archive/catalog/stored-capture.ts";
 
 const BATCH = 3;
 
-/** @param onScan - told of every range that is read */
+/** @param onScan - called for every range that is read */
 export function memoryCaptures(
   captures: readonly StoredCapture[],
   onScan: (range: CaptureRange) => void = () => {},

@@ -1,4 +1,4 @@
-/** Simpler ways to make one list of the answers of several archives, to compare them with the way that searches take. */
+/** Simpler strategies for merging the results of several archives, for comparison with the real one. */
 import type { LeafSearchService } from "../../node/src/archive/archive.ts";
 import { checkAnswer } from "../../node/src/federation/search/leaf-answer.ts";
 import { wordsOf } from "../../node/src/federation/search/may-match.ts";
@@ -48,7 +48,7 @@ interface Changes {
   readonly without?: ReadonlySet<string>;
 }
 
-/** What searches do, with something changed: every hit is scored anew. */
+/** Variations of the real strategy: every hit is rescored. */
 function rescored(
   answers: Answers,
   units: number,
@@ -72,17 +72,17 @@ function rescored(
   return mergeLeaves(visible, { missing }).hits.map(({ urlkey }) => urlkey);
 }
 
-/** Adds up how common the words are without regard to copies that several archives hold. */
+/** Sums document frequencies without correcting for copies in several archives. */
 const countingCopies = ({ samples: _samples, ...stats }: StatsMessage): StatsMessage => stats;
 
-/** As if every tenth page with a word had come since an archive last counted them; which ones differs from word to word. */
+/** Simulates stale statistics: about a tenth of the pages with a word are not counted yet, varying by word. */
 function outdated({ samples, ...stats }: StatsMessage): StatsMessage {
   if (samples === undefined) return stats;
   const units = samples.units.map((unit, at) => packSample(unpackSample(unit).filter((hash) => hash % 10 !== at % 10)));
   return { ...stats, samples: { ...samples, units } };
 }
 
-/** Keys of pages, the best first. @param units - words of the question */
+/** Page keys, best first. @param units - query terms */
 const STRATEGIES: Readonly<Record<string, (answers: Answers, units: number) => readonly string[]>> = {
   "scores as each archive gave them": (answers) =>
     byPoints(
@@ -99,20 +99,20 @@ const STRATEGIES: Readonly<Record<string, (answers: Answers, units: number) => r
   "without the hits of one archive": (answers, units) => rescored(answers, units, { without: new Set(["peer-0"]) }),
 };
 
-/** How often a way gave the right list, and which share of the right pages was in it on average. */
+/** How often a strategy gave the correct list, and its mean fraction of correct pages. */
 export interface Likeness {
   readonly identical: number;
   readonly overlap: number;
 }
 
-/** Merges what archives answered to a search in the simpler ways too, and counts how often that gives the right list. */
+/** Also merges the responses to a search with the simpler strategies, and counts how often each gives the correct list. */
 export class MergeStrategies {
   readonly #right = new Map(Object.keys(STRATEGIES).map((name) => [name, { identical: 0, shares: 0 }]));
   #questions = 0;
-  /** What each archive answered last. */
+  /** The last response of each archive. */
   readonly #answers = new Map<string, SearchAnswerMessage>();
 
-  /** The same archive, overheard. */
+  /** Wraps an archive to record its responses. */
   listening(name: string, leaf: LeafSearchService): LeafSearchService {
     return {
       ...leaf,
@@ -124,7 +124,7 @@ export class MergeStrategies {
     };
   }
 
-  /** @param right - keys of the pages that one index with everything gives */
+  /** @param right - keys of the pages that a single combined index returns */
   compare(q: string, right: readonly string[]): void {
     this.#questions += 1;
     const units = wordsOf(parseQuestion(q).groups).length;
@@ -137,7 +137,7 @@ export class MergeStrategies {
     }
   }
 
-  /** By way. */
+  /** By strategy. */
   get likeness(): ReadonlyMap<string, Likeness> {
     const rows = [...this.#right].map(
       ([name, { identical, shares }]) => [name, { identical, overlap: shares / this.#questions }] as const,

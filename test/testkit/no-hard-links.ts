@@ -1,4 +1,4 @@
-/** Volumes that cannot link files: a FAT image where the kernel can mount one, and a C library whose `link` refuses. */
+/** Volumes without hard links: a FAT image where the kernel can mount one, and a C library whose `link` fails. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -32,7 +32,7 @@ export function fatVolume(bytes: number): FatVolume {
   };
 }
 
-/** What FAT, and SMB without its Unix extensions, answer. */
+/** The error of FAT, and of SMB without Unix extensions. */
 const REFUSING_LINK = `#include <errno.h>
 int link(const char *from, const char *to) { (void)from; (void)to; errno = EPERM; return -1; }
 int linkat(int a, const char *from, int b, const char *to, int flags) { return link(from, to); }

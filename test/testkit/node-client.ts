@@ -1,8 +1,8 @@
-/** HTTPS calls to a node under test with its own CA: what came back, nothing thrown for a status. */
+/** An HTTPS client for a node under test, with its CA. It does not throw for error statuses. */
 import { Agent, type Dispatcher, request } from "undici";
 
 const CONNECT_MS = 60_000;
-/** Seconds less than nodes keep an idle connection, since timers of a busy machine are late. */
+/** Several seconds below the node's idle timeout, because timers fire late on a busy machine. */
 const KEEP_ALIVE_MS = 500;
 
 export interface Answer {
@@ -34,7 +34,7 @@ export function nodeClient(
     // A hundred handshakes at once take seconds on a busy machine.
     connect: { ...tls, maxCachedSessions: 0, timeout: CONNECT_MS },
     headersTimeout: 60_000,
-    // Else a connection is kept as long as the server offers, and may be closed under a request after a pause.
+    // Otherwise a connection is kept as long as the server allows, and may be closed during a request after a pause.
     keepAliveMaxTimeout: KEEP_ALIVE_MS,
   });
   const call = async (path: string, options: CallOptions = {}): Promise<Answer> => {

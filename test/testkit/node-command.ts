@@ -1,4 +1,4 @@
-/** Runs a command of `archive-node` to its end. */
+/** Runs an `archive-node` command to completion. */
 import { execFile } from "node:child_process";
 import { resolve } from "node:path";
 import { runCommandLine } from "../../node/src/start/cli/command-line.ts";
@@ -20,7 +20,7 @@ export function runNodeCommand(...args: readonly string[]): Promise<EndedCommand
   });
 }
 
-/** The same in this process, for tests that run many: a start takes seconds of processor time. One at a time. */
+/** The same in this process, for tests that run many: starting a process takes seconds of CPU time. One at a time. */
 export async function runCommandHere(...args: readonly string[]): Promise<EndedCommand> {
   const said = { stdout: "", stderr: "" };
   const writers = (["stdout", "stderr"] as const).map((name) => {
@@ -42,7 +42,7 @@ export async function runCommandHere(...args: readonly string[]): Promise<EndedC
   }
 }
 
-/** What a command with `--json` prints. @throws {Error} with its standard error when it does not end with 0 */
+/** The output of a command with `--json`. @throws {Error} with its standard error if the exit code is not 0 */
 export async function nodeCommandJson<T>(...args: readonly string[]): Promise<T> {
   const { exitCode, stdout, stderr } = await runNodeCommand(...args, "--json");
   if (exitCode !== 0) throw new Error(`archive-node ${args.join(" ")} ended with ${exitCode}: ${stderr}`);

@@ -1,4 +1,4 @@
-/** A node with a configuration file and an admin port, as in a pod: folders, keys, and the operator's way in. */
+/** A node with a configuration file and an admin port, as in a pod: folders, keys, and the operator's credentials. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../node/src/contract/admin-api.ts";
@@ -14,7 +14,7 @@ const SERVER_NAME = "archive-0.archive.default.svc";
 export interface ConfiguredNode extends AsyncDisposable {
   /** For `--config`. */
   readonly configFile: string;
-  /** What the admin port says; the node must run. */
+  /** The status from the admin port; the node must be running. */
   readonly status: () => Promise<AdminStatus>;
 }
 

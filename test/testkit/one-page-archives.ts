@@ -1,4 +1,4 @@
-/** Archives of one page each, for tests of who is asked and what becomes of it. */
+/** Archives of one page each, for testing which peers are queried and with what outcome. */
 import type { ArchiveServices, FederatedAnswer } from "../../node/src/archive/archive.ts";
 import type { SearchAnswerMessage } from "../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../node/src/search/query/ranking.ts";
@@ -41,7 +41,7 @@ export const failing =
   async () => {
     throw error;
   };
-/** The index of the node that is asked. */
+/** The index of the queried node. */
 export const own: Pick<ArchiveServices, "search" | "leaf"> = {
   search: {
     search: async () => ({
@@ -56,6 +56,6 @@ export const own: Pick<ArchiveServices, "search" | "leaf"> = {
   leaf: { ask: async () => answerWith("own"), profile: () => Promise.reject(new Error("nobody asks for it")) },
 };
 
-/** What became of each peer. */
+/** The status of each peer. */
 export const statuses = ({ peers }: FederatedAnswer) =>
   Object.fromEntries(peers.map((peer) => [peer.node_id, peer.status]));

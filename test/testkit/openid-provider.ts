@@ -1,11 +1,11 @@
-/** A real OpenID provider on this machine. Anybody can log in there, with any password. */
+/** A real OpenID provider on this machine. It accepts any account and password. */
 import type { Server } from "node:http";
 import { Provider } from "oidc-provider";
 import { freePort } from "./free-port.ts";
 
 export interface OpenIdProvider extends AsyncDisposable {
   readonly issuer: string;
-  /** Begins to answer, for an archive whose pages are there. */
+  /** Starts serving, for an archive at this address. */
   readonly open: (archiveUrl: string) => Promise<void>;
 }
 

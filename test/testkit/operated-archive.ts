@@ -1,4 +1,7 @@
-/** An archive of real processes with admin ports, for tests that play the operator: they push federation documents and read the status. */
+/**
+ * An archive of real processes with admin ports, for tests that act as the operator: they push federation documents and
+ * read the status.
+ */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ADMIN_CLIENT_NAME, ADMIN_PATHS, type AdminStatus } from "../../node/src/contract/admin-api.ts";

@@ -1,4 +1,4 @@
-/** What an operator needs of a test's API server: our kinds, exactly the rights that the chart ships, and a namespace to live in. */
+/** Prepares a test's API server for an operator: our CRDs, exactly the chart's permissions, and its own namespace. */
 import { readFile } from "node:fs/promises";
 import type { ArchiveNode, ArchiveNodeSpec } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
@@ -13,7 +13,7 @@ const CHART = new URL("../../charts/archive-operator/", import.meta.url);
 export const OPERATOR_USER = "archive-operator-under-test";
 export const OPERATOR_NAMESPACE = "archive-system";
 
-/** An operator's account, the namespace it lives in, and those it acts in. */
+/** An operator's account, its own namespace, and those it watches. */
 export interface Installation {
   readonly user: string;
   readonly namespace: string;
@@ -21,7 +21,7 @@ export interface Installation {
   readonly watchNamespaces: readonly string[];
 }
 
-/** The one operator of a server that is started for a test. */
+/** The only operator on a test's dedicated server. */
 export const ALONE: Installation = { user: OPERATOR_USER, namespace: OPERATOR_NAMESPACE, watchNamespaces: [] };
 
 const CLUSTER_SCOPED: Readonly<Record<string, readonly [group: string, version: string, plural: string]>> = {
@@ -62,7 +62,7 @@ export async function put(client: KubeClient, object: KubeObject, signal: AbortS
   );
 }
 
-/** The rights of the chart, as shipped. */
+/** The RBAC rules of the chart, as shipped. */
 export async function shippedRules(): Promise<readonly PolicyRule[]> {
   return parse(await readFile(new URL("files/rules.yaml", CHART), "utf8")) as readonly PolicyRule[];
 }
@@ -76,13 +76,13 @@ export async function ownNamespaceRules(): Promise<readonly PolicyRule[]> {
 
 const OUR_KINDS = ["archivenodes", "federationpeers", "syncpolicies"] as const;
 
-/** Installs one of our kinds as shipped, or brings it back; safe to repeat. */
+/** Installs or restores one of our CRDs as shipped; idempotent. */
 export async function putKind(client: KubeClient, plural: (typeof OUR_KINDS)[number], signal: AbortSignal) {
   const text = await readFile(new URL(`files/crds/${plural}.yaml`, CHART), "utf8");
   for (const document of parseAllDocuments(text)) await put(client, document.toJS() as KubeObject, signal);
 }
 
-/** Installs all of our kinds and waits until they are served; safe to repeat. */
+/** Installs all our CRDs and waits until they are served; idempotent. */
 export async function putKinds(client: KubeClient, signal: AbortSignal): Promise<void> {
   for (const plural of OUR_KINDS) await putKind(client, plural, signal);
   const served = async () => {
@@ -92,7 +92,7 @@ export async function putKinds(client: KubeClient, signal: AbortSignal): Promise
   await waitUntil("the kinds to be served", served, { deadlineMs: 30_000, signal });
 }
 
-/** Gives the operator exactly these rights, and a namespace to live in; safe to repeat. */
+/** Gives the operator exactly these permissions, and its own namespace; idempotent. */
 export async function grantRights(
   client: KubeClient,
   shipped: readonly PolicyRule[],
@@ -109,7 +109,7 @@ export async function grantRights(
   await grantHome(client, namespace, signal, user);
 }
 
-/** Makes a namespace in which the operator may be installed. */
+/** Creates a namespace in which the operator can be installed. */
 export async function grantHome(
   client: KubeClient,
   namespace: string,
@@ -135,7 +135,7 @@ function boundTo(kind: "Role" | "ClusterRole", user: string): object {
 }
 
 export function newNode(namespace: string, name: string, spec: ArchiveNodeSpec = {}): ArchiveNode {
-  // The API server fills in what a stored object has.
+  // The API server adds the remaining fields.
   return {
     apiVersion: "archivestream.io/v1alpha1",
     kind: "ArchiveNode",

@@ -1,4 +1,4 @@
-/** What an operator has looked at, and whether it has anything to do: how tests know that nothing more will come. */
+/** Tracks an operator's reconciles and queues, so that tests know when it is idle. */
 import { LABELS } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { Log } from "@archivestream/kube-runtime/runtime/log.ts";
@@ -6,18 +6,18 @@ import { CONFIG_MAPS } from "./kube-connection.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const DEADLINE_MS = 60_000;
-/** Longer than the operator puts off any write that belongs to a change. */
+/** Longer than the operator defers any write that a change causes. */
 const PUT_OFF_MS = 3_000;
 
 /** An operator that a test can wait for. */
 export interface Followed {
-  /** Waits until the operator has heard of all that happened before, and has nothing to do. What it put off can still come. */
+  /** Waits until the operator has seen all earlier changes and is idle. Deferred work may still follow. */
   idle(): Promise<void>;
-  /** Makes it do now what it put off for up to `ms`. */
+  /** Runs the work that it deferred by up to `ms`. */
   skip(ms: number): void;
 }
 
-/** The log of an operator, which tells the name of each ArchiveNode that was looked at, whether that exists or not. */
+/** An operator logger that reports the name of each reconciled ArchiveNode, whether or not it exists. */
 export function tellingLooks(log: Log, looked: (name: string) => void): Log {
   return {
     error: (data, text) => log.error(data, text),
@@ -34,14 +34,14 @@ export interface LookedAt {
   readonly admin: KubeClient;
   /** One that the operator watches. */
   readonly namespace: string;
-  /** Names that {@link tellingLooks} told. */
+  /** Names that {@link tellingLooks} reported. */
   readonly looks: ReadonlySet<string>;
   readonly metrics: () => Promise<string>;
 }
 
 /** Waits until the operator has seen a change that is made now, and its queues are empty. */
 export async function untilIdle({ admin, namespace, looks, metrics }: LookedAt): Promise<void> {
-  // A child of an ArchiveNode that is not there: the operator looks for that, finds nothing, and writes nothing.
+  // A child of a missing ArchiveNode: the operator reconciles that name, finds nothing, and writes nothing.
   const name = `marker-${crypto.randomUUID().slice(0, 8)}`;
   const metadata = { namespace, name, labels: { [LABELS.node]: name } };
   const signal = AbortSignal.timeout(DEADLINE_MS);
@@ -52,7 +52,7 @@ export async function untilIdle({ admin, namespace, looks, metrics }: LookedAt):
   await waitUntil("the operator to have nothing to do", async () => !(await hasWork()), wait);
 }
 
-/** Waits until the operators have done all they want to do. @returns the number of writes so far */
+/** Waits until the operators have no more work. @returns the number of writes so far */
 export async function untilQuiet(operators: readonly Followed[], countWrites: () => Promise<number>): Promise<number> {
   const areIdle = () => Promise.all(operators.map((operator) => operator.idle()));
   await areIdle();

@@ -1,6 +1,6 @@
 /**
- * Starts the operator as a process of its own as it runs in a pod: by a service account, with the flags of its image.
- * Reads what it says about itself on its metrics port.
+ * Starts the operator as a separate process, as in a pod: with a service account and the flags of its image. Reads its
+ * metrics port.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,6 +1,6 @@
 /**
- * The operator as a process of its own whose pods answer on another port: settings by environment, as in a cluster. A process
- * that started it with an IPC channel skips time with `{ skipMs }`, and is told of every ArchiveNode that was looked at.
+ * The operator as a separate process whose pods listen on another port, configured by environment as in a cluster. A
+ * parent with an IPC channel can skip time with `{ skipMs }`, and is notified of every reconciled ArchiveNode.
  */
 
 import { checkConfig } from "../../operator/src/config/config.ts";

@@ -1,10 +1,10 @@
-/** Kinds of others that a cluster may have or not, without their schemas: the Prometheus operator's, and cert-manager's. */
+/** Optional third-party CRDs, without their schemas: those of the Prometheus operator and of cert-manager. */
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { put } from "./operator-installation.ts";
 import { waitUntil } from "./wait-until.ts";
 
-/** An operator looks about once a minute whether a kind that was missing is there. */
+/** An operator checks about once a minute whether a missing kind has been installed. */
 export const KIND_LOOK_MS = 70_000;
 const SERVED = { deadlineMs: 60_000 };
 
@@ -42,10 +42,10 @@ interface KindDefinition extends KubeObject {
   };
 }
 
-/** Installs kinds and waits until the API server serves them; safe to repeat. */
+/** Installs CRDs and waits until the API server serves them; idempotent. */
 export async function installKinds(client: KubeClient, signal: AbortSignal, ...kinds: readonly KubeObject[]) {
   for (const kind of kinds) {
-    // A busy API server may close the connection without an answer.
+    // A busy API server may close the connection without a response.
     const isInstalled = () => put(client, kind, signal).then(() => true);
     await waitUntil(`${kind.metadata.name} to be installed`, isInstalled, SERVED);
   }

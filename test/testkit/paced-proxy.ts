@@ -1,20 +1,20 @@
-/** Stands between two nodes and lets the bytes of one direction through no faster than the test says. */
+/** A TCP proxy between two nodes that throttles one direction. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
 export interface PacedProxy extends AsyncDisposable {
   readonly port: number;
-  /** Connections that are open and carried more than so many bytes towards whoever connected. */
+  /** Open connections that carried more than the given number of bytes to the client. */
   readonly carrying: (moreThanBytes: number) => number;
-  /** Bytes of all connections towards whoever connected. */
+  /** Total bytes sent to clients. */
   readonly carried: () => number;
-  /** From the next bytes on, for each connection. */
+  /** Applies to each connection, from its next bytes on. */
   readonly pace: (bytesPerSecond: number) => void;
-  /** Breaks all connections that are open. */
+  /** Aborts all open connections. */
   readonly cut: () => void;
 }
 
-/** @param targetPort - asked at each connection; of 127.0.0.1 */
+/** @param targetPort - called for each connection; a port of 127.0.0.1 */
 export async function pacedProxy(targetPort: () => number, bytesPerSecond: number): Promise<PacedProxy> {
   let rate = bytesPerSecond;
   let carried = 0;

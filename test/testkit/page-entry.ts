@@ -1,4 +1,4 @@
-/** A page as the writer of an index in the test's own process takes it. */
+/** A page as input for an index writer in the test's own process. */
 import { surt } from "../../node/src/archive/captures/surt.ts";
 import { makeDocument } from "../../node/src/search/index/document.ts";
 import type { BatchEntry } from "../../node/src/search/index/index-writer.ts";

@@ -1,6 +1,6 @@
 /**
- * What the end-to-end tests of peering have beside the demo's story: an archive of another team in a namespace of its own, questions
- * that do not stop, and an archive with a certificate.
+ * Helpers for the end-to-end peering tests, in addition to the demo: another team's archive in its own namespace,
+ * continuous searches, and an archive with a certificate.
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -14,7 +14,7 @@ import { type E2eCluster, kubectl } from "./e2e-cluster.ts";
 
 const API = "archivestream.io/v1alpha1";
 const FEDERATION_PORT = 8443;
-/** So much that a busy machine does not make an answer late. */
+/** Long enough that a busy machine does not cause a timeout. */
 const PATIENT_MS = 10_000;
 const PAUSE_MS = 50;
 const YEARS_DAYS = 900;
@@ -30,7 +30,7 @@ export const federationPeer = (namespace: string, name: string, spec: object) =>
   spec,
 });
 
-/** An archive that looks for others. It has nothing to find, so that nobody sends it questions. */
+/** An archive that discovers peers. It is empty, so no peer queries it. */
 export async function applyBranch(cluster: E2eCluster, namespace: string, name: string): Promise<void> {
   await provideNamespace(cluster, namespace);
   const spec = { capabilities: ["store"], storage: { size: "1Gi" }, discovery: { mode: "Propose" } };
@@ -42,7 +42,7 @@ interface Place {
   readonly name: string;
 }
 
-/** How one archive writes down another one of the same cluster whose team it only knows. */
+/** A peer entry for an archive of another team in the same cluster. */
 export async function peerAt(cluster: E2eCluster, { namespace, name }: Place) {
   const path = "jsonpath={.status.nodeID}";
   const nodeID = await kubectl(cluster, ["-n", namespace, "get", "archivenode", name, "-o", path]);
@@ -50,19 +50,20 @@ export async function peerAt(cluster: E2eCluster, { namespace, name }: Place) {
 }
 
 export interface Questions extends AsyncDisposable {
-  /** Node ids of peers that have answered. */
+  /** Node ids of peers that have responded. */
   readonly answered: ReadonlySet<string>;
-  /** Answers that a peer did not take part in, and why. */
+  /** Searches in which a peer did not take part, with the reason. */
   readonly failures: readonly string[];
 }
 
-/** Asks an archive one question after the other. @param url - of its web port */
+/** Searches an archive continuously. @param url - of its web port */
 export function questionsTo(url: string, token: string): Questions {
   const stopping = new AbortController();
   const answered = new Set<string>();
   const failures: string[] = [];
   const ask = async (at: number) => {
-    // The manual of PostgreSQL, of which each archive has a part, speaks of tables on most pages. The other word makes each question new.
+    // Each archive has a part of the PostgreSQL manual, most of whose pages mention tables. The other word makes each
+    // query unique.
     const question = `${url}/api/v1/search?q=table%20-question${at}&timeout_ms=${PATIENT_MS}`;
     const answer = await fetch(question, { headers: { authorization: `Bearer ${token}` } });
     if (answer.status !== 200) throw new Error(`status ${answer.status}`);
@@ -87,7 +88,7 @@ export function questionsTo(url: string, token: string): Questions {
   };
 }
 
-/** An archive outside the cluster whose certificate is of an authority. @param seed - address that it is told */
+/** An archive outside the cluster with a CA-issued certificate. @param seed - its seed address */
 export async function startCertified(
   dataDir: string,
   authority: TestAuthority,

@@ -1,4 +1,4 @@
-/** Caches of what the stand-in for kubelet and node program reads, kept by watches: looking again and again costs no request. */
+/** Watch-based caches for the simulator of kubelet and node program, so that its polling causes no requests. */
 
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
@@ -41,7 +41,7 @@ export function startPodCaches({ client, namespaces, labelSelector }: PodCacheOp
   const cachesOf = (kind: string) =>
     reflectors.filter(({ resource }) => resource.kind === kind).map(({ cache }) => cache);
   return {
-    // Each reflector keeps objects of the kind that is asked for.
+    // Each reflector holds objects of the requested kind.
     reader: {
       list: <T extends KubeObject>(kind: string) => {
         const objects: readonly KubeObject[] = cachesOf(kind).flatMap((cache) => cache.list());

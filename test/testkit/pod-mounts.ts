@@ -1,4 +1,4 @@
-/** What the stand-in for kubelet and node program reads: claims, pods, and the Secrets and ConfigMaps a pod mounts. */
+/** What the simulator of kubelet and node program reads: claims, pods, and the Secrets and ConfigMaps that a pod mounts. */
 import { createHash } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -15,15 +15,15 @@ interface DataObject extends KubeObject {
   readonly data?: Readonly<Record<string, string>>;
 }
 
-/** What one pod has taken so far. */
+/** What one pod has loaded so far. */
 export interface PodState {
   readonly status: AdminStatus;
   readonly context: SecureContext;
-  /** The one that `status.federation` tells of. */
+  /** The one that `status.federation` reports. */
   readonly federation: FederationDocument;
 }
 
-/** Reads of the stand-in. An object that did not change is the same one at every read. */
+/** The simulator's reads. An unchanged object has the same identity at every read. */
 export interface StandInReader {
   list<T extends KubeObject>(kind: string): readonly T[];
   get<T extends KubeObject>(kind: string, key: ObjectKey): T | undefined;
@@ -81,7 +81,7 @@ export function mounted({ keys, adminTls, trust, config, federation }: Mounts): 
   };
 }
 
-/** The pod with what it mounts now. A document that was pushed is not undone by a mount that lags. */
+/** The pod with its current mounts. A stale mount does not replace a pushed document. */
 export function remounted(before: PodState | undefined, mounted: PodState): PodState {
   if (before === undefined) return mounted;
   const trust = before.status.trust.sequence > mounted.status.trust.sequence ? before : mounted;
@@ -93,7 +93,7 @@ export function remounted(before: PodState | undefined, mounted: PodState): PodS
   };
 }
 
-/** The pod with a document that was pushed; undefined when it has one as new. */
+/** The pod with a pushed document; undefined if its own is at least as new. */
 export function taking(before: PodState, name: "trust" | "federation", text: string): PodState | undefined {
   const document = JSON.parse(text) as FederationDocument;
   const { sequence, digest } = document;

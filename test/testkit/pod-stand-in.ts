@@ -1,9 +1,9 @@
 /**
- * Plays the kubelet and the node program for tests without machines: binds claims, marks pods ready, and answers the
- * admin port for each of them over mutual TLS with the very Secrets that the pods would have mounted.
+ * Simulates the kubelet and the node program for tests without machines: binds claims, marks pods ready, and serves
+ * each pod's admin port over mutual TLS with the Secrets that the pod would mount.
  *
- * One server stands for all pods; the TLS server name tells which one is meant. Documents arrive by PUT, or are read
- * from Secret and ConfigMap as a kubelet would deliver them.
+ * One server handles all pods; the TLS server name selects the pod. Documents arrive by PUT, or are read from the
+ * Secret and ConfigMap as a kubelet would deliver them.
  */
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -58,13 +58,13 @@ type Report = AdminPeers | AdminPolicies | AdminDiscoveries;
 export interface PodStandInOptions {
   readonly client: KubeClient;
   readonly signal: AbortSignal;
-  /** Pods and claims worked at the same time; default 1. */
+  /** Pods and claims processed concurrently; default 1. */
   readonly concurrency?: number;
-  /** Look at the mounts of running pods again, as a kubelet does; default true. Without it, documents come by PUT only. */
+  /** Refresh the mounts of running pods, as a kubelet does; default true. Without it, documents arrive only by PUT. */
   readonly remount?: boolean;
   /** Where claims, pods and what they mount are read. */
   readonly reader: StandInReader;
-  /** Every pod gets this address of loopback, since all of them are one server; default `127.0.0.1`. */
+  /** The loopback address of every pod, since all share one server; default `127.0.0.1`. */
   readonly address?: string | undefined;
 }
 
@@ -87,44 +87,44 @@ export class PodStandIn {
   readonly #pods = new Map<string, PodState>();
   /** What each pod read last, by server name. */
   readonly #mounts = new Map<string, Mounts>();
-  /** Size of the volume that a claim was given, by UID: the volume controller takes its time, and a cache too. */
+  /** Size of each claim's volume, by UID: the volume controller and the cache both lag. */
   readonly #volumes = new Map<string, string>();
   /** UIDs of the pods that were marked ready. */
   readonly #started = new Set<string>();
-  /** UIDs of the pods that no machine can run. */
+  /** UIDs of the unschedulable pods. */
   readonly #refused = new Set<string>();
-  /** Pods and claims that stay as they are, by `namespace/name`; such a pod takes no document either. */
+  /** Frozen pods and claims, by `namespace/name`; such a pod also accepts no document. */
   readonly held = new Set<string>();
-  /** Images that no registry has. */
+  /** Images that cannot be pulled. */
   readonly missingImages = new Set<string>();
-  /** Admin calls answered, by method and path. */
+  /** Admin requests served, by method and path. */
   readonly calls = new Map<string, number>();
-  /** Of them, those that said that nothing is new since the answer before. */
+  /** Those of them that got a "not modified" response. */
   readonly unchanged = new Map<string, number>();
   /**
-   * What every pod reports beside its status, or makes of its federation document, by path of {@link ADMIN_PATHS}; a path
-   * without an entry answers 404.
+   * Additional reports of every pod, constant or derived from its federation document, by path of {@link ADMIN_PATHS};
+   * a path without an entry returns 404.
    */
   readonly reports = new Map<string, Report | ((document: FederationDocument) => Report)>();
-  /** What every pod says of its backups. */
+  /** The backup status of every pod. */
   backup: AdminBackup | undefined;
-  /** What every pod says of the bucket that holds its files. */
+  /** The object store status of every pod. */
   objectStore: AdminStatus["objectStore"];
-  /** What every pod says of Redis. */
+  /** The Redis status of every pod. */
   redis: AdminStatus["redis"];
   /** How many files every read replica has yet to copy. */
   behind = 0;
-  /** What single pods say beside or instead of the usual, by pod name; may depend on the federation document that the pod has. */
+  /** Status overrides by pod name; they may depend on the pod's federation document. */
   readonly overrides = new Map<string, (document: FederationDocument) => Partial<AdminStatus>>();
-  /** Pods for which the scheduler finds no machine when they are made, by `namespace/name`. */
+  /** Pods that are unschedulable when they are created, by `namespace/name`. */
   readonly unschedulable = new Set<string>();
-  /** Pods on a machine that does not respond, by `namespace/name`: they neither answer nor end. */
+  /** Pods on an unreachable machine, by `namespace/name`: they neither respond nor terminate. */
   readonly unreachable = new Set<string>();
-  /** How far every pod is with telling its peers that it leaves. */
+  /** Every pod's progress in announcing its departure to its peers. */
   departure: AdminDeparture = { peers: 0, told: 0 };
   /** Server names of the pods that were dialled. */
   readonly dialled = new Set<string>();
-  /** Questions for the status answered, by the server name of the pod. */
+  /** Status requests served, by the server name of the pod. */
   readonly statusCalls = new Map<string, number>();
 
   constructor(options: PodStandInOptions) {
@@ -138,7 +138,7 @@ export class PodStandIn {
       {
         minVersion: "TLSv1.3",
         requestCert: true,
-        rejectUnauthorized: false, // decided per request: each pod has its own idea of the CA
+        rejectUnauthorized: false, // decided per request: pods may trust different CAs
         SNICallback: (name, done) => {
           const state = this.#pods.get(name);
           this.dialled.add(name);
@@ -164,7 +164,7 @@ export class PodStandIn {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  /** Brings every claim and pod as far as it can get; safe to repeat. @returns how many pods are ready */
+  /** Advances every claim and pod as far as possible; idempotent. @returns the number of ready pods */
   async step(): Promise<number> {
     await this.#forEach(this.#reader.list<ClaimObject>("PersistentVolumeClaim"), (claim) => this.#bind(claim));
     const pods = this.#reader.list<PodObject>("Pod").filter((pod) => !this.unreachable.has(keyText(keyOf(pod))));
@@ -269,7 +269,7 @@ export class PodStandIn {
     this.#refused.add(uid);
   }
 
-  /** As the scheduler does when no machine has the labels that a pod asks for. Here none has any. */
+  /** As the scheduler does when no machine has the labels that a pod requires. Here machines have no labels. */
   async #refuseToSchedule(pod: PodObject): Promise<void> {
     const { uid = "" } = pod.metadata;
     if (this.#refused.has(uid)) return;
@@ -279,10 +279,10 @@ export class PodStandIn {
     this.#refused.add(uid);
   }
 
-  /** Confirms that the pod has ended, which nobody else does without a kubelet. */
+  /** Confirms that the pod has terminated, which only a kubelet would do. */
   async #end(pod: PodObject): Promise<void> {
     const { namespace = "", name, uid = "", deletionGracePeriodSeconds, finalizers = [] } = pod.metadata;
-    // One that a finalizer holds stays, and would count as ready.
+    // A pod held by a finalizer remains, and would count as ready.
     if (finalizers.length > 0 && this.#started.delete(uid))
       await this.#patchStatus(RESOURCES.Pod, pod, { conditions: conditions("False") });
     if (deletionGracePeriodSeconds === 0) return;
@@ -327,7 +327,7 @@ export class PodStandIn {
     else send(response, 404, {});
   }
 
-  /** What a pod says beside what it has taken. */
+  /** The part of a pod's status that does not depend on what it has loaded. */
   #saidBy(server: string, { federation }: PodState): object {
     const { backup, objectStore, redis, behind } = this;
     const [pod = ""] = server.split(".");

@@ -1,4 +1,4 @@
-/** One test's place on a shared API server: a fresh namespace, a proxy that can break things, a way past it. */
+/** One test's setup on a shared API server: a fresh namespace, a fault-injecting proxy, and a client that bypasses it. */
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { WriteFence } from "@archivestream/kube-runtime/client/write-fence.ts";
@@ -14,17 +14,17 @@ export interface ConfigMap extends KubeObject {
 
 export interface ProxiedNamespace extends AsyncDisposable {
   readonly namespace: string;
-  /** What the tested code talks through. */
+  /** The proxy that the code under test uses. */
   readonly proxy: ApiServerProxy;
   readonly client: KubeClient;
-  /** Past that proxy, so that a test's own requests are neither broken nor counted. */
+  /** Bypasses that proxy, so that the test's own requests are neither disturbed nor counted. */
   readonly past: KubeClient;
-  /** Ends every request of the test after two minutes. */
+  /** Aborts every request of the test after two minutes. */
   readonly signal: AbortSignal;
-  /** Another proxy and client, as of another process. */
+  /** Another proxy and client, to simulate another process. */
   another(fence?: WriteFence): Promise<{ readonly proxy: ApiServerProxy; readonly client: KubeClient }>;
   configMap(name: string): Promise<ConfigMap | undefined>;
-  /** Merges into a ConfigMap as somebody else, past the proxy. */
+  /** Patches a ConfigMap as another client, bypassing the proxy. */
   edit(name: string, patch: object): Promise<ConfigMap>;
 }
 
@@ -61,7 +61,7 @@ export async function proxiedNamespace(server: ApiServer, fence?: WriteFence): P
   };
 }
 
-/** In someone else's cluster nothing must stay. A failure is no test's: it would hide why that one failed. */
+/** Leave nothing behind in an existing cluster. Errors are ignored: they would hide the test's own failure. */
 async function removeNamespace(client: KubeClient, { name, uid = "" }: KubeObject["metadata"]): Promise<void> {
   const signal = AbortSignal.timeout(REMOVAL_MS);
   await client.delete({ resource: NAMESPACES, key: { namespace: "", name } }, { uid }, signal).catch(() => undefined);

@@ -1,4 +1,4 @@
-/** Archives of the test's own process that copy from each other, and servers in the place of a peer that do as the test wants. */
+/** In-process archives that sync with each other, and scripted servers that act as peers. */
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -29,7 +29,7 @@ const SELF = "b".repeat(64);
 export const DEADLINE_MS = 60_000;
 const POLICY: PolicyEntry = { name: "copies", intervalSeconds: 1 };
 
-/** Of a node id, the same for everybody in the process. */
+/** The service key of a node id, the same throughout the process. */
 export function serviceKeyOf(nodeId: string): KeyPairKeyObjectResult {
   const keys = serviceKeys.get(nodeId) ?? generateKeyPairSync("ed25519");
   serviceKeys.set(nodeId, keys);
@@ -39,7 +39,7 @@ const serviceKeys = new Map<string, KeyPairKeyObjectResult>();
 
 const ended: (() => Promise<unknown>)[] = [];
 
-/** Ends everything that was started, last first. */
+/** Stops everything that was started, in reverse order. */
 export async function endAll(): Promise<void> {
   for (const end of ended.splice(0).reverse()) await end();
 }
@@ -101,30 +101,30 @@ export interface Puller {
   readonly config: NodeConfig;
   readonly dir: string;
   readonly registry: Registry;
-  /** Ends the component and begins another one on the same folder. */
+  /** Restarts the component on the same folder. */
   readonly again: () => Promise<Puller>;
 }
 
 export interface PullerOptions extends ArchiveOptions {
   readonly address: (nodeId: string) => string | undefined;
   readonly nodeId?: string;
-  /** By this, peers tell it from others; absent: its id. */
+  /** Identifies it to peers; absent: its id. */
   readonly session?: string;
   /** Node ids; absent: one. */
   readonly peers?: readonly string[];
   readonly policies?: readonly PolicyEntry[];
   /** Of the node, whatever its policies say; absent: none. */
   readonly speeds?: FederationDocument["limits"];
-  /** Policies that are only tried. */
+  /** Dry-run policies. */
   readonly dryRuns?: readonly PolicyEntry[];
-  /** Policies whose peers are told of new files. */
+  /** Policies whose peers are notified of new files. */
   readonly announcements?: readonly PolicyEntry[];
   readonly collections?: NodeConfig["collections"];
-  /** Done when the archive runs and copying has not begun. */
+  /** Runs after the archive has started and before syncing begins. */
   readonly beforeSync?: (archive: Archive) => Promise<void>;
   readonly scrubPace?: ScrubPace;
   readonly auditPace?: AuditPace;
-  /** Absent: all nodes answer, have the same room, and nothing in common. */
+  /** Absent: all nodes respond, have equal free space, and have nothing in common. */
   readonly sites?: CopySites;
 }
 
@@ -140,7 +140,7 @@ export async function puller(options: PullerOptions): Promise<Puller> {
 }
 
 async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof archiveWith>>): Promise<Puller> {
-  // Each of several is another caller, because one has only so many answers at once.
+  // Each is a different caller, because concurrent responses are limited per caller.
   const calls = loopbackCalls(
     options.address,
     `${CALLERS.trusted.authorization}${options.session ?? options.nodeId ?? ""}`,
@@ -190,7 +190,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
   return { sync, calls, archive: held.archive, config: held.config, dir: held.dir, registry, again };
 }
 
-/** Lets peers call an archive that copies files itself. @returns its address, and how many bytes peers read there */
+/** Serves a syncing archive to peers. @returns its address, and how many bytes peers read from it */
 export async function reachable({ archive, config, sync }: Puller) {
   let bytes = 0;
   const count = (more: number): void => {
@@ -220,7 +220,7 @@ export async function line({ sync }: Puller, fits: (line: PolicyLine) => boolean
 }
 export const missingFor = (reason: string) => (one: PolicyLine) => one.missing[0]?.reason === reason;
 
-/** A peer that answers as the test wants. */
+/** A peer with scripted responses. */
 export async function engineered(answer: (path: string, response: ServerResponse, range: string | undefined) => void) {
   const server: Server = createServer((request, response) => {
     const path = (request.url ?? "").replace("/api/v1/federation", "");
@@ -238,7 +238,7 @@ export function json(response: ServerResponse, value: unknown): void {
   response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(value));
 }
 
-/** Lists one file of a Public collection, whatever it then sends. */
+/** Lists one file of a Public collection, regardless of what it then sends. */
 export function listing(
   hash: string,
   size: number,

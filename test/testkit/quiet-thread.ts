@@ -1,4 +1,4 @@
-/** What the indexer's thread knows of itself while nothing goes wrong, and for tests whose files have pages alone. */
+/** The indexer thread's context without failures, for tests whose files contain only pages. */
 
 /** A PDF among the pages would be a mistake of the test. */
 const readDocument = () => Promise.reject(new Error("no document was expected"));

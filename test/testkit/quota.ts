@@ -1,4 +1,7 @@
-/** Quotas, and when they are in force: the status is a controller's, and the API server refuses by a cache that lags behind it. */
+/**
+ * Sets quotas and waits until they apply: a controller writes their status, and the API server enforces them from a
+ * lagging cache.
+ */
 
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
@@ -23,12 +26,12 @@ interface Quota extends KubeObject {
 }
 
 export interface SetQuota {
-  /** When it came into force. */
+  /** When it took effect. */
   readonly used: Amounts;
   remove(): Promise<void>;
 }
 
-/** Makes or changes a quota, and waits until its controller counts with it. */
+/** Creates or changes a quota, and waits until its controller has processed it. */
 export async function setQuota(
   client: KubeClient,
   { hard, ...key }: ObjectKey & { readonly hard: Amounts },

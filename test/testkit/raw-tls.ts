@@ -1,4 +1,4 @@
-/** Bytes over TLS as a careless or hostile client sends them, which no HTTP library would. */
+/** A raw TLS connection, for sending malformed requests that no HTTP library would send. */
 import { connect, type TLSSocket } from "node:tls";
 
 export interface RawConnection extends Disposable {
@@ -25,7 +25,7 @@ export async function rawTls(url: string, ca: string): Promise<RawConnection> {
   return { socket, received: () => text, closed, [Symbol.dispose]: () => void socket.destroy() };
 }
 
-/** Status and parsed body of the one HTTP answer in `received`. */
+/** Status and parsed body of the single HTTP response in `received`. */
 export function parseAnswer(received: string): { readonly status: number; readonly json: unknown } {
   const [head = "", body = ""] = received.split("\r\n\r\n", 2);
   const json: unknown = body.startsWith("{") ? JSON.parse(body) : undefined;

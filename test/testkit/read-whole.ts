@@ -1,4 +1,4 @@
-/** Reads a file as the archive does: its index, and then each record again by the place that the index gives. */
+/** Reads a file as the archive does: indexes it, then reads each record at its indexed offset. */
 import { readCaptures } from "../../node/src/archive/captures/read-captures.ts";
 import { memorySource } from "../../node/src/archive/warc/byte-source.ts";
 import { openPayload } from "../../node/src/archive/warc/payload.ts";

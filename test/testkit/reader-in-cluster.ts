@@ -1,12 +1,12 @@
 /**
- * A pod that reads from an address in the cluster without pause, each time over a new connection, and remembers what failed. So it
- * notices whatever a Service does while pods come and go.
+ * A pod that continuously reads from an address in the cluster, each time over a new connection, and records failures.
+ * It detects Service disruptions while pods are replaced.
  */
 import { type E2eCluster, kubectl } from "./e2e-cluster.ts";
 
 export interface ReadsSoFar {
   readonly answered: number;
-  /** What went wrong, the first few. */
+  /** The first few failures. */
   readonly failures: readonly string[];
 }
 
@@ -15,11 +15,11 @@ export interface ClusterReader {
 }
 
 const PAUSE_MS = 100;
-/** More than the 12 seconds that a read replica waits for a primary that vanished without a word, before it answers by itself. */
+/** More than the 12 seconds that a read replica waits for an unresponsive primary before it serves the request itself. */
 const DEADLINE_MS = 20_000;
 const MOST_FAILURES = 20;
 
-/** Runs in the pod; prints a line for every few answers and one for each failure. */
+/** Runs in the pod; prints a line for every few responses and one for each failure. */
 const PROGRAM = `
 const { get } = require("node:http");
 const ask = (url) => new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** A real Redis on loopback: TLS only, and a user that may do no more than the node has to. */
+/** A real Redis on loopback: TLS only, and a user with the minimum permissions that the node needs. */
 import { execFile } from "node:child_process";
 import { symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,17 +9,17 @@ import { freePort } from "./free-port.ts";
 import { tempDir } from "./temp-dir.ts";
 
 /**
- * Debian's package `redis-server` adds a link to this program, and a service that would run on the machine from then on.
- * Called by the name of the link, it is the server.
+ * Debian's package `redis-server` adds a symlink to this program, and a system service that we do not want. Invoked by
+ * the symlink's name, the program is the server.
  */
 const PROGRAM = "/usr/bin/redis-check-rdb";
 const run = promisify(execFile);
 const READY_MS = 20_000;
-/** The least that docs/guides/redis.md asks for, and all that earlier releases asked for. */
+/** The minimum that docs/guides/redis.md requires, and all that earlier releases required. */
 const USER_RIGHTS = "resetchannels ~archivestream:* +get +set";
 
 export interface RedisOptions {
-  /** Of the user, besides the least. */
+  /** Additional permissions of the user. */
   readonly rights?: string;
   /** For servers that talk to each other. */
   readonly authority?: Awaited<ReturnType<typeof testAuthority>>;
@@ -34,7 +34,7 @@ export interface RedisServer extends AsyncDisposable {
   /** For `--redis` and `--redis-ca`. */
   readonly urlFile: string;
   readonly caFile: string;
-  /** What the administrator's commands answer, such as `admin("CONFIG", "SET", "maxmemory", "1")`. */
+  /** Runs a command as the administrator, such as `admin("CONFIG", "SET", "maxmemory", "1")`. */
   admin(...command: readonly string[]): Promise<string>;
   /** Writes the URL with another password into the file. */
   usePassword(password: string): Promise<void>;

@@ -1,4 +1,4 @@
-/** The program of a released version, as it was installed then. It is kept in the cache. */
+/** Installs the program of a released version, and caches it. */
 import { execFile } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";

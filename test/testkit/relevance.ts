@@ -1,4 +1,4 @@
-/** Known-answer questions out of the books' own indexes, asked of our index and of plain FTS5 over the same texts. */
+/** Known-answer queries from the books' own indexes, run against our index and against plain FTS5 over the same texts. */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { DatabaseSync } from "node:sqlite";
@@ -10,23 +10,23 @@ import { openIndexInProcess } from "./index-in-process.ts";
 import { listedKey } from "./listed-captures.ts";
 import { NOTHING_INDEXED } from "./quiet-thread.ts";
 
-/** An entry with more answers is not one question. */
+/** An entry with more answers is too ambiguous. */
 const MAX_ANSWERS = 3;
 const RANKS = 10;
 
-/** The same questions on every machine: entries in the order of a hash of their text, as many of each book. */
+/** The same queries on every machine: entries ordered by a hash of their text, equally many from each book. */
 export function chooseQuestions(corpus: Corpus, count: number): KnownAnswer[] {
   const order = ({ query }: KnownAnswer): string => createHash("sha256").update(query).digest("hex");
   return corpus.answers.flatMap((answers) =>
     answers
-      // Entries such as "method" under a heading, or a lone sign, are no question by themselves.
+      // Subentries such as "method", or a single symbol, are not meaningful queries.
       .filter(({ query, urls }) => urls.length <= MAX_ANSWERS && /[\p{L}\p{N}]{4}/u.test(query))
       .toSorted((a, b) => order(a).localeCompare(order(b)))
       .slice(0, count / corpus.answers.length),
   );
 }
 
-/** 1 / rank of the first right page among the first ten, else 0. */
+/** 1 / rank of the first correct page among the first ten, else 0. */
 function reciprocalRank(urls: readonly string[], right: readonly string[]): number {
   const rank = urls.slice(0, RANKS).findIndex((url) => right.includes(url));
   return rank < 0 ? 0 : 1 / (rank + 1);
@@ -56,13 +56,13 @@ function plainBm25(entries: readonly BatchEntry[]): PlainEngine {
   };
 }
 
-/** Reciprocal rank of the first right answer to each question. */
+/** Reciprocal rank of the first correct result for each query. */
 export interface Ranks {
   readonly ours: readonly number[];
   readonly plain: readonly number[];
 }
 
-/** What the index takes in of each page. @param pageBytes - at most, from its beginning */
+/** The index entry of each page. @param pageBytes - maximum, from its beginning */
 export async function entriesOf(pages: readonly CorpusPage[], pageBytes = Infinity): Promise<BatchEntry[]> {
   return Promise.all(
     pages.map(async ({ url, file }) => {
@@ -82,7 +82,7 @@ export async function entriesOf(pages: readonly CorpusPage[], pageBytes = Infini
   );
 }
 
-/** Indexes the pages and asks the questions. @param file - of the index, which is made */
+/** Indexes the pages and runs the queries. @param file - the index file to create */
 export async function measureRelevance(
   pages: readonly CorpusPage[],
   questions: readonly KnownAnswer[],

@@ -1,7 +1,6 @@
 /**
- * Preloaded by tests (`NODE_OPTIONS=--import=...`): a process says at its end how much memory it held at most,
- * and what it took of the processor. From the
- * kernel's mark of this program's memory: `getrusage` also counts what the parent held when it started this process.
+ * Preloaded by tests (`NODE_OPTIONS=--import=...`): prints the process's peak memory and CPU time at exit. It uses the
+ * kernel's high-water mark, because `getrusage` also counts the parent's memory at the time of the fork.
  */
 import { readFileSync } from "node:fs";
 

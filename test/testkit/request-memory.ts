@@ -1,6 +1,6 @@
 /**
- * Prints how many bytes of heap each of many requests left behind. A process of its own, because it needs the garbage
- * collector at hand and a heap in which nothing else happens.
+ * Prints how many bytes of heap each of many requests leaks. It runs as a separate process because it needs explicit
+ * garbage collection and an otherwise idle heap.
  *
  * Argument: URL of the API server. Run with `--expose-gc`.
  */

@@ -1,4 +1,4 @@
-/** The crawls that people start, without a crawl thread, on a journal in memory. */
+/** User-requested crawls without a crawl thread, on an in-memory journal. */
 import { join } from "node:path";
 import type { Edit, EditService } from "../../node/src/archive/edits.ts";
 import { CrawlStore } from "../../node/src/collect/crawl/crawl-store.ts";

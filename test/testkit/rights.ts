@@ -1,4 +1,4 @@
-/** Rights by RBAC: whether the API server goes by them yet, and which of them are used. */
+/** RBAC permissions: whether the API server enforces them yet, and which of them are used. */
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -10,7 +10,7 @@ export interface PolicyRule {
   readonly resources: readonly string[];
   readonly verbs: readonly string[];
   readonly resourceNames?: readonly string[];
-  /** By verb: why the right is there although no request of a whole node's life shows it. */
+  /** By verb: why the permission is needed although no request in a node's lifecycle uses it. */
   readonly unseen?: Readonly<Record<string, string>>;
 }
 
@@ -20,7 +20,7 @@ interface Review extends KubeObject {
 
 interface Right {
   readonly right: string;
-  /** One object's; undefined: any. */
+  /** The name of one object; undefined: any. */
   readonly name: string | undefined;
 }
 
@@ -29,11 +29,11 @@ export interface Granted {
   /** Default: all of them. */
   readonly namespace?: string | undefined;
   readonly rules: readonly PolicyRule[];
-  /** Rights that the user must not have, but for those of `rules`. */
+  /** Permissions that the user must not have, except those in `rules`. */
   readonly beyond?: readonly PolicyRule[];
 }
 
-/** The API server decides by caches of Roles and bindings: what was written holds a moment later. */
+/** The API server authorizes from caches of Roles and bindings, so changes take effect after a short delay. */
 export async function untilGranted(
   client: KubeClient,
   { user, namespace, rules, beyond = [] }: Granted,
@@ -57,7 +57,7 @@ export async function untilGranted(
   };
   let left = [...wanted, ...others.map((one) => ({ ...one, allowed: false }))];
   const areAll = async () => {
-    // While the first answer is not as granted, the others are not asked for.
+    // The others are checked only after the first has the expected result.
     if (left[0] !== undefined && !(await isAsGranted(left[0]))) return false;
     const answers = await Promise.all(left.map(isAsGranted));
     left = left.filter((_one, index) => answers[index] !== true);
@@ -71,14 +71,14 @@ function namedRightsOf(rule: PolicyRule): readonly Right[] {
   return rightsOf(rule).flatMap((right) => names.map((name) => ({ right, name })));
 }
 
-/** `apiGroup/resource verb` of every right of the rule. */
+/** `apiGroup/resource verb` of every permission in the rule. */
 function rightsOf(rule: PolicyRule): readonly string[] {
   return rule.apiGroups.flatMap((group) =>
     rule.resources.flatMap((resource) => rule.verbs.map((verb) => `${group}/${resource} ${verb}`)),
   );
 }
 
-/** Rights of the rules that are not among `seen` and do not say why they are there all the same. */
+/** Permissions of the rules that are not in `seen` and have no stated justification. */
 export function unusedRights(rules: readonly PolicyRule[], seen: ReadonlySet<string>): readonly string[] {
   return rules.flatMap((rule) =>
     rightsOf(rule).filter((right) => !seen.has(right) && rule.unseen?.[right.split(" ")[1] ?? ""] === undefined),

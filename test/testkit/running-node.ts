@@ -1,10 +1,10 @@
-/** What commands do to a running node, by its socket. A process for each would take a third of a second of processor time. */
+/** Sends commands to a running node through its control socket. A process for each would take a third of a second of CPU time. */
 import { federationUrl } from "../../node/src/contract/federation-url.ts";
 import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
 import { askRunningNode } from "../../node/src/start/control/control-client.ts";
 import type { PeerRow } from "../../node/src/start/control/reports.ts";
 
-/** @throws {Error} no node runs on the folder, or what the command fails with */
+/** @throws {Error} no node runs on the folder, or the command fails */
 export async function askNode<C extends CommandName>(
   dataDir: string,
   name: C,

@@ -1,4 +1,4 @@
-/** The whole operator in the test's process, with a stand-in for kubelet and node program. */
+/** The whole operator in the test's process, with a simulator for kubelet and node program. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { type Log, SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
@@ -13,20 +13,20 @@ import { createSkippingClock, type SkippingClock } from "./skipping-clock.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const STAND_IN_PERIOD_MS = 50;
-/** A tenth of what pods are given: many tests wait for what these say next. */
+/** A tenth of the production values: many tests wait for the next report of a pod. */
 const REPORT_PERIOD_MS = 1_000;
-/** Between looks at which pods are due; shorter than the stand-in's period, so that whoever waits for that one waits for both. */
+/** Interval of checks for due pods; shorter than the simulator's period, so that waiting for that period covers both. */
 const POLL_TICK_MS = 25;
 /** A real cluster has a kubelet per machine. */
 const STAND_IN_CONCURRENCY = 8;
 const IDLE_DEADLINE_MS = 60_000;
-/** How many times as fast as time the operator's clock goes. Its requests must still meet their deadlines on busy machines. */
+/** Speed-up factor of the operator's clock. Its requests must still meet their deadlines on busy machines. */
 export const OPERATOR_PACE = 3;
 
 export interface RunningStandIn extends AsyncDisposable {
   readonly standIn: PodStandIn;
   readonly adminPort: number;
-  /** Waits until it has looked at everything once more. */
+  /** Waits until it has completed another full pass. */
   looked(): Promise<void>;
 }
 
@@ -39,7 +39,7 @@ export interface StandInOptions {
   readonly address?: string | undefined;
 }
 
-/** Plays kubelet and node program until it is disposed of. */
+/** Simulates kubelet and node program until it is disposed of. */
 export async function startStandIn(admin: KubeClient, options: StandInOptions = {}): Promise<RunningStandIn> {
   const { namespaces = [], remount = true, address } = options;
   const stop = new AbortController();
@@ -52,7 +52,7 @@ export async function startStandIn(admin: KubeClient, options: StandInOptions = 
   let looks = 0;
   const kubelet = (async () => {
     while (!stop.signal.aborted) {
-      await standIn.step().catch(() => undefined); // objects vanish while it looks; the next look is soon
+      await standIn.step().catch(() => undefined); // objects can disappear during a pass; the next pass follows soon
       looks += 1;
       await sleep(STAND_IN_PERIOD_MS, undefined, { signal: stop.signal }).catch(() => undefined);
     }
@@ -61,7 +61,7 @@ export async function startStandIn(admin: KubeClient, options: StandInOptions = 
     standIn,
     adminPort,
     looked: async () => {
-      const wanted = looks + 2; // the first of them may have begun before
+      const wanted = looks + 2; // the first pass may already have been running
       await waitUntil("the stand-in for pods", () => looks >= wanted, { deadlineMs: IDLE_DEADLINE_MS, everyMs: 10 });
     },
     [Symbol.asyncDispose]: async () => {
@@ -78,13 +78,13 @@ export interface RunningOperator extends Followed, AsyncDisposable {
   readonly healthPort: () => number | undefined;
   /** Of the metrics over HTTPS, when `metricsSecurePort` is set. */
   readonly securePort: () => number | undefined;
-  /** Ends the operator and starts another, with the same settings but for these. */
+  /** Restarts the operator with these settings changed. */
   restart(changed?: Partial<Config>): Promise<void>;
 }
 
 export interface OperatorOptions {
   readonly config?: Partial<Config>;
-  /** Default: one that goes faster than time, or as fast when the operator holds a lease. */
+  /** Default: an accelerated clock, or real time if the operator holds a lease. */
   readonly clock?: SkippingClock;
   /** Default: none. */
   readonly log?: Log;
@@ -102,7 +102,7 @@ export interface OperatorPlace {
 export async function startOperator(place: OperatorPlace, options: OperatorOptions = {}): Promise<RunningOperator> {
   const { server, admin, installation, namespace } = place;
   const { log = SILENT, remount } = options;
-  // A lease is renewed in time by the clock of the API server's machine.
+  // Lease renewal must keep up with the real clock of the API server.
   const pace = options.config?.leaderElection === true ? 1 : OPERATOR_PACE;
   const { clock = createSkippingClock(undefined, pace) } = options;
   const watchNamespaces = [...installation.watchNamespaces];

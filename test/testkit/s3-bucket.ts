@@ -1,4 +1,4 @@
-/** Buckets of a real S3 service on loopback. Their objects can also be written and read around the S3 protocol. */
+/** Buckets of a real S3 service on loopback. Their objects can also be written and read directly, bypassing S3. */
 import { randomUUID } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,8 +11,8 @@ export interface S3Bucket extends AsyncDisposable {
   readonly endpoint: string;
   readonly name: string;
   /**
-   * Folders as a Secret is mounted, with `access-key-id` and `secret-access-key`, and this bucket for those who ask. The first key
-   * may do everything, the next only read.
+   * Folders like mounted Secrets, with `access-key-id` and `secret-access-key`, and optionally this bucket. The first
+   * key has full access, the next is read-only.
    */
   readonly secrets: { readonly all: string; readonly reading: string; readonly wrong: string };
   /** For `S3_ROLE`, valid until that epoch second. */
@@ -22,7 +22,7 @@ export interface S3Bucket extends AsyncDisposable {
   remove(key: string): Promise<void>;
 }
 
-/** An empty bucket that nobody else uses. */
+/** An empty bucket for exclusive use. */
 export async function s3Bucket(): Promise<S3Bucket> {
   const answer = await fetch(inject("s3Service"));
   if (!answer.ok) throw new Error(await answer.text());

@@ -1,4 +1,4 @@
-/** Stands before a real S3 service, records the requests, and delays or rejects those that a test chooses. */
+/** A proxy for a real S3 service that records requests, and delays or rejects those that a test selects. */
 import { once } from "node:events";
 import { createServer, type ServerResponse, request as send } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -15,7 +15,7 @@ import { TOKEN_AUDIENCE, type TokenIssuer, tokenIssuer } from "./token-issuer.ts
 
 declare module "vitest" {
   interface ProvidedContext {
-    /** Starts the service and answers with its `S3Ports`. */
+    /** Starts the service and responds with its `S3Ports`. */
     readonly s3Service: string;
   }
 }
@@ -29,11 +29,11 @@ export interface S3Ports {
   readonly s3: number;
   /** Here objects are files of a folder. */
   readonly filer: number;
-  /** Where a token for `S3_ROLE` can be had: see `TokenIssuer`. */
+  /** URL that issues tokens for `S3_ROLE`: see `TokenIssuer`. */
   readonly tokenUrl: string;
 }
 
-/** A role at the service that may do everything. Whoever has a token may take it. */
+/** A role with full access. Any holder of a token can assume it. */
 export const S3_ROLE = "arn:aws:iam::role/archive";
 /** Requests to `BUCKET.S3_DOMAIN` lead to the bucket. */
 export const S3_DOMAIN = "s3.test";
@@ -52,7 +52,7 @@ function rolesFor({ url, keysUrl }: TokenIssuer): object {
 }
 
 /**
- * One service for all test files of a run, which the first to ask starts: for 15 s after its start it takes no second upload.
+ * One service for all test files of a run, started on first use: for 15 s after its start it blocks the second upload.
  * Called by vitest before the first test; what it returns is called after the last one.
  */
 export async function setup({ provide }: TestProject): Promise<() => Promise<void>> {
@@ -69,7 +69,7 @@ export async function setup({ provide }: TestProject): Promise<() => Promise<voi
   }).listen(0, "127.0.0.1");
   await once(starter, "listening");
   provide("s3Service", `http://127.0.0.1:${(starter.address() as AddressInfo).port}`);
-  // A run of all tests will need it, and has it ready by then.
+  // A full test run will need it, so start it early.
   if (isClosed() && S3_PROGRAM !== undefined) start().catch(() => {});
   return async () => {
     starter.close();
@@ -115,7 +115,7 @@ async function startService() {
     "volume.preStopSeconds": 0,
     "s3.domainName": S3_DOMAIN,
     "s3.iam.config": at("roles.json"),
-    // Some file systems give volumes their whole size.
+    // Some file systems preallocate volumes at their full size.
     "master.volumeSizeLimitMB": 64,
     "volume.max": 100,
     ...ports,
@@ -140,7 +140,7 @@ async function startService() {
   };
 }
 
-/** Writes, reads and removes objects around the S3 protocol. */
+/** Writes, reads and removes objects directly, bypassing S3. */
 export async function callFiler(port: number, method: string, path: string, body?: Uint8Array): Promise<Buffer> {
   const url = `http://127.0.0.1:${port}/buckets/${path}`;
   const answer = await fetch(url, { method, ...(body === undefined ? {} : { body: Buffer.from(body) }) });

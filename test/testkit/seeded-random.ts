@@ -1,4 +1,4 @@
-/** Numbers that look random and are the same for the same seed, so that a run that failed can be run again. */
+/** Seeded pseudo-random numbers, so that a failed run can be reproduced. */
 
 /** mulberry32: 32 bits of state are plenty for tests. @returns 0 to 1 with each call */
 export function randomFrom(seed: number): () => number {
@@ -14,8 +14,8 @@ export function randomFrom(seed: number): () => number {
 let seed: number | undefined;
 
 /**
- * That of `ARCHIVE_TEST_SEED`, or another one in each run; printed, so that it can be set. A test file has one: a test that is tried
- * again gets the same numbers, so that the second try hides nothing that they cause.
+ * `ARCHIVE_TEST_SEED`, or a new seed for each run; it is printed so that it can be set. There is one per test file: a
+ * retried test gets the same numbers, so that the retry cannot hide a failure that they cause.
  */
 export function testSeed(): number {
   if (seed === undefined) {

@@ -1,6 +1,6 @@
 /**
- * One API server for all integration tests of a run, with our kinds. It starts when the first test asks for it, and belongs to
- * Vitest's own process, because each worker ends before the run does.
+ * One API server with our CRDs for all integration tests of a run. It starts on first use, and belongs to Vitest's main
+ * process, because workers exit before the run ends.
  */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
@@ -11,15 +11,15 @@ import type { ApiServer } from "../cluster/api-server-handle.ts";
 
 declare module "vitest" {
   export interface ProvidedContext {
-    /** Where tests ask for the shared API server. */
+    /** The address at which tests request the shared API server. */
     readonly sharedApiServerUrl: string;
   }
 }
 
-/** What tests are told of the server. */
+/** Connection details of the server. */
 export type SharedServer = Pick<ApiServer, "url" | "kubeconfigPath" | "caPem" | "admin" | "auditLogPath">;
 
-/** A user to make by client certificate. */
+/** A user to create by client certificate. */
 export interface NewUser {
   readonly name: string;
   readonly groups: readonly string[];
@@ -50,7 +50,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   return async () => {
     lender.closeAllConnections();
     lender.close();
-    await (await starting?.catch(() => undefined))?.stop(); // whoever asked for it was told the failure
+    await (await starting?.catch(() => undefined))?.stop(); // the failure was already reported to the requester
   };
 }
 

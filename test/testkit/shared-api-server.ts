@@ -1,6 +1,6 @@
 /**
- * The API server that all integration tests of a run share. Tests keep to namespaces of their own there, and change nothing
- * that others see. Those that break or reconfigure a server start their own.
+ * The API server that all integration tests of a run share. Tests stay in their own namespaces and change nothing that
+ * others see. Those that break or reconfigure a server start their own.
  */
 import { inject } from "vitest";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
@@ -9,8 +9,8 @@ import type { NewUser, SharedServer } from "./shared-api-server.setup.ts";
 
 export interface SharedServerOptions {
   /**
-   * The caller changes nothing but fresh namespaces, which it removes, so the cluster of `ARCHIVE_TEST_KUBECONFIG` may take its
-   * place. Default false.
+   * The caller changes only fresh namespaces, which it removes, so the cluster of `ARCHIVE_TEST_KUBECONFIG` can be used
+   * instead. Default false.
    */
   readonly mayBeGiven?: boolean;
 }

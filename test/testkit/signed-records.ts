@@ -1,4 +1,4 @@
-/** Peer records as nodes sign them, of nodes that exist in a test only. */
+/** Signed peer records of nodes that exist only in a test. */
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { signDelegation } from "../../node/src/contract/delegation.ts";
 import { ASFP_FEATURES, ASFP_LIMITS } from "../../node/src/protocol/limits.ts";

@@ -1,8 +1,8 @@
-/** The machine's monotonic clock, on which a test skips time in which nothing would happen. Wall time is left alone. */
+/** The machine's monotonic clock, on which a test can skip idle time. Wall time is not affected. */
 import { type Clock, MAX_TIMER_MS, systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 
 export interface SkippingClock extends Clock {
-  /** Whatever is due within `ms` happens now, in order of time. */
+  /** Fires all timers due within `ms` now, in order. */
   skip(ms: number): void;
 }
 
@@ -14,7 +14,7 @@ interface Timer {
 
 /**
  * @param now - wall time; default the machine's
- * @param pace - how many times as fast as the machine's clock it goes
+ * @param pace - speed relative to the machine's clock
  */
 export function createSkippingClock(now = () => Date.now(), pace = 1): SkippingClock {
   const timers = new Set<Timer>();

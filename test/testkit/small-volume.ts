@@ -1,4 +1,4 @@
-/** Small file systems in memory of their own, to fill and to lose. They need root; callers skip by name without it. */
+/** Small in-memory file systems that tests can fill or discard. They need root; callers skip their tests without it. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { type FileHandle, open, statfs, unlink } from "node:fs/promises";
@@ -9,11 +9,11 @@ const CHUNK_BYTES = 1 << 20;
 
 export interface SmallVolume extends Disposable {
   readonly path: string;
-  /** Writes a file that leaves this many bytes free; gives what removes it. */
+  /** Writes a file that leaves this many bytes free; returns a function that removes it. */
   fill(freeBytes: number): Promise<() => Promise<void>>;
 }
 
-/** An empty volume of this size. @throws when the machine lets nobody mount */
+/** An empty volume of this size. @throws if mounting is not permitted */
 export function smallVolume(bytes: number): SmallVolume {
   const path = mkdtempSync(join(tmpdir(), "archive-volume-"));
   try {
@@ -27,7 +27,7 @@ export function smallVolume(bytes: number): SmallVolume {
     fill: async (freeBytes) => {
       const ballast = join(path, "ballast");
       await using file = await open(ballast, "wx");
-      // A node that runs here takes room, or gives some back, between a look and a write.
+      // A running node may use or free space between the measurement and the write.
       for (;;) {
         const { bavail, bsize } = await statfs(path);
         const excess = bavail * bsize - freeBytes;
@@ -41,7 +41,7 @@ export function smallVolume(bytes: number): SmallVolume {
   };
 }
 
-/** False when there was no room. */
+/** False if there was no space. */
 async function written(file: FileHandle, bytes: number): Promise<boolean> {
   try {
     return (await file.write(Buffer.alloc(bytes))).bytesWritten > 0;
@@ -51,7 +51,7 @@ async function written(file: FileHandle, bytes: number): Promise<boolean> {
   }
 }
 
-/** Covers a folder with one that refuses writes, until disposed. */
+/** Mounts a read-only folder over this one, until disposed. */
 export function readOnlyCover(folder: string): Disposable {
   mkdirSync(folder, { recursive: true });
   mount(folder, "ro");
@@ -59,8 +59,8 @@ export function readOnlyCover(folder: string): Disposable {
 }
 
 /**
- * Makes a folder refuse writes with what is in it still to be read, until disposed. Files that a program has open for writing
- * stay so: the kernel lets nobody make them read-only under it.
+ * Makes a folder read-only, keeping its content, until disposed. Files that are already open for writing stay writable:
+ * the kernel does not allow changing that.
  */
 export function readOnlyFolder(folder: string): Disposable {
   execFileSync("mount", ["--bind", folder, folder], { stdio: "pipe" });
@@ -74,7 +74,7 @@ export function readOnlyFolder(folder: string): Disposable {
   return { [Symbol.dispose]: remove };
 }
 
-/** Whether this machine lets us mount. */
+/** Whether mounting is permitted on this machine. */
 export function canMount(): boolean {
   try {
     smallVolume(1 << 20)[Symbol.dispose]();

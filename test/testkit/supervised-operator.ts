@@ -1,6 +1,6 @@
 /**
- * The operator as a process that is started again whenever it ends, as a kubelet would; with leader election, under the
- * rights that the chart ships.
+ * The operator as a process that is restarted whenever it exits, as by a kubelet; with leader election and the chart's
+ * permissions.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -13,19 +13,19 @@ import { type Followed, untilIdle } from "./operator-looks.ts";
 import type { RunningStandIn } from "./running-operator.ts";
 
 const ENTRY = fileURLToPath(new URL("operator-process.worker.ts", import.meta.url));
-/** A kubelet waits ten seconds before the first restart and longer before the next; tests have less time. */
+/** A kubelet waits ten seconds before the first restart and then backs off; tests cannot wait that long. */
 const RESTART_DELAY_MS = 500;
 
 export interface SupervisedOperator extends Followed, AsyncDisposable {
-  /** How every process that is gone ended, in order: exit code or signal. */
+  /** Exit code or signal of each exited process, in order. */
   readonly ends: readonly (number | string)[];
-  /** Asks the process that runs now; throws while none listens. */
+  /** Queries the current process; throws while none is listening. */
   get(path: "/readyz" | "/healthz" | "/metrics"): Promise<{ readonly status: number; readonly text: string }>;
-  /** Ends the process that runs now without a chance to tidy up. */
+  /** Kills the current process without cleanup. */
   kill(): void;
 }
 
-/** @param pods - play its pods */
+/** @param pods - simulates its pods */
 export async function superviseOperator(world: ArchiveWorld, pods: RunningStandIn): Promise<SupervisedOperator> {
   const { admin, namespace, server, installation } = world;
   const kubeconfig = await server.userKubeconfig(installation.user, []);

@@ -1,11 +1,11 @@
-/** What a program asks of the kernel, seen and answered by a C library of ours in front of the real one. */
+/** Intercepts a program's system calls with a preloaded C library. */
 import { execFileSync } from "node:child_process";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 /**
- * `fsync`, `fdatasync` and `rename` are noted after they were done. Flushes of folders are refused as FAT does, when asked for;
- * reads of files below a folder called `blobs` fail while the file of failures is there.
+ * `fsync`, `fdatasync` and `rename` are logged after they complete. Optionally, flushes of folders fail as on FAT.
+ * Reads of files below a folder called `blobs` fail while the failure marker file exists.
  */
 const SOURCE = `#define _GNU_SOURCE
 #include <dlfcn.h>
@@ -55,7 +55,7 @@ ssize_t pread64(int fd, void *buffer, size_t size, off64_t at) { return failing(
 export interface SystemCalls {
   /** Environment for the program. */
   readonly env: Readonly<Record<string, string>>;
-  /** What was done so far, oldest first: `flush PATH`, `rename PATH`. */
+  /** Calls so far, oldest first: `flush PATH`, `rename PATH`. */
   done(): Promise<readonly string[]>;
   /** Reads of stored files fail from now on, or work again. */
   failReads(fail: boolean): Promise<void>;

@@ -1,18 +1,18 @@
-/** Temporary folders that go away with the test that made them: `await using dir = await tempDir("cdx")`. */
+/** Temporary folders that are removed when the test ends: `await using dir = await tempDir("cdx")`. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 export interface TempDir extends AsyncDisposable {
   readonly path: string;
-  /** Removes the folder and everything in it; safe to repeat. */
+  /** Removes the folder and everything in it; idempotent. */
   remove(): Promise<void>;
 }
 
 /**
- * Makes an empty folder under the system's temporary folder.
+ * Creates an empty folder under the system's temporary folder.
  *
- * @param label - ends up in the folder's name, so that a leftover tells whose it is
+ * @param label - part of the folder's name, to identify leftovers
  */
 export async function tempDir(label = "test"): Promise<TempDir> {
   const path = await mkdtemp(join(tmpdir(), `archive-${label}-`));

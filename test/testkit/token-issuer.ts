@@ -1,14 +1,14 @@
-/** Issues tokens of a ServiceAccount as a cluster does, for services that check them with its public key. */
+/** Issues ServiceAccount tokens as a cluster does, for services that verify them with its public key. */
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
 export interface TokenIssuer extends AsyncDisposable {
-  /** URL, as tokens name it. */
+  /** The issuer URL in the tokens. */
   readonly url: string;
   readonly keysUrl: string;
-  /** Answers with a token that is valid until the epoch second that is added: tests ask for theirs from other processes. */
+  /** Responds with a token that is valid until the appended epoch second: tests request tokens from other processes. */
   readonly tokenUrl: string;
 }
 

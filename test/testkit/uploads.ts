@@ -1,4 +1,4 @@
-/** Uploads to a node under test and what it then says of them. */
+/** Uploads files to a node under test and queries their state. */
 import { createHash } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { waitUntil } from "./wait-until.ts";
 import { gzipEach, httpResponse, warcinfo, warcRecord } from "./warc-builder.ts";
 
 export const DEFAULT_COLLECTION = "default";
-/** Also behind files of thousands of pages on a slow machine. */
+/** Long enough for files of thousands of pages on a slow machine. */
 const SEARCHABLE_MS = 180_000;
 const INCOMING_MS = 60_000;
 
@@ -18,15 +18,15 @@ export interface SampleFile {
   /** Hex. */
   readonly sha256: string;
   readonly urls: readonly string[];
-  /** A word that is on its pages and nowhere else. */
+  /** A word that occurs only on its pages. */
   readonly word: string;
 }
 
 export interface SampleSpec {
-  /** Letters and digits; makes URLs and words of the file its own. */
+  /** Letters and digits; makes the file's URLs and words unique. */
   readonly name: string;
   readonly pages: number;
-  /** Incompressible bytes added to each page, so that a file has a size. */
+  /** Incompressible bytes added to each page to increase the file size. */
   readonly padding?: Uint8Array;
   readonly date?: string;
 }
@@ -53,7 +53,7 @@ export function incoming(dataDir: string): Promise<readonly string[]> {
   return readdir(join(dataDir, "incoming"));
 }
 
-/** A moment's wait: every few seconds a node writes a file there, to see whether the volume takes it. What is left over stays. */
+/** Waits briefly, because a node writes a probe file there every few seconds. A leaked file stays and is detected. */
 export async function nothingIncoming(dataDir: string): Promise<void> {
   await waitUntil("nothing to be on the way", async () => (await incoming(dataDir)).length === 0, {
     deadlineMs: INCOMING_MS,
@@ -66,14 +66,14 @@ export class NodeArchive implements AsyncDisposable {
   readonly #client: NodeClient;
 
   constructor({ url, caPem, token }: Pick<ArchiveNodeProcess, "url" | "caPem" | "token">);
-  /** @param client - of a node that is not reached over the network; it is disposed of with this */
+  /** @param client - for an in-process node; it is disposed of with this object */
   constructor(node: { readonly token: string; readonly client: NodeClient });
   constructor(node: { readonly token: string } & ({ readonly client: NodeClient } | { url: string; caPem: string })) {
     this.#token = node.token;
     this.#client = "client" in node ? node.client : nodeClient(node.url, { ca: node.caPem });
   }
 
-  /** The same node asked with another token. It is reached as long as this is. */
+  /** The same node with another token. Usable as long as this object is. */
   withToken(token: string): NodeArchive {
     return new NodeArchive({ token, client: this.#client });
   }
@@ -122,9 +122,9 @@ export class NodeArchive implements AsyncDisposable {
     return answer.text.split("\n").filter((line) => line !== "");
   }
 
-  /** URLs found, best first, also of pages that are nearly alike. */
+  /** URLs found, best first, including near-duplicates. */
   async search(q: string, collection = DEFAULT_COLLECTION): Promise<readonly string[]> {
-    // The longest: a node with peers answers with what it has by then, on a busy machine with nothing.
+    // The maximum: a node with peers returns what it has by then, which on a busy machine could be nothing.
     const more = `&collection=${collection}&limit=50&collapse=none&timeout_ms=10000`;
     const answer = await this.get(`/api/v1/search?q=${encodeURIComponent(q)}${more}`);
     if (answer.status !== 200) throw new Error(`search answered ${answer.status}: ${answer.text}`);

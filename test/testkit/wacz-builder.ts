@@ -5,7 +5,7 @@ import { sha256Of } from "./uploads.ts";
 
 /**
  * @param files - by path, such as `archive/data.warc.gz`
- * @param stated - digests that the description gives instead of the right ones, hex, by path
+ * @param stated - digests that the description states instead of the correct ones, hex, by path
  */
 export async function waczFile(
   files: Readonly<Record<string, Uint8Array>>,

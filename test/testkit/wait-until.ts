@@ -1,17 +1,17 @@
-/** Waits for a condition instead of sleeping, and says what it waited for when that never came. */
+/** Waits for a condition instead of sleeping, and reports what it waited for on timeout. */
 import { setTimeout as delay } from "node:timers/promises";
 
 export interface WaitOptions {
   /** How long to wait at most, milliseconds. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
-  /** Pause between two looks, milliseconds; default 50. */
+  /** Polling interval, milliseconds; default 50. */
   readonly everyMs?: number;
 }
 
 type NotYet = undefined | null | false;
 
-/** The condition did not come true in time. `cause` is what the last look threw, if it threw. */
+/** The condition was not met in time. `cause` is the error of the last check, if it threw. */
 export class WaitTimeoutError extends Error {
   override readonly name = "WaitTimeoutError";
   readonly what: string;
@@ -24,10 +24,10 @@ export class WaitTimeoutError extends Error {
 }
 
 /**
- * Looks until `condition` returns something other than undefined, null or false, and returns that.
+ * Polls until `condition` returns something other than undefined, null or false, and returns that.
  *
- * A look that throws counts as "not yet": servers refuse connections while they start. A look that hangs does not hold
- * up the deadline.
+ * A check that throws counts as "not yet": servers refuse connections while they start. A check that hangs does not
+ * delay the deadline.
  *
  * @param what - ends the sentence "waited N ms for …"
  * @throws {WaitTimeoutError} the deadline passed

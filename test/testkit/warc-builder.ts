@@ -1,4 +1,4 @@
-/** Builds archive files for tests, record by record: bytes as a well-behaved writer would write them, or not. */
+/** Builds valid or malformed archive files for tests, record by record. */
 import { createHash } from "node:crypto";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { toBase32 } from "../../node/src/archive/warc/digest.ts";
@@ -12,7 +12,7 @@ export interface WarcRecordSpec {
   /** Extra fields, after the usual ones. */
   readonly fields?: Readonly<Record<string, string>>;
   readonly block: string | Uint8Array;
-  /** Adds a right `WARC-Block-Digest`. On unless false. */
+  /** Adds a correct `WARC-Block-Digest`. Default true. */
   readonly digest?: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Runs `archive-node warc check|index` as users do, as a process of its own, and says how much memory it took. */
+/** Runs `archive-node warc check|index` as a separate process, and reports its memory use. */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 

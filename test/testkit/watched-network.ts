@@ -1,6 +1,6 @@
 /**
- * A network where nobody answers and every packet is seen, for a process that `unshare --net --mount` started. Needs root, and
- * Python for the socket that sees packets, which Node does not have.
+ * A network in which no host responds and all packets are captured, for a process started by `unshare --net --mount`.
+ * Needs root, and Python for the packet socket, which Node lacks.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
@@ -10,7 +10,7 @@ import { isIPv4 } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-/** Prints where each new TCP connection and each datagram goes, but for answers of the name server. Sees one interface, or all. */
+/** Prints the destination of each new TCP connection and each datagram, except DNS responses. Captures one interface, or all. */
 const WATCHER = `
 import socket, sys
 packets = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(3))
@@ -46,11 +46,11 @@ export interface WatchedNetwork extends AsyncDisposable {
 }
 
 /**
- * Gives this process's network a way out that ends nowhere, and a name server.
+ * Gives this process's network a default route that leads nowhere, and a name server.
  *
  * @param folder - for the resolver's settings
- * @param addressesOf - what a name is looked up to, this time
- * @param seen - `way-out`: only packets that leave this machine, which costs no time while much goes over loopback
+ * @param addressesOf - resolves a name; called for each lookup
+ * @param seen - `way-out`: only outbound packets, which avoids the cost of capturing loopback traffic
  */
 export async function watchedNetwork(
   folder: string,
@@ -61,10 +61,10 @@ export async function watchedNetwork(
   for (const command of [
     "link set lo up",
     `link add ${WAY_OUT} type veth peer name nowhere`,
-    // Without neighbours to ask for, packets leave at once.
+    // Without neighbour discovery, packets are sent immediately.
     `link set ${WAY_OUT} arp off up`,
     "link set nowhere up",
-    // Names are not looked up on a machine that has no address but its own.
+    // The resolver does no lookups on a machine that has only a loopback address.
     `addr add 192.0.2.1/32 dev ${WAY_OUT}`,
     `route add default dev ${WAY_OUT}`,
     `-6 route add default dev ${WAY_OUT}`,
@@ -105,7 +105,7 @@ async function nameServer(folder: string, addressesOf: (name: string) => readonl
   server.unref();
 }
 
-/** RFC 1035, section 4: the question again, then an address of four bytes for each answer, good for no time at all. */
+/** RFC 1035, section 4: the question section, then a four-byte address for each answer, with a TTL of zero. */
 function answerTo(query: Buffer, addressesOf: (name: string) => readonly string[]): Buffer {
   const labels: string[] = [];
   let at = HEADER_BYTES;

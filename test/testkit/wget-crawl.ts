@@ -36,7 +36,7 @@ export async function crawledByWget(pages: number): Promise<Buffer> {
   }
 }
 
-/** Exit status 8 is no failure: a server answered an error, as some do on purpose. */
+/** Exit status 8 is not a failure: a server returned an error, as some do on purpose. */
 export async function wget(args: readonly string[], cwd: string): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     execFile("wget", args, { cwd, timeout: CRAWL_MS }, (error) => {
@@ -66,7 +66,7 @@ function pageNumber(url: string | undefined): number {
   return Number(/^\/(\d+)\.html$/.exec(url ?? "")?.[1] ?? Number.NaN);
 }
 
-/** The first page, from which the crawl starts, is always whole. */
+/** The first page, from which the crawl starts, is always served normally. */
 const isEvery = (step: number, number: number) => number > 0 && number % step === 0;
 
 function pageOf(number: number, pages: number): string {

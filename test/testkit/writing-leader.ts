@@ -1,6 +1,6 @@
 /**
- * A process of its own that writes one ConfigMap as fast as it can while it leads, and exits with 1 when it no longer
- * may. Started by the proof that a paused leader starts no write after it wakes.
+ * A process that writes one ConfigMap as fast as it can while it is the leader, and exits with 1 when it loses the
+ * lease. Used by the test that a paused leader starts no write after it resumes.
  *
  * Arguments: URL of the API server, namespace, identity.
  */
@@ -14,7 +14,7 @@ import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createManager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { CONFIG_MAPS, connectTo } from "./kube-connection.ts";
 
-/** Several at a time, so that some are between decision and socket whenever the process is stopped. */
+/** Concurrent writes, so that some are past the fence check but not yet sent whenever the process is paused. */
 const WRITERS = 8;
 
 async function main([url = "", namespace = "", identity = ""]: readonly string[]): Promise<void> {
@@ -52,8 +52,8 @@ async function write(
         { contentType: "application/merge-patch+json", fieldManager: "writer" },
         signal,
       )
-      .catch(() => undefined); // refused or aborted: a write loop that does not give up is the harder case
-    // Refusals need no network: without this turn the loop would never let the elector's timer fire.
+      .catch(() => undefined); // rejected or aborted: a write loop that keeps going is the harder case
+    // Rejections need no I/O: without yielding, the loop would starve the elector's timer.
     await new Promise((resolve) => setImmediate(resolve));
   }
 }

@@ -1,4 +1,4 @@
-/** Parameters of look-ups in both dialects, over a few captures: refused with a reason, or answered line by line. */
+/** Lookup parameters in both dialects, over a few captures: rejected with a reason, or served line by line. */
 import { text } from "node:stream/consumers";
 import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
 import { openScope } from "../../../node/src/replay/cdx/joined-captures.ts";

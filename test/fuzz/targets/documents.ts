@@ -1,4 +1,4 @@
-/** JSON that others give the node: trust and federation documents, delegations, its configuration. */
+/** JSON input of the node: trust and federation documents, delegations, its configuration. */
 import { createHash, createPublicKey, generateKeyPairSync } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -81,7 +81,7 @@ async function checkConfig(bytes: Uint8Array, file: string): Promise<void> {
 
 type Holder = DocumentHolder<Sequenced>;
 
-/** What is taken is kept, and read again as it was. */
+/** An accepted document is stored and reads back unchanged. */
 async function checkDocument(schema: ConstructorParameters<typeof DocumentHolder>[0], value: unknown, kept: string) {
   const holder: Holder = new DocumentHolder(schema, kept);
   for (const offered of [value, withDigest(value)]) {
@@ -96,7 +96,7 @@ async function checkDocument(schema: ConstructorParameters<typeof DocumentHolder
   await rm(kept);
 }
 
-/** With a digest that is right, so that what lies behind that check is reached too. */
+/** With a correct digest, so that the code after that check is reached too. */
 function withDigest(value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   try {
@@ -106,7 +106,7 @@ function withDigest(value: unknown): unknown {
   }
 }
 
-/** With the node id of whatever is in the place of the key. */
+/** With the node id derived from whatever the key field contains. */
 function withNodeId(value: unknown): unknown {
   const { delegation, sig } = (value ?? {}) as {
     readonly delegation?: Record<string, unknown>;

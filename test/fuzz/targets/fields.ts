@@ -1,4 +1,4 @@
-/** HTTP header fields: of requests to the node, and of recorded answers that are sent again. One `Name: value` a line. */
+/** HTTP header fields of requests to the node, and of replayed responses. One `Name: value` per line. */
 import { validateHeaderName, validateHeaderValue } from "node:http";
 import { earliestMoment } from "../../../node/src/archive/captures/timestamp.ts";
 import { parseRange } from "../../../node/src/web/requests/byte-range.ts";
@@ -52,7 +52,7 @@ function checkRequest(headers: Readonly<Record<string, string>>): void {
   mustHold(promised === undefined || /^[0-9a-f]{64}$/.test(promised), "a hash that is none");
 }
 
-/** Node throws when an answer is sent with a field it cannot write. */
+/** Node throws if a response has a field that it cannot write. */
 function checkAnswer(lines: readonly string[], headers: readonly (readonly [string, string])[]): void {
   const [digits = "", url = ""] = lines;
   const timestamp = earliestMoment(digits.replace(/\D/g, "").slice(0, 14));

@@ -1,4 +1,4 @@
-/** Files of office programs and electronic books: whatever lies in them, they give a text or are refused with a typed error. */
+/** Office documents and e-books: any input yields text or a typed error. */
 import { DocumentError } from "../../../node/src/search/documents/errors.ts";
 import { readDocument } from "../../../node/src/search/documents/read-document.ts";
 import { officeFile } from "../../testkit/document-builder.ts";

@@ -1,4 +1,4 @@
-/** PDFs: whatever lies in them, the thread that reads them gives a text, or a typed error, and goes on with the next. */
+/** PDFs: for any input, the reader thread returns text or a typed error, and continues with the next. */
 import { DocumentError } from "../../../node/src/search/documents/errors.ts";
 import { readDocument } from "../../../node/src/search/documents/read-document.ts";
 import { pdfFile } from "../../testkit/document-builder.ts";
@@ -46,7 +46,7 @@ export const pdf: FuzzTarget = {
     "TJ",
     "Do",
   ],
-  // A page can take any time: what ends that is outside of the thread.
+  // A page can take arbitrarily long: the timeout is enforced outside the thread.
   maxCpuMs: 15_000,
   exercise: async (bytes) => {
     const text = await readDocument(new Uint8Array(bytes), LIMITS).catch((error: unknown) => {

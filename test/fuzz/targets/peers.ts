@@ -1,4 +1,4 @@
-/** What strangers send before anybody trusts them: peer records, handshakes, challenges and session tokens, cursors. */
+/** Input from unauthenticated peers: peer records, handshakes, challenges and session tokens, cursors. */
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
@@ -68,7 +68,7 @@ const SEEDS = [
   },
 ].map((value) => JSON.stringify(value));
 
-/** A value is either refused with a reason, or is what its signer said. */
+/** A value is either rejected with a reason, or equals what was signed. */
 function checkRecord(value: unknown, key: KeyObject, isOwn: boolean): void {
   const checked = checkPeerRecord(value, NOW_MS);
   if ("refused" in checked) {
@@ -99,7 +99,7 @@ export const peers: FuzzTarget = {
   },
 };
 
-/** Members beside `record` and `sig` are not signed; other spellings of the same signature are the same. */
+/** Members other than `record` and `sig` are not signed; different encodings of one signature count as equal. */
 function isAsSigned(value: unknown): boolean {
   const { record, sig } = (value ?? {}) as { readonly record?: unknown; readonly sig?: unknown };
   const bytes = (text: string): Buffer => Buffer.from(text, "base64url");
@@ -110,7 +110,7 @@ function isAsSigned(value: unknown): boolean {
   );
 }
 
-/** With a signature that is right, so that what lies behind that check is reached too. */
+/** With a valid signature, so that the code after that check is reached too. */
 function checkSignedAnew(value: unknown, key: KeyObject): void {
   const { record } = (value ?? {}) as { readonly record?: PeerRecord };
   if (typeof record !== "object" || record === null) return;

@@ -1,4 +1,4 @@
-/** The watched part of the planted target: each door is a branch of its own. */
+/** The watched part of the planted target: each check is a separate branch. */
 export function openDoors(bytes: Uint8Array): number {
   const [a = 0, b = 0, c = 0, d = 0, e = 0, f = 0] = bytes;
   if (a % 4 !== 1) return 0;

@@ -1,4 +1,7 @@
-/** A parser with a fault behind six doors. Chance would have to change six bytes rightly at once; what opened a door is kept. */
+/**
+ * A parser with a bug behind six checks. Random mutation would have to get six bytes right at once; with coverage, an
+ * input that passes a check is kept.
+ */
 import { type FuzzTarget, plainSeeds } from "../target.ts";
 import { openDoors } from "./planted-doors.ts";
 

@@ -1,4 +1,4 @@
-/** What people type to search: no text is an error of the parser, and each becomes terms of an index. */
+/** Search queries: no text makes the parser fail, and each is converted to index terms. */
 
 import { SearchError } from "../../../node/src/search/errors.ts";
 import { countUnits, resolveQuestion, type TermLookup } from "../../../node/src/search/query/resolve.ts";
@@ -18,7 +18,7 @@ const listOf = (term: string) => ({
   impacts: Uint8Array.of(1),
   places: [],
 });
-/** Knows every word, so that every part of a question is looked up. Beginnings become words of the index alone. */
+/** Contains every word, so that every part of a query is looked up. Prefixes expand only to words of the index. */
 const lookup: TermLookup = {
   find: listOf,
   expand: () => [listOf("prefixed")],

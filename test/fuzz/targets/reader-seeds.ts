@@ -1,4 +1,4 @@
-/** What the fuzzer starts from: one record of every kind the reader treats in a way of its own, in every wrapping. */
+/** Seed inputs: one record of every kind that the reader treats specially, in every wrapping. */
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import {
   arcHeader,

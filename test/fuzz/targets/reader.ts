@@ -36,7 +36,7 @@ const WORDS = [
   "%25",
 ];
 
-/** Captures opened again by their place, per input. */
+/** Captures reopened by offset, per input. */
 const MAX_OPENED = 6;
 const MAX_BODY_BYTES = 1 << 20;
 

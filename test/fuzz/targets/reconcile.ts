@@ -1,4 +1,4 @@
-/** Messages by which archives compare collections: refused, or answered by either side within the size that is allowed. */
+/** Set reconciliation messages: rejected, or answered by either side within the size limit. */
 import { hash } from "node:crypto";
 import { ItemSet } from "../../../node/src/federation/sync/reconcile/item-set.ts";
 import { answer, firstMessage, hear } from "../../../node/src/federation/sync/reconcile/reconcile.ts";

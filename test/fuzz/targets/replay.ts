@@ -1,6 +1,4 @@
-/**
- * Bodies of pages, style sheets and scripts to what a browser is sent. The first line of an input is its Content-Type.
- */
+/** Rewriting of pages, style sheets and scripts for replay. The first line of an input is its Content-Type. */
 import { type BodyKind, rewriteBody } from "../../../node/src/replay/rewriting/rewrite.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 

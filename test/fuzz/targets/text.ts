@@ -1,6 +1,6 @@
 /**
- * Bodies of pages to what is searched and shown: character sets, HTML, words, languages, snippets. The first two lines of an
- * input are Content-Type and URL.
+ * Text extraction from pages: character sets, HTML, words, languages, snippets. The first two lines of an input are
+ * Content-Type and URL.
  */
 import { makeDocument } from "../../../node/src/search/index/document.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";

@@ -8,7 +8,7 @@ import { hostOf, urlDepth, urlWords } from "../../../node/src/search/text/url-wo
 import { type FuzzTarget, mustHold, plainSeeds, unlessRefused } from "../target.ts";
 
 const SESSION = "0123456789abcdef0123456789abcdef";
-/** The third and the fourth took time in proportion to their square: a `%` hid in every `25`, a session in every segment. */
+/** The third and the fourth guard against quadratic time: a nested `%` in every `25`, a session id in every segment. */
 const SEEDS = [
   `http://www2.Example.com:80/a/../b//c;jsessionid=${SESSION}?b=2&a=1&sid=${SESSION}#f`,
   "https://user:pw@bücher.example:8443/(S(abcdefghijklmnopqrstuvwx))/x.aspx?cfid=1&cftoken=2",

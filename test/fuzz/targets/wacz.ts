@@ -1,4 +1,4 @@
-/** WACZ files: whatever the package says, its files are read to their end or refused with a typed error. */
+/** WACZ files: for any package, its files are read completely or rejected with a typed error. */
 import { randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ const SEEDS = [
   }),
 ];
 const FIRST_LINE = Buffer.from("WARC/1.0\r\n");
-/** A file that says it is larger is not read to its end here. */
+/** A file with a larger declared size is not read completely here. */
 const MAX_READ = 1 << 24;
 
 export const wacz: FuzzTarget = {

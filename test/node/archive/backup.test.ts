@@ -1,4 +1,4 @@
-/** Copies of a running archive's folder: what docs/guides/backup.md says is safe brings back everything acknowledged before it. */
+/** Copies of a running archive's folder: the methods in docs/guides/backup.md restore everything acknowledged before the copy. */
 import { execFile, spawnSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -12,7 +12,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const PROGRAM = resolve(import.meta.dirname, "../../../node/bin/archive-node");
 const DEADLINE_MS = 120_000;
 
-/** Uploads without pause until told to stop. */
+/** Uploads continuously until stopped. */
 function sending(archive: NodeArchive, acknowledged: SampleFile[]) {
   let stopped = false;
   const done = (async () => {
@@ -52,7 +52,7 @@ async function expectAll(dataDir: string, files: readonly SampleFile[]): Promise
   expect(await archive.search(files[0]?.word ?? "")).toHaveLength(10);
 }
 
-/** As an administrator copies: files that are gone when their turn comes are reported by `cp`, and passed over. */
+/** Copies as an administrator would: `cp` reports and skips files that disappear meanwhile. */
 async function copyInOrder(from: string, names: readonly string[], to: string): Promise<void> {
   const env = { ...process.env, LC_ALL: "C" };
   const run = promisify(execFile)("cp", ["-a", ...names.map((name) => join(from, name)), to], { env });
@@ -64,7 +64,7 @@ async function copyInOrder(from: string, names: readonly string[], to: string): 
   expect(other).toEqual([]);
 }
 
-test("the journal first and the files second, copied while uploads run, make a whole archive", async () => {
+test("copying the journal first and the files second during uploads gives a complete archive", async () => {
   await using dir = await tempDir("backup");
   const files = await copied(dir.path, (from, to) =>
     copyInOrder(from, ["journal.ndjson", "blobs", "keys", "access-token"], to),
@@ -72,7 +72,7 @@ test("the journal first and the files second, copied while uploads run, make a w
   await expectAll(dir.path, files);
 });
 
-test("a whole folder copied while it was written needs a rebuild at most", async () => {
+test("a folder copied during writes needs at most a rebuild", async () => {
   await using dir = await tempDir("backup");
   const files = await copied(dir.path, async (from, to) => {
     const others = (await readdir(from)).filter((name) => name !== "journal.ndjson");

@@ -1,4 +1,4 @@
-/** What a node says of files that are damaged, or whose digests do not match: in its answer, its lists, metrics and log. */
+/** How a node reports damaged files and digest mismatches: in its response, lists, metrics and log. */
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -27,7 +27,7 @@ async function metric(name: string): Promise<number> {
   return Number(new RegExp(`^${name} (\\d+)`, "m").exec(text)?.[1]);
 }
 
-test("a damaged file is stored as it is: its lost range is in the answer, the metrics and the log, the rest is found", async () => {
+test("a damaged file is stored unchanged: response, metrics and log report the lost range, and the rest is searchable", async () => {
   const pages = ["a", "b", "c", "d", "e"].map((path) => url("damaged", path));
   const members = pages.map((uri, index) => gzipSync(pageRecord(uri, page("kinddamaged", `${index}`))));
   const offset = members.slice(0, 2).reduce((sum, member) => sum + member.length, 0);
@@ -55,7 +55,7 @@ test("a damaged file is stored as it is: its lost range is in the answer, the me
   expect(Buffer.from(await content.arrayBuffer()).equals(bytes)).toBe(true);
 });
 
-test("what came of a file's digests is in the answer, its state, the metrics and the log", async () => {
+test("a file's digest results are in the response, its state, the metrics and the log", async () => {
   const payload = "kinddigests";
   const digestOf = (text: string) => `sha1:${createHash("sha1").update(text).digest("hex")}`;
   const chunked = `${payload.length.toString(16)}\r\n${payload}\r\n0\r\n\r\n`;
@@ -87,7 +87,7 @@ test("what came of a file's digests is in the answer, its state, the metrics and
   expect(lines.map((line) => JSON.parse(line) as object)).toMatchObject([{ level: "warn", hash, digests }]);
 });
 
-test("a list of files shows the beginning of much damage and its sums, one file all of it", async () => {
+test("the file list shows the first damaged ranges and totals; the file's own entry shows all ranges", async () => {
   const members = Array.from({ length: 301 }, (_none, n) => gzipSync(pageRecord(url("shreds", `${n}`))));
   const shreds = members.map((member, n) =>
     n % 2 === 0 ? member : Buffer.concat([member.subarray(0, 20), Buffer.alloc(member.length - 20)]),

@@ -1,4 +1,4 @@
-/** Volumes that are full or refuse writes: uploads are refused with a reason, reads go on, the node heals by itself. */
+/** Full or read-only volumes: uploads are rejected with a reason, reads continue, and the node recovers by itself. */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";

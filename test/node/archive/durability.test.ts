@@ -1,4 +1,4 @@
-/** What a node acknowledged is there after anything; what it did not acknowledge is there wholly or not at all. */
+/** Acknowledged uploads survive any failure; unacknowledged ones are stored completely or not at all. */
 import { randomBytes } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const KILLS = FULL ? 200 : 3;
 const UPLOADERS = 3;
-/** A kill falls up to this many answers and then up to this long after uploads began: before the first, in a commit. */
+/** The kill happens after at most this many responses plus this delay, so it can hit before the first one or during a commit. */
 const KILL_AFTER_ANSWERS = 8;
 const KILL_WITHIN_MS = 60;
 const DEADLINE_MS = 180_000;
@@ -60,7 +60,7 @@ test("a stored file is found, replayed and read back, before and after a restart
   expect(await archive.cdx(url)).toHaveLength(1);
 });
 
-test("the same bytes sent many times at once are one file", async () => {
+test("concurrent uploads of the same bytes result in one file", async () => {
   await using node = await startArchiveNode();
   await using archive = new NodeArchive(node);
   const file = sampleFile({ name: "twins", pages: 20 });
@@ -71,7 +71,7 @@ test("the same bytes sent many times at once are one file", async () => {
   await nothingIncoming(node.dataDir);
 });
 
-test("an upload that ends half-way, or breaks its promise, leaves nothing", async () => {
+test("an upload that is truncated, or does not match its headers, leaves nothing", async () => {
   await using node = await startArchiveNode();
   await using archive = new NodeArchive(node);
   const file = sampleFile({ name: "half", pages: 50, padding: randomBytes(4096) });
@@ -93,11 +93,11 @@ test("an upload that ends half-way, or breaks its promise, leaves nothing", asyn
 
 interface Life {
   readonly acknowledged: readonly SampleFile[];
-  /** Begun and not answered when the node was killed. */
+  /** In flight when the node was killed. */
   readonly open: readonly SampleFile[];
 }
 
-/** Finds what the life before left, then uploads from several senders until the node is killed, after a random while. */
+/** Checks what the previous run left, then uploads from several senders until the node is killed at a random time. */
 async function oneLife(dir: TempDir, round: number, random: () => number, before: Life): Promise<Life> {
   await using node = await startArchiveNode({ dataDir: dir.path });
   await using archive = new NodeArchive(node);
@@ -122,7 +122,7 @@ async function oneLife(dir: TempDir, round: number, random: () => number, before
   const senders = Array.from({ length: UPLOADERS }, (_none, id) => sender(id));
   const answers = Math.floor(random() * KILL_AFTER_ANSWERS);
   await waitUntil(`${answers} answers`, () => acknowledged.length >= answers, { deadlineMs: DEADLINE_MS, everyMs: 2 });
-  // Not a wait for anything: the moment itself is what varies.
+  // This does not wait for a condition: the random timing is the point.
   await delay(random() * KILL_WITHIN_MS);
   await node.kill();
   killed.abort();

@@ -1,4 +1,4 @@
-/** What must be on the disk before an upload is answered, seen in the calls that a node makes: a kill alone keeps the cache. */
+/** Checks in the node's system calls what is flushed before an upload is acknowledged: a kill alone keeps the page cache. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -13,7 +13,7 @@ const compiled = test.skipIf(!possible(() => systemCalls(probe.path)));
 
 const JOURNAL = "flush journal.ndjson";
 
-/** Two files whose places are in the same folder. */
+/** Two files that are stored in the same folder. */
 function neighbours(): readonly [Buffer, Buffer] {
   const seen = new Map<string, Buffer>();
   for (let n = 0; ; n += 1) {
@@ -30,7 +30,7 @@ function isOther(call: string): boolean {
   return call.includes("fulltext.db") || call.includes("peer-record.json");
 }
 
-/** Calls made while a file is stored, or something else is done; paths below the data folder. */
+/** System calls made while a file is stored or another action runs; paths are relative to the data folder. */
 async function callsOf(
   dataDir: string,
   calls: SystemCalls,
@@ -45,7 +45,7 @@ async function callsOf(
   const made = (await calls.done()).slice(before).map((call) => call.replace(`${dataDir}/`, ""));
   const ours = made.filter((call) => !isOther(call) && call !== `flush ${dataDir}`);
   const each = ours.filter((call, index) => call !== ours[index - 1]);
-  // The log of changes gets into the journal a moment after the answer.
+  // The audit log entry is written to the journal shortly after the response.
   const logged = each.indexOf(JOURNAL, each.indexOf(JOURNAL) + 1);
   return logged === -1 ? each : each.slice(0, logged);
 }
@@ -76,13 +76,13 @@ compiled(
     expect(await callsOf(dataDir, calls, first)).toEqual(expectedCalls(first));
     const start = (await calls.done()).map((call) => call.replace(dataDir, "DATA"));
     expect(start).toEqual(expect.arrayContaining(["flush DATA", "flush DATA/blobs"]));
-    // The folder is there; whether whoever made it lived to flush its name, nobody knows.
+    // The folder exists, but its creator may have crashed before flushing the directory entry.
     const again = await callsOf(dataDir, calls, second);
     expect(again.filter((call) => call !== "flush catalog.db")).toEqual(expectedCalls(second));
     const hash = sha256Of(first);
     const withdraw = async (archive: NodeArchive) => (await archive.withdraw(hash)).status;
     const gone = await callsOf(dataDir, calls, first, withdraw, 204);
-    // The note by which a start finds bytes that have to go, what says so, and the name that is no more.
+    // The marker by which startup finds bytes to delete, the journal line, and the removed directory entry.
     expect(gone.filter((call) => call !== "flush catalog.db")).toEqual([
       "flush incoming",
       "flush journal.ndjson",

@@ -1,4 +1,4 @@
-/** A process that may open no further file refuses with a reason, blames no file for it, and goes on when it may again. */
+/** A process without free file descriptors rejects requests with a reason, marks no file as damaged, and recovers. */
 import { execFileSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const withPrlimit = test.skipIf(!possible(() => execFileSync("prlimit", ["--version"], { stdio: "pipe" })));
 
-/** @param files - how many more may be opened; absent: the limit from before */
+/** @param files - how many more may be opened; absent: the original limit */
 async function limitHandles(pid: number, files: number | undefined, before: string): Promise<void> {
   const open = (await readdir(`/proc/${pid}/fd`)).length;
   const limit = files === undefined ? before : `${open + files}`;
@@ -25,7 +25,7 @@ withPrlimit("out of file handles, uploads are refused as the node's trouble, and
     encoding: "utf8",
   }).trim();
   const file = sampleFile({ name: "later", pages: 3 });
-  // From none at all to one short of enough: each step of storing meets the limit once.
+  // From zero to one fewer than needed, so that each step of storing hits the limit once.
   for (let files = 0; files < 4; files += 1) {
     await limitHandles(node.pid, files, before);
     const answer = await archive.upload(file.bytes);

@@ -1,4 +1,4 @@
-/** An archive on a volume without hard links: stores, answers, survives a kill, and takes back what it refused. */
+/** An archive on a volume without hard links stores and serves files, survives a kill, and rolls back rejected uploads. */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,6 +1,5 @@
 /**
- * One damaged byte in a real archive costs at most the record it is in, and a cut the record it falls into; that record's
- * bytes are named.
+ * One damaged byte or a truncation in a real archive loses at most the affected record, and its byte range is reported.
  */
 import { readFile } from "node:fs/promises";
 import { gunzipSync } from "node:zlib";
@@ -16,7 +15,7 @@ import { crawledByWget, wgetIsThere } from "../../testkit/wget-crawl.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const FLIPS = FULL ? 10_000 : 150;
-/** About 12 kB gzipped and 25 kB plain, cut at every byte; or 4 kB and 6 kB, cut here and there. */
+/** About 12 kB gzipped and 25 kB plain, truncated at every byte; or 4 kB and 6 kB, truncated at sampled offsets. */
 const CUT_PAGES = FULL ? 12 : 2;
 const CUT_STEP = FULL ? 1 : 7;
 /** 10,000 flips read about 10 GB in all. */
@@ -24,7 +23,7 @@ const TIMEOUT_MS = 3_600_000;
 const PAGES = 300;
 
 interface Reading {
-  /** Where each record is and what it is about. */
+  /** Position and target of each record. */
   readonly records: readonly string[];
   readonly offsets: readonly number[];
   readonly damaged: readonly DamagedRange[];
@@ -46,7 +45,7 @@ async function read(bytes: Uint8Array): Promise<Reading> {
   return { records, offsets, damaged };
 }
 
-/** Changes the bits of one byte that `mask` names, and puts them back. */
+/** Flips the bits of one byte that `mask` selects, and restores them. */
 async function readFlipped(bytes: Buffer, at: number, mask: number): Promise<Reading> {
   const before = bytes[at] ?? 0;
   bytes[at] = before ^ mask;
@@ -63,7 +62,7 @@ async function proveFlips(bytes: Buffer): Promise<void> {
   let lost = 0;
   for (let left = FLIPS; left > 0; left--) {
     const at = random.below(bytes.length);
-    // One bit, as memory and disks lose them, or any other value.
+    // One bit, as in memory and disk errors, or any other value.
     const mask = left % 2 === 0 ? 1 << random.below(8) : 1 + random.below(255);
     const hint = `seed ${seed}, byte ${at}, mask ${mask}`;
     const reading = await readFlipped(bytes, at, mask);
@@ -80,11 +79,11 @@ async function proveFlips(bytes: Buffer): Promise<void> {
     const end = whole.offsets[index + 1] ?? bytes.length;
     expect(reading.damaged, hint).toMatchObject([{ offset, length: end - offset }]);
   }
-  // Nearly every byte matters to gzip: a flip that costs nothing is the exception.
+  // Nearly every byte matters to gzip: a harmless flip is the exception.
   expect(lost, `seed ${seed}`).toBeGreaterThan(FLIPS * 0.8);
 }
 
-/** @param endMark - bytes at a record's end without which it is complete all the same, and lost with what follows them */
+/** @param endMark - trailing bytes of a record that it can lack and still be complete; they count as lost with what follows */
 async function proveCuts(bytes: Buffer, endMark: number): Promise<void> {
   const whole = await read(bytes);
   expect(whole.damaged).toEqual([]);
@@ -94,7 +93,7 @@ async function proveCuts(bytes: Buffer, endMark: number): Promise<void> {
     const { records, damaged } = await read(bytes.subarray(0, cut));
     const complete = ends.filter((end) => end - endMark <= cut).length;
     const from = ends[complete - 1] ?? 0;
-    // A last record that misses a few bytes of a plain file is kept, and named like one that is lost.
+    // A last record that lacks a few bytes of a plain file is kept, but reported like a lost one.
     const isShort = endMark > 0 && (ends[complete] ?? Number.POSITIVE_INFINITY) - endMark - cut <= SHORT_BYTES;
     const kept = isShort ? records.slice(0, complete) : records;
     const isRight =

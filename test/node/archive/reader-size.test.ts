@@ -1,4 +1,4 @@
-/** Size is no matter: a long file of many records, and one huge record, through `warc check` in little memory. */
+/** `warc check` handles a long file of many records, and one huge record, in little memory. */
 import { randomBytes } from "node:crypto";
 import { createWriteStream } from "node:fs";
 import { statfs } from "node:fs/promises";
@@ -12,7 +12,7 @@ import { httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder
 import { checkFile } from "../../testkit/warc-program.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
-/** Several times what the reader may take, so that whoever holds all of it, or half, is found. */
+/** Several times the reader's memory limit, so that buffering all or half of it is detected. */
 const STREAM_BYTES = (FULL ? 20_480 : 400) * 2 ** 20;
 const RECORD_BYTES = (FULL ? 5_120 : 320) * 2 ** 20;
 const MAX_RSS_BYTES = 150e6;

@@ -1,4 +1,4 @@
-/** What a node gives back: every kind of file searched and replayed, under load, within its rules of access. */
+/** Reading from a node: search and replay of every kind of file, under load, and with access rules. */
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -57,7 +57,7 @@ const KINDS: readonly (readonly [string, string, Buffer])[] = [
 ];
 
 test.each(KINDS)(
-  "a file stored as %s is looked up, replayed, searched and given back as %s",
+  "a file stored as %s is looked up, replayed, searched and downloaded as %s",
   async (kind, as, bytes) => {
     expect(await archive.upload(bytes)).toMatchObject({ status: 201, json: { captures: 2, damaged: [] } });
     for (const path of ["a", "b"]) {
@@ -75,7 +75,7 @@ test.each(KINDS)(
   },
 );
 
-test("a crawler's notes to itself are looked up, but are no pages to be searched", async () => {
+test("a crawler's metadata records can be looked up, but are not searchable", async () => {
   const notes = {
     type: "resource",
     uri: "metadata://gnu.org/software/wget/warc/wget.log",
@@ -104,12 +104,12 @@ test("odd URLs, types and dates are kept and found", async () => {
   expect(answer).toMatchObject({ status: 201, json: { captures: 7 } });
   expect(await archive.cdx("http://odd.example.org/*")).toHaveLength(3);
   const dates = (await archive.cdx("http://dates.example.org/*")).map((line) => line.split(" ")[1]);
-  // What cannot be read is no date: nothing is made up for it.
+  // An unparsable date is not replaced by a guess.
   expect(dates).toEqual(["20260101000000", "00000000000000", "00000000000000", "20260102030405"]);
   await archive.searchable(sha256Of(bytes));
 });
 
-test("bytes of a stored file come back whole and by range", async () => {
+test("a stored file is served in full and by range", async () => {
   const file = sampleFile({ name: "ranges", pages: 2 });
   expect((await archive.upload(file.bytes)).status).toBe(201);
   await using client = nodeClient(node.url, { ca: node.caPem });
@@ -126,7 +126,7 @@ async function metric(name: string): Promise<number> {
   return Number(new RegExp(`^${name} (\\d+)`, "m").exec(text)?.[1]);
 }
 
-test("writers are not held up by a reader who takes a long answer slowly", async () => {
+test("a slow reader of a long response does not block writers", async () => {
   const long = sampleFile({ name: `slow${"x".repeat(400)}`, pages: 12_000 });
   expect((await archive.upload(long.bytes)).status).toBe(201);
   const { host } = new URL(long.urls[0] ?? "");
@@ -144,14 +144,14 @@ test("writers are not held up by a reader who takes a long answer slowly", async
     expect((await archive.upload(file.bytes)).status).toBe(201);
     expect(await archive.cdx(file.urls[0] ?? "")).toHaveLength(1);
   }
-  // The look-ups just made, and not the long one.
+  // Only the lookups just made, not the long one.
   expect(await answered()).toBe(before + 5);
   reader.socket.resume();
   await reader.closed;
   expect(reader.received().match(/"filename"/g)).toHaveLength(12_000);
 });
 
-test("readers are answered while a large file is committed, and everything shows itself in time", async () => {
+test("reads are served while a large file is committed, and all its captures appear in time", async () => {
   const small = sampleFile({ name: "small", pages: 1 });
   expect((await archive.upload(small.bytes)).status).toBe(201);
   const large = sampleFile({ name: "large", pages: 8_000 });
@@ -176,7 +176,7 @@ test("readers are answered while a large file is committed, and everything shows
   expect(counted).toBe(stored);
 });
 
-test("embargo and exclusion hold in look-up, replay, search and whole files; a collection taken out of service is gone", async () => {
+test("embargo and exclusion apply to lookup, replay, search and downloads; a disabled collection is not served", async () => {
   await using dir = await tempDir("access");
   const day = 86_400;
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
@@ -211,7 +211,7 @@ test("embargo and exclusion hold in look-up, replay, search and whole files; a c
       expect(await at.cdx(uri, "closed"), file.word).toHaveLength(seen);
       expect((await at.get(`/closed/2020id_/${uri}`)).status, file.word).toBe(seen === 1 ? 200 : 404);
       expect(await at.search(file.word, "closed"), file.word).toHaveLength(seen);
-      // Also a file that hides nothing: which ones do changes with time.
+      // Also a file without hidden captures: which files have them changes over time.
       const content = `/api/v1/collections/closed/warcs/${file.sha256}/content`;
       for (const headers of [{}, { range: "bytes=0-1" }, { "if-none-match": `"sha256:${file.sha256}"` }]) {
         const refused = await stranger.call(content, { headers });

@@ -1,4 +1,4 @@
-/** Damaged and lost index files: found, named with what to do, and made anew from the stored files and the journal. */
+/** Damaged and lost index files are detected, reported with a remedy, and rebuilt from the stored files and the journal. */
 import { appendFile, cp, open as openFile, readFile, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -24,7 +24,7 @@ async function withArchive<T>(dataDir: string, use: (archive: NodeArchive) => Pr
   return await use(archive);
 }
 
-/** How `serve` ends on a folder that it refuses. */
+/** How `serve` exits on a folder that it rejects. */
 async function refusalOf(dataDir: string): Promise<{ readonly exitCode: number; readonly message: string }> {
   const error: unknown = await withArchive(dataDir, async () => undefined).catch((reason: unknown) => reason);
   return { exitCode: exitCodeOf(error), message: messageOf(error) };
@@ -32,12 +32,12 @@ async function refusalOf(dataDir: string): Promise<{ readonly exitCode: number; 
 
 const rebuild = (dataDir: string) => runCommandHere("rebuild", "--data", dataDir);
 
-/** Everything that the indexes say of the files. */
+/** Everything that the indexes return about the files. */
 async function answersOf(archive: NodeArchive, files: readonly SampleFile[]) {
   for (const file of files) await archive.searchable(file.sha256);
   const cdx = (await archive.get("/default/cdx?url=example.org&matchType=domain")).text;
   for (const url of files.flatMap((file) => file.urls)) expect(cdx).toContain(`"url": "${url}"`);
-  // On a busy machine, the first search of a node may have no answer in time.
+  // On a busy machine, a node's first search may time out.
   const search = async (word: string) => {
     const urls = await archive.search(word);
     return urls.length > 0 && urls.toSorted();
@@ -61,7 +61,7 @@ beforeAll(async () => {
 });
 afterAll(() => sample.remove());
 
-/** A folder with three files, whose answers were `before`. */
+/** A folder with three files; `before` holds the original responses. */
 async function filled(): Promise<TempDir> {
   const dir = await tempDir("rebuild");
   await cp(sample.path, dir.path, { recursive: true });
@@ -77,7 +77,7 @@ async function overwritePages(file: string, from: number): Promise<void> {
 test.each([
   ["its first page", 0],
   ["all pages but the first", 1],
-])("a catalog damaged in %s stops the start with a reason; rebuild gives the same answers", async (_name, page) => {
+])("a catalog damaged in %s prevents startup with a reason; rebuild gives the same responses", async (_name, page) => {
   await using dir = await filled();
   await overwritePages(join(dir.path, "catalog.db"), page);
   const refused = await refusalOf(dir.path);
@@ -90,7 +90,7 @@ test.each([
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 
-test("damage that shows itself while the node runs degrades it and stops uploads", async () => {
+test("damage detected at run time degrades the node and stops uploads", async () => {
   await using dir = await filled();
   await using node = await startArchiveNode({ dataDir: dir.path });
   await using archive = new NodeArchive(node);
@@ -105,7 +105,7 @@ test("damage that shows itself while the node runs degrades it and stops uploads
   expect(refused.text).toContain("archive-node rebuild");
 });
 
-test("a lost journal stops the start; rebuild asks the former catalog and gives the same answers", async () => {
+test("a lost journal prevents startup; rebuild uses the old catalog and gives the same responses", async () => {
   await using dir = await filled();
   await rm(join(dir.path, "journal.ndjson"));
   const refused = await runNodeCommand("serve", "--data", dir.path, "--listen", "127.0.0.1:0");
@@ -162,7 +162,7 @@ test("files keep their collections through a rebuild without the journal and wit
   });
 });
 
-test("a rebuild that was cut short leaves the former catalog to the next one", async () => {
+test("an interrupted rebuild keeps the old catalog for the next one", async () => {
   await using dir = await filled();
   await rm(join(dir.path, "journal.ndjson"));
   for (const suffix of ["", "-wal", "-shm"]) {
@@ -175,7 +175,7 @@ test("a rebuild that was cut short leaves the former catalog to the next one", a
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 
-test("a line that a crash left unfinished is cut off; of a damaged line the former catalog knows the rest", async () => {
+test("an incomplete line after a crash is truncated; a damaged line is recovered from the old catalog", async () => {
   await using dir = await filled();
   const journal = join(dir.path, "journal.ndjson");
   const { size } = await stat(journal);
@@ -190,7 +190,7 @@ test("a line that a crash left unfinished is cut off; of a damaged line the form
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 
-test("a stored file that is gone is named, and the others stay", async () => {
+test("a missing stored file is reported, and the others are kept", async () => {
   await using dir = await filled();
   const [gone, ...kept] = FILES;
   const { sha256 = "", urls = [] } = gone ?? {};
@@ -210,7 +210,7 @@ test("a stored file that is gone is named, and the others stay", async () => {
   });
 });
 
-test("a stored file that was damaged on the volume is named with the place", async () => {
+test("a stored file that was damaged on the volume is reported with the offset", async () => {
   await using dir = await filled();
   const { sha256 = "", urls = [] } = FILES[0] ?? {};
   const place = join(dir.path, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256);
@@ -225,7 +225,7 @@ test("a stored file that was damaged on the volume is named with the place", asy
   });
 });
 
-test("stored files that are gone, cut short, or gone with their folders are whole again when they are sent again", async () => {
+test("stored files that are missing, truncated, or lost with their folders are restored by uploading them again", async () => {
   await using dir = await filled();
   const losses = [
     (file: string) => rm(file),
@@ -250,7 +250,7 @@ test("stored files that are gone, cut short, or gone with their folders are whol
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));
 });
 
-test("a catalog of a later version is refused with what to do, and rebuild makes one of this version", async () => {
+test("a catalog of a later version is rejected with a remedy, and rebuild creates one of this version", async () => {
   await using dir = await filled();
   {
     using database = new DatabaseSync(join(dir.path, "catalog.db"));
@@ -264,7 +264,7 @@ test("a catalog of a later version is refused with what to do, and rebuild makes
   expect((await rebuild(dir.path)).stdout).toContain("3 files, 90 captures");
 });
 
-test("a catalog that is gone is made again by a start", async () => {
+test("a missing catalog is recreated at startup", async () => {
   await using dir = await filled();
   for (const suffix of ["", "-wal", "-shm"]) await rm(join(dir.path, `catalog.db${suffix}`), { force: true });
   await withArchive(dir.path, async (archive) => expect(await answersOf(archive, FILES)).toEqual(before));

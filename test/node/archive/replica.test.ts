@@ -1,4 +1,4 @@
-/** Read replicas of an archive: what the primary takes is found at each of them, and they go on answering while it is away. */
+/** Read replicas serve everything that the primary accepts, and keep serving while it is down. */
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -35,7 +35,7 @@ async function membersOf(
   return { ...members, primary, replica };
 }
 
-/** Starts a member, unless it runs, and calls it. */
+/** Starts a member unless it is running, and returns a client for it. */
 async function started(place: Place): Promise<NodeArchive> {
   const archive = new NodeArchive(await place.start());
   cleanUp.push(archive);
@@ -81,7 +81,7 @@ test("a file sent to the primary, or through a replica, is found at both, and wi
   await waitUntil("nothing to be missing", async () => (await members.replica.metric(LAG)) === 0, SOON);
 });
 
-test("the host of an archived site at a replica shows what only a peer has", async () => {
+test("a replica's host for an archived site serves captures that only a peer has", async () => {
   const { primary, replica, configFile, federation } = await membersOf(2);
   await using peer = await startArchiveNode();
   await using ofPeer = new NodeArchive(peer);
@@ -107,7 +107,7 @@ test("the host of an archived site at a replica shows what only a peer has", asy
   expect((await capture("unknown")).status).toBe(404);
 });
 
-test("while the primary is away, a replica answers readers, and says to writers that they have to wait", async () => {
+test("while the primary is down, a replica serves reads and asks writers to retry later", async () => {
   const file = sampleFile({ name: "kept", pages: 2 });
   const next = sampleFile({ name: "next", pages: 1 });
   const members = await membersOf(2);
@@ -122,7 +122,7 @@ test("while the primary is away, a replica answers readers, and says to writers 
   expect(asked.json).toMatchObject({ total: 2, notice: expect.stringContaining("its primary") as unknown });
   const local = await replica.get(`/api/v1/search?q=${file.word}&scope=local`);
   expect(local.json).not.toHaveProperty("notice");
-  // It is ready again without the primary, because it had everything once.
+  // It becomes ready without the primary, because it has caught up before.
   await members.replica.kill();
   const again = await started(members.replica);
   expect(await again.cdx(file.urls[0] ?? "")).toHaveLength(1);
@@ -131,15 +131,15 @@ test("while the primary is away, a replica answers readers, and says to writers 
   await held(again, next);
 });
 
-/** Files that are sent at once. */
+/** Files that are uploaded concurrently. */
 const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 75;
 
-test("every file arrives once, although either member is killed while they come", async () => {
+test("every file arrives once, although either member is killed during the uploads", async () => {
   const files = Array.from({ length: 2 * WAVE }, (_none, at) => sampleFile({ name: `small${at}`, pages: 1 }));
   const members = await membersOf(2);
   let primary = await started(members.primary);
   let replica = await started(members.replica);
-  // The first half goes in while the replica is killed, the second while the primary is.
+  // The first half is uploaded while the replica is killed, the second while the primary is.
   for (const [half, place] of [members.replica, members.primary].entries()) {
     const isPrimary = place === members.primary;
     const before = (await replica.hashes()).length;
@@ -163,7 +163,7 @@ test("every file arrives once, although either member is killed while they come"
   expect(other).toBe(one);
 });
 
-test("a replica follows the primary through new keys and another token", async () => {
+test("a replica keeps following the primary after keys and token change", async () => {
   const before = sampleFile({ name: "before", pages: 1 });
   const after = sampleFile({ name: "after", pages: 1 });
   const members = await membersOf(2);
@@ -189,7 +189,7 @@ test("a replica follows the primary through new keys and another token", async (
   await held(follower, after);
 });
 
-test("a file that the primary cannot read keeps no other from a replica, and comes when it was sent again", async () => {
+test("a file that the primary cannot read does not block the others, and is replicated after it is uploaded again", async () => {
   const lost = sampleFile({ name: "lost", pages: 1 });
   const other = sampleFile({ name: "other", pages: 1 });
   const members = await membersOf(2);
@@ -205,7 +205,7 @@ test("a file that the primary cannot read keeps no other from a replica, and com
   expect(await replica.cdx(lost.urls[0] ?? "")).toHaveLength(1);
 });
 
-test("a primary that lost its volume and started before the replica has everything back once that runs", async () => {
+test("a primary that lost its volume and started first recovers everything once the replica runs", async () => {
   const file = sampleFile({ name: "outlasts", pages: 2 });
   const members = await membersOf(2);
   await stored(await started(members.primary), file);
@@ -225,7 +225,7 @@ test("a primary that lost its volume and started before the replica has everythi
   await waitUntil("the files to be taken back", isBack, SOON);
 });
 
-test("a primary that lost its volume has everything back from a replica before it answers anybody", async () => {
+test("a primary that lost its volume recovers everything from a replica before it serves requests", async () => {
   const early = sampleFile({ name: "survives", pages: 2 });
   const late = sampleFile({ name: "afterwards", pages: 1 });
   const members = await membersOf(2);
@@ -238,7 +238,7 @@ test("a primary that lost its volume has everything back from a replica before i
   const again = await started(members.primary);
   expect(await again.hashes()).toEqual([early.sha256]);
   expect(await again.cdx(early.urls[0] ?? "")).toHaveLength(1);
-  // Both go on with one journal.
+  // Both continue with the same journal.
   await stored(again, late);
   await held(replica, late);
 });

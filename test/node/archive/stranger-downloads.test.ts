@@ -1,4 +1,4 @@
-/** Strangers who hold many downloads open keep neither other networks nor trusted peers from reading files. */
+/** Anonymous clients that hold many downloads open block neither other networks nor trusted peers. */
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -13,7 +13,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 
 const PER_NETWORK = 16;
 
-/** A download of which nobody reads the body yet. */
+/** A download whose body is not read yet. */
 async function open(node: ArchiveNodeProcess, path: string, localAddress = "127.0.0.1"): Promise<IncomingMessage> {
   const { port } = new URL(node.url);
   const sent = request({ host: "127.0.0.1", port, path, localAddress, agent: false, rejectUnauthorized: false });
@@ -22,10 +22,10 @@ async function open(node: ArchiveNodeProcess, path: string, localAddress = "127.
   return answer.on("error", () => undefined);
 }
 
-test("one network has sixteen downloads at once; other networks and trusted peers go on", async () => {
+test("one network is limited to sixteen concurrent downloads; other networks and trusted peers are unaffected", async () => {
   await using node = await startArchiveNode({ args: ["--trust", "Public"] });
   await using archive = new NodeArchive(node);
-  // More than the system keeps for a reader that does not read.
+  // Larger than the socket buffers of a stalled reader.
   const file = sampleFile({ name: "large", pages: 16, padding: randomBytes(2 * 1024 * 1024) });
   expect((await archive.upload(file.bytes)).status).toBe(201);
   const paths = [

@@ -1,4 +1,4 @@
-/** Files that are withdrawn: gone from every answer and from the disk, remembered, and never half gone. */
+/** Withdrawn files are removed atomically from all responses and from the disk, and the withdrawal is recorded. */
 import { appendFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -22,7 +22,7 @@ async function blobFiles(dataDir: string): Promise<readonly string[]> {
   return entries.filter((entry) => entry.isFile()).map((entry) => entry.name);
 }
 
-/** Nothing of the file is in any answer of the collection. */
+/** No response of the collection contains anything from the file. */
 async function expectGone(archive: NodeArchive, file: SampleFile, collection = "default"): Promise<void> {
   const [url = ""] = file.urls;
   expect(await archive.cdx(url, collection)).toEqual([]);
@@ -50,7 +50,7 @@ async function facetsOf(archive: NodeArchive, q: string): Promise<unknown> {
   return { total, facets };
 }
 
-test("a withdrawn file is gone from every answer and the disk, also after a restart and a rebuild", async () => {
+test("a withdrawn file is removed from all responses and the disk, also after a restart and a rebuild", async () => {
   await using dir = await tempDir("withdrawn");
   const gone = sampleFile({ name: "gone", pages: 3 });
   const kept = sampleFile({ name: "kept", pages: 2 });
@@ -95,7 +95,7 @@ test("a withdrawn file is gone from every answer and the disk, also after a rest
   await expectGone(archive, gone);
 });
 
-test("withdrawing needs the token and leaves other collections what they hold", async () => {
+test("withdrawing needs the token and does not affect other collections", async () => {
   await using dir = await tempDir("withdrawn");
   const collections = ["one", "two"].map((name) => ({
     name,
@@ -119,7 +119,7 @@ test("withdrawing needs the token and leaves other collections what they hold", 
   expect(await blobFiles(dir.path)).toEqual([]);
 });
 
-test("the command withdraws on the folder of a running and of a stopped node, and says what it cannot find", async () => {
+test("the command works on the folder of a running and of a stopped node, and reports what it cannot find", async () => {
   await using dir = await tempDir("withdrawn");
   const first = sampleFile({ name: "running", pages: 2 });
   const second = sampleFile({ name: "stopped", pages: 2 });
@@ -149,7 +149,7 @@ test("the command withdraws on the folder of a running and of a stopped node, an
   for (const file of [first, second]) await expectGone(archive, file);
 });
 
-test("a line of the journal that the catalog has not seen is carried out by the next start, and by a rebuild", async () => {
+test("a journal line that is not in the catalog is applied by the next start, and by a rebuild", async () => {
   await using dir = await tempDir("withdrawn");
   const files = ["first", "second"].map((name) => sampleFile({ name, pages: 2 }));
   {
@@ -158,7 +158,7 @@ test("a line of the journal that the catalog has not seen is carried out by the 
     for (const file of files) await expectHeld(archive, file);
   }
   const [first = sampleFile({ name: "", pages: 0 }), second = first] = files;
-  // As an end between the journal's flush and the catalog's leaves it: a note, a line, and nothing more.
+  // The state after a crash between the flushes of journal and catalog: only a marker and a journal line.
   const cutOff = async ({ sha256 }: SampleFile): Promise<void> => {
     await appendFile(join(dir.path, "incoming", `${sha256}.01234567-89ab-cdef-0123-456789abcdef.kept`), "");
     const line = { collection: "default", hash: sha256, withdrawnAt: "2026-11-30T12:00:00Z" };
@@ -200,7 +200,7 @@ async function oneLife(dataDir: string, round: number, random: () => number, bef
   });
   const answers = Math.floor(random() * FILES_PER_KILL);
   await waitUntil(`${answers} answers`, () => acknowledged.size >= answers, { deadlineMs: DEADLINE_MS, everyMs: 2 });
-  // Not a wait for anything: the moment itself is what varies.
+  // This does not wait for a condition: the random timing is the point.
   await delay(random() * KILL_WITHIN_MS);
   await node.kill();
   await Promise.all(withdrawing);
@@ -225,7 +225,7 @@ async function expectHeldWhole(archive: NodeArchive, file: SampleFile): Promise<
 }
 
 test(
-  `kill -9 at ${KILLS} random moments of withdrawals leaves each file wholly there or wholly gone`,
+  `kill -9 at ${KILLS} random moments of withdrawals leaves each file fully present or fully removed`,
   async () => {
     const random = randomFrom(testSeed());
     await using dir = await tempDir("withdrawn-kills");

@@ -1,4 +1,4 @@
-/** Pages that are withdrawn by their address: hidden in every answer, whoever asks, and shown again when that is taken back. */
+/** Pages withdrawn by URL are hidden from all callers in every response, and shown again when the withdrawal is undone. */
 import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -23,7 +23,7 @@ const found = async (archive: NodeArchive) => ({
 });
 
 test(
-  "a withdrawn page is in no answer, also after a restart and a rebuild",
+  "a withdrawn page is in no response, also after a restart and a rebuild",
   async () => {
     await using dir = await tempDir("withdrawn-pages");
     {
@@ -62,7 +62,7 @@ test(
 );
 
 test(
-  "a page is withdrawn in the browser after a look at what that hides. Readers are told, and get no whole file",
+  "a page is withdrawn in the browser after a preview; readers see a notice and cannot download the file",
   async () => {
     await using node = await startArchiveNode();
     await using archive = new NodeArchive(node);

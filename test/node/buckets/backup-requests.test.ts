@@ -7,7 +7,7 @@ import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-/** No backup begins by itself. */
+/** No scheduled backup starts. */
 const schedule = "0 0 29 2 *";
 const file = (name: string) => sampleFile({ name, pages: 2 });
 const kept = file("kept");
@@ -63,7 +63,7 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     expect(listed).toEqual([newest, older].map((name) => ({ backup: name, archive: source.nodeId })));
   });
 
-  test("a new archive begins with a selected backup, without what was withdrawn later", async () => {
+  test("a new archive is restored from a selected backup, without what was withdrawn later", async () => {
     await using node = await archiveWith({ restoreFrom: s3.secrets.all, restoreBackup: source.older });
     const api = await node.start();
     expect(await api.hashes()).toEqual([withdrawnThere.sha256, kept.sha256]);

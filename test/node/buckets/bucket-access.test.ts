@@ -1,4 +1,4 @@
-/** What buckets of a real S3 service may ask of a node: a role instead of access keys, checksums, and another form of URLs. */
+/** Access requirements of real S3 buckets: a role instead of access keys, checksums, and virtual-host addressing. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -68,7 +68,7 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that stays open gets new credent
 });
 
 test.skipIf(S3_PROGRAM === undefined)(
-  "a bucket that keeps all objects for a fixed time takes small and large files",
+  "a bucket with a default retention period accepts small and large files",
   async () => {
     await using s3 = await s3Bucket();
     const credentials = { accessKeyId: "archive", secretAccessKey: "archive+/secret" };
@@ -97,7 +97,7 @@ test.skipIf(S3_PROGRAM === undefined)(
   },
 );
 
-test.skipIf(S3_PROGRAM === undefined)("a bucket can be named in the host, with any sign in its keys", async () => {
+test.skipIf(S3_PROGRAM === undefined)("virtual-host addressing works, with any character in the keys", async () => {
   await using s3 = await s3Bucket();
   const { port } = new URL(s3.endpoint);
   const lookup = ((_name: string, _options: object, found: (error: null, addresses: readonly object[]) => void) =>

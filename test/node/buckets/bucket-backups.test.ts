@@ -1,4 +1,4 @@
-/** An archive is backed up into a bucket of a real S3 service, and another one begins with what is there. */
+/** An archive is backed up to a real S3 bucket, and another one is restored from it. */
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ async function running(dataDir: string, { configFile }: ConfiguredNode) {
 }
 
 test.skipIf(S3_PROGRAM === undefined)(
-  "a new archive begins with all that was backed up, and nothing else is kept there",
+  "a new archive is restored with everything that was backed up, and the bucket holds nothing else",
   async () => {
     await using s3 = await s3Bucket();
     await using folder = await tempDir("bucket-backups");
@@ -33,7 +33,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     const second = join(folder.path, "2");
     const third = join(folder.path, "3");
     const small = sampleFile({ name: "small", pages: 2 });
-    // So large that it is sent in parts.
+    // Large enough for a multipart upload.
     const large = sampleFile({ name: "large", pages: 2, padding: randomBytes(6 * 1024 ** 2) });
     const gone = sampleFile({ name: "gone", pages: 1 });
     const { all } = s3.secrets;
@@ -52,14 +52,14 @@ test.skipIf(S3_PROGRAM === undefined)(
       expect((await node.archive.withdraw(gone.sha256)).status).toBe(204);
       const name = (hash: string) => `files/${node.nodeId}/${hash}`;
       expect(await s3.get(name(gone.sha256))).toEqual(gone.bytes);
-      // The next one would come in a day.
+      // The next backup is due in a day.
       expect(await runNodeCommand("backup", "--data", first)).toMatchObject({ exitCode: 0, stderr: "" });
       return name;
     })();
     expect(await s3.get(object(large.sha256))).toEqual(large.bytes);
     await expect(s3.get(object(gone.sha256))).rejects.toThrow("404");
 
-    // As a volume that was kept after an archive without files was deleted.
+    // Like a volume that was retained after an empty archive was deleted.
     await using empty = await configuredNode({ dataDir: second });
     await (await running(second, empty))[Symbol.asyncDispose]();
     await using restoring = await configuredNode({ dataDir: second, restoreFrom: all });
@@ -72,13 +72,13 @@ test.skipIf(S3_PROGRAM === undefined)(
       expect(await node.archive.hashes()).toHaveLength(2);
       expect((await node.archive.upload(gone.bytes)).status).toBe(409);
     }
-    // An archive that is there already is left as it is, whatever the bucket holds.
+    // An existing archive is left unchanged, whatever the bucket holds.
     await s3.put(object(small.sha256), Buffer.from("damaged"));
     await (await running(second, restoring))[Symbol.asyncDispose]();
     await using refused = await configuredNode({ dataDir: third, restoreFrom: all });
     await expect(running(third, refused)).rejects.toThrow(`${small.sha256} of the backup is damaged`);
 
-    // What the bucket lost is named until somebody sends it again, whatever happens to the node meanwhile.
+    // A file that the bucket lost is reported until it is uploaded again, also across restarts.
     await s3.remove(object(small.sha256));
     const isTold = async () => (await refused.status()).message.includes(`lacks 1 files, such as ${small.sha256}`);
     await (await running(third, refused))[Symbol.asyncDispose]();

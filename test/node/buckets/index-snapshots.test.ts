@@ -1,4 +1,4 @@
-/** Index snapshots in a bucket of a real S3 service that are unusual or damaged. */
+/** Unusual or damaged index snapshots in a real S3 bucket. */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Registry } from "prom-client";

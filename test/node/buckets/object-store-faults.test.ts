@@ -1,4 +1,4 @@
-/** What goes wrong with a bucket that holds an archive's files, and what it may not cost: a file, or an answer that is wrong. */
+/** Faults of the bucket that holds an archive's files must never lose a file or cause a wrong response. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { archiveWithBucket, bucketPlace, expectWhole, isOnVolume, SOON } from "../../testkit/archive-with-bucket.ts";
@@ -10,7 +10,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 
 const sample = (name: string) => sampleFile({ name, pages: 1, padding: randomBytes(300_000) });
 
-test.skipIf(S3_PROGRAM === undefined)("a bucket that is away is noticed while no file comes", async () => {
+test.skipIf(S3_PROGRAM === undefined)("an unavailable bucket is detected without any upload", async () => {
   await using place = await bucketPlace();
   place.away(true);
   await using world = await archiveWithBucket(place);
@@ -18,7 +18,7 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that is away is noticed while no
   await waitUntil("the complaint", async () => (await world.configured.status()).objectStore?.isWell === false, SOON);
 });
 
-test.skipIf(S3_PROGRAM === undefined)("a bucket that is away costs no file, and neither does a kill", async () => {
+test.skipIf(S3_PROGRAM === undefined)("no file is lost when the bucket is unavailable or the node is killed", async () => {
   await using place = await bucketPlace();
   await using world = await archiveWithBucket(place);
   const kept = sample("kept");
@@ -44,7 +44,7 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that is away costs no file, and 
   expect(await place.s3.get(node.object(gone))).toEqual(gone.bytes);
   const rebuilding = ["rebuild", "--data", world.dataDir, "--config", world.configured.configFile];
   await node.kill();
-  // Without the bucket, an index would lack what is there.
+  // Without the bucket, an index would lack the files stored there.
   const refusedToRebuild = await runNodeCommand(...rebuilding);
   expect(refusedToRebuild.exitCode).toBe(3);
   expect(refusedToRebuild.stderr).toContain("bucket");
@@ -57,7 +57,7 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that is away costs no file, and 
   expect((await again.archive.content(gone.sha256)).status).toBe(410);
 });
 
-test.skipIf(S3_PROGRAM === undefined)("a node killed on the way to the bucket goes on there", async () => {
+test.skipIf(S3_PROGRAM === undefined)("a node killed during an upload to the bucket resumes it", async () => {
   await using place = await bucketPlace();
   await using world = await archiveWithBucket(place);
   const files: SampleFile[] = [];
@@ -82,7 +82,7 @@ test.skipIf(S3_PROGRAM === undefined)("a node killed on the way to the bucket go
 });
 
 test.skipIf(S3_PROGRAM === undefined)(
-  "an object that was replaced or deleted is never served, and can be sent again",
+  "an object that was replaced or deleted is never served, and can be uploaded again",
   async () => {
     await using place = await bucketPlace();
     await using world = await archiveWithBucket(place);
@@ -114,7 +114,7 @@ test.skipIf(S3_PROGRAM === undefined)(
       // Also its captures, which the rebuild could not read.
       await expectWhole(node, file);
     }
-    // A new file has the node look at the bucket at once.
+    // A new file makes the node check the bucket immediately.
     expect((await node.archive.upload(sample("next").bytes)).status).toBe(201);
     await waitUntil(
       "both to be in the bucket again",

@@ -1,4 +1,4 @@
-/** Archives that keep their files in a bucket, and the peers that copy from them and help them. */
+/** Archives that keep their files in a bucket, and peers that copy from them and repair their files. */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
@@ -53,7 +53,7 @@ test.skipIf(S3_PROGRAM === undefined)("a peer copies a file that its holder has 
   expect(Buffer.compare(await contentOf(b.archive, file.sha256), file.bytes)).toBe(0);
 });
 
-test.skipIf(S3_PROGRAM === undefined)("an object that was written anew is found again by its bytes", async () => {
+test.skipIf(S3_PROGRAM === undefined)("a rewritten object is recognised by its content", async () => {
   await using place = await bucketPlace();
   await using bucket = new Bucket(configuredBucket(place.objectStore));
   const a = await holder(PUBLIC, PEER, { objectStore: place.objectStore });
@@ -64,23 +64,23 @@ test.skipIf(S3_PROGRAM === undefined)("an object that was written anew is found 
   await store(a.archive, "default", bytes);
   await using node = await offloading(a.config, a.archive, OWN);
   await offloaded(a.dir, sample);
-  // In two parts, as another program copies it. So the service says something else of the same bytes.
+  // In two parts, as another program might copy it, so the service reports different metadata for the same bytes.
   await bucket.write(
     `warcs/${OWN}/${hash}`,
     Readable.from([bytes.subarray(0, 5 * MIB), bytes.subarray(5 * MIB)]),
     signal,
   );
   await expect(contentOf(a.archive, hash)).rejects.toMatchObject({ code: "BUCKET_LOST" });
-  // Whoever reads it has the node look for its bytes.
+  // A read makes the node verify its content.
   const isWhole = async () => Buffer.compare(await contentOf(a.archive, hash), bytes) === 0;
   await soon("the file to be read again", () => isWhole().catch(() => false));
-  // A damaged copy on the volume gives way to that in the bucket.
+  // A damaged copy on the volume is dropped in favour of the one in the bucket.
   await writeFile(a.archive.services.stored.pathOf(hash), "damaged");
   expect(await node.recover(file, signal)).toBe(true);
   expect(Buffer.compare(await contentOf(a.archive, hash), bytes)).toBe(0);
 });
 
-test.skipIf(S3_PROGRAM === undefined)("a file whose object was replaced comes back from a peer", async () => {
+test.skipIf(S3_PROGRAM === undefined)("a file whose object was replaced is restored from a peer", async () => {
   await using place = await bucketPlace();
   await using folder = await tempDir("object-store-mended");
   const { objectStore } = place;
@@ -101,6 +101,6 @@ test.skipIf(S3_PROGRAM === undefined)("a file whose object was replaced comes ba
     },
   });
   await soon("the copy of the peer", async () => (await contentOf(b.archive, file.sha256)).equals(file.bytes));
-  // Before the folder goes.
+  // Before the folder is removed.
   await endAll();
 });

@@ -1,4 +1,4 @@
-/** An archive whose files are in a bucket of a real S3 service, and on the volume only while they are on their way. */
+/** An archive whose files are in a real S3 bucket, and on the volume only until they are uploaded. */
 import { randomBytes } from "node:crypto";
 import { cp } from "node:fs/promises";
 import { expect, test } from "vitest";
@@ -14,26 +14,26 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;
 
-/** As a file on the volume is read. */
+/** The same as when the file is read from the volume. */
 async function* chunksOf(bytes: Buffer): AsyncGenerator<Buffer, void> {
   for (let at = 0; at < bytes.length; at += MIB) yield bytes.subarray(at, at + MIB);
 }
 
-test.skipIf(S3_PROGRAM === undefined)("files leave the volume and are read out of the bucket", async () => {
+test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and read from the bucket", async () => {
   await using place = await bucketPlace();
   await using world = await archiveWithBucket(place);
   await using bucket = new Bucket(configuredBucket(place.objectStore));
   const small = sampleFile({ name: "small", pages: 2, padding: randomBytes(20_000) });
-  // So large that it is sent in parts.
+  // Large enough for a multipart upload.
   const large = sampleFile({ name: "large", pages: 3, padding: randomBytes(3 * MIB) });
   {
     await using node = await world.start();
-    // As if somebody had damaged it in the bucket.
+    // Simulates corruption in the bucket.
     await place.s3.put(node.object(small), Buffer.alloc(small.bytes.length));
     for (const { bytes } of [small, large]) expect((await node.archive.upload(bytes)).status).toBe(201);
     for (const file of [small, large]) {
       await world.offloaded(file);
-      // A file whose object says something else has to be read back before it may leave.
+      // A file whose object has different metadata must be read back before it is evicted.
       const key = node.object(file).slice("files-of/".length);
       const object = await bucket.find(key, AbortSignal.timeout(10_000));
       const { etag } = await fingerprint(chunksOf(file.bytes), file.bytes.length);
@@ -55,7 +55,7 @@ test.skipIf(S3_PROGRAM === undefined)("files leave the volume and are read out o
   }
 });
 
-test.skipIf(S3_PROGRAM === undefined)("files that are in the bucket only are in backups", async () => {
+test.skipIf(S3_PROGRAM === undefined)("backups include files that are only in the bucket", async () => {
   await using place = await bucketPlace();
   const { all } = place.s3.secrets;
   const file = sampleFile({ name: "kept", pages: 2, padding: randomBytes(6 * MIB) });
@@ -88,7 +88,7 @@ test.skipIf(S3_PROGRAM === undefined)(
       expect((await node.archive.upload(file.bytes)).status).toBe(201);
       await original.offloaded(file);
     }
-    // A volume made from a snapshot: its marks name objects of the first node.
+    // A volume created from a snapshot: its markers refer to objects of the first node.
     await cp(original.dataDir, folder.path, { recursive: true });
     await using copied = await archiveWithBucket(place, { dataDir: folder.path });
     await using first = await original.start();
@@ -101,7 +101,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     await waitUntil("an object of its own", () => has(second), SOON);
     await waitUntil("the mark to name it", async () => (await copied.configured.status()).objectStore?.isWell, SOON);
     expect((await first.archive.withdraw(file.sha256)).status).toBe(204);
-    // A new file has the node look at the bucket at once.
+    // A new file makes the node check the bucket immediately.
     expect((await first.archive.upload(sampleFile({ name: "next", pages: 1 }).bytes)).status).toBe(201);
     await waitUntil("the object of the first to go", async () => !(await has(first)), SOON);
     await expectWhole(second, file);

@@ -1,4 +1,4 @@
-/** Sites that scripts build, crawled with Chromium and read with the original switched off. */
+/** Script-generated sites, crawled with Chromium and replayed while the original is offline. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:https";
@@ -18,7 +18,7 @@ const json =
   (_request, response) =>
     void response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
 
-/** Answers with what it is sent, in capitals. */
+/** Echoes the request in upper case. */
 const shout: Answer = (request, response) => {
   let text = "";
   request.setEncoding("utf8").on("data", (chunk: string) => {
@@ -92,7 +92,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
 
   const shows = (page: Page, text: string) => page.locator("h1").filter({ hasText: text }).waitFor();
 
-  test("an application works as it did, with its routes, data and forms", async () => {
+  test("a replayed application works with its routes, data and forms", async () => {
     let address: string;
     let site: Website;
     {
@@ -107,7 +107,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await shows(page, "SPLEENWORT");
     await page.goBack();
     await shows(page, "Herbarium");
-    // The page of the route was visited by itself, too.
+    // The page of the route was also visited directly.
     await shows(await opened(address.replace(/\/$/, "/plants/1")), "SPLEENWORT");
     const found = await fetch(`${node.webUrl}/api/v1/search?q=maidenhair`);
     expect(await found.text()).toContain('"title":"Herbarium"');
@@ -116,7 +116,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await picture.body?.cancel();
   });
 
-  test("a page reaches no server that nobody named, whichever way it tries", async () => {
+  test("a page cannot reach an unlisted server by any means", async () => {
     const stun = createSocket("udp4");
     const packets: Buffer[] = [];
     stun.on("message", (packet) => packets.push(packet));

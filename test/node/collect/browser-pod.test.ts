@@ -1,4 +1,4 @@
-/** A browser that runs for a node elsewhere, started as in a browser pod. The proxy of the test makes up all pages. */
+/** A node's remote browser, started as in a browser pod. The test's proxy generates all pages. */
 import { once } from "node:events";
 import { performServerHandshake } from "node:http2";
 import { join } from "node:path";
@@ -63,7 +63,7 @@ function open(place: Place, answer: Answer = async () => undefined) {
 }
 
 describe.skipIf(!hasBrowser())("with Chromium", () => {
-  test("its pages get all that they ask for from the node", async () => {
+  test("all requests of its pages are served by the node", async () => {
     const { keys, nodeId } = await makeNode("museum");
     const asked: string[] = [];
     const answer: Answer = async ({ url }, response) => {
@@ -143,7 +143,7 @@ test("another node gets no browser", async () => {
   );
 });
 
-test("an order that was signed for another connection is refused", async () => {
+test("a command that was signed for another connection is rejected", async () => {
   const { nodeId, delegation } = await makeNode("museum");
   server = await startBrowserServer({ nodeId, port: 0, logger });
   const socket = connect({ port: server.port, ALPNProtocols: [ALPN], rejectUnauthorized: false });
@@ -159,7 +159,7 @@ test("an order that was signed for another connection is refused", async () => {
   expect(asked).toEqual([LINK_PATHS.order]);
 });
 
-test("a pod that is missing is waited for, and then named", async () => {
+test("a missing pod is waited for, and then reported", async () => {
   const { keys } = await makeNode("museum");
   const port = await freePort();
   const beganMs = performance.now();

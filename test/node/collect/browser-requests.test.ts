@@ -1,4 +1,4 @@
-/** What the browser of a crawl asks for on behalf of pages, and what is recorded of it. */
+/** The requests that a crawl's browser makes for pages, and which of them are recorded. */
 import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
@@ -11,7 +11,7 @@ import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { startWebsite } from "../../testkit/website.ts";
 
 const MAX_BYTES = 256 * 1024 ** 2;
-/** More than the connections between a server and a page hold. */
+/** More than the buffers between a server and a page hold. */
 const LARGE_BYTES = 64 * 1024 ** 2;
 const HANGING_MS = 1_500;
 const signal = new AbortController().signal;
@@ -54,7 +54,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     return await browser.open(page, signal);
   }
 
-  test("a page that hangs while it does not read a large file is given up", async () => {
+  test("a page that hangs without reading a large file is abandoned", async () => {
     await using site = await startWebsite({
       "/": `<script>fetch("/film").then(() => { for (;;); });</script>`,
       "/film": (_request, response) => response.end(Buffer.alloc(LARGE_BYTES)),

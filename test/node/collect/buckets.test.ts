@@ -1,4 +1,4 @@
-/** A node takes archive files out of buckets of a real S3 service, and says what is wrong with those that it cannot read. */
+/** A node imports archive files from real S3 buckets, and reports why it cannot read a bucket. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { SourceConfig } from "../../../node/src/contract/config-schema.ts";
@@ -27,7 +27,7 @@ afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
-test.skipIf(S3_PROGRAM === undefined)("files of a bucket are taken once, and again when they change", async () => {
+test.skipIf(S3_PROGRAM === undefined)("files of a bucket are imported once, and again when they change", async () => {
   await using data = await tempDir("buckets");
   await s3.put("2026/a%20b%2B(1).warc.gz", warc("first"));
   await s3.put("2026/notes.txt", Buffer.from("no archive"));
@@ -73,7 +73,7 @@ test.skipIf(S3_PROGRAM === undefined)("files of a bucket are taken once, and aga
 
 const ENDS = ["the connection broke", "the node was killed"] as const;
 
-test.skipIf(S3_PROGRAM === undefined).each(ENDS)("a large file goes on where %s", async (end) => {
+test.skipIf(S3_PROGRAM === undefined).each(ENDS)("the download of a large file resumes where %s", async (end) => {
   await using data = await tempDir("large-object");
   const { bytes, sha256 } = sampleFile({ name: "large", pages: 2, padding: randomBytes(4 * MIB) });
   await s3.put("large/file.warc.gz", bytes);
@@ -92,7 +92,7 @@ test.skipIf(S3_PROGRAM === undefined).each(ENDS)("a large file goes on where %s"
   await waitUntil("half of the file", () => proxy.carrying(bytes.length / 2) > 0, SOON);
   if (end === "the node was killed") await node.kill();
   else proxy.cut();
-  // What is left fits, and the whole file would not.
+  // The remainder fits, but the whole file would not.
   const before = proxy.carried();
   if (end === "the node was killed") node = nodes.use(await start());
   await using archive = new NodeArchive(node);

@@ -10,14 +10,14 @@ const WAIT_MS = 120_000;
 const STYLE =
   "<style>body { background: #dfd; font: 30px sans-serif } p { background: #030; color: #fff; height: 20rem }</style>";
 const WHOLE = `<title>Moss</title>${STYLE}<h1>Moss</h1><script>document.body.append("It grows on stones.")</script><a href="/fern">fern</a><a href="/lichen">lichen</a>`;
-/** No browser is needed for it, so that no picture of it is recorded. */
+/** It needs no browser, so no screenshot of it is recorded. */
 const PLAIN = '<title>Lichen</title><img src="/private/lichen.png">';
-/** Asks for another address each time, so that the archive cannot have it. */
+/** Requests a different URL each time, so that the archive cannot have it. */
 const RESTLESS = `<title>Fern</title>${STYLE}<h1>Fern</h1><script>
 fetch("/part/" + Math.random()).then((answer) => answer.ok ? answer.text() : "").then((text) => { document.body.insertAdjacentHTML("beforeend", text) });
 </script>`;
 
-/** It is no page of its own. */
+/** It does not count as a page. */
 const sendPart: Answer = (_request, response) => {
   response.writeHead(200, { "content-type": "text/plain" });
   response.end("<p>Ferns have spores and no seeds, and grow in the shade.</p>");
@@ -49,7 +49,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
   });
 
   test(
-    "the page that lacks a part comes first, with both pictures",
+    "the page with a missing resource comes first, with both screenshots",
     async () => {
       const asked = site.asked.length;
       await page.goto(`${node.webUrl}/login?next=/checks`);
@@ -71,13 +71,13 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
       await rows.first().getByRole("link").click();
       for (const name of ["During the crawl", "In the archive"]) await page.getByRole("img", { name }).waitFor();
       expect(await page.evaluate("Array.from(document.images, (image) => image.naturalWidth)")).toEqual([1280, 1280]);
-      // The replayed page asks the archive alone.
+      // The replayed page sends requests only to the archive.
       expect(site.asked.slice(asked)).toEqual([]);
     },
     WAIT_MS,
   );
 
-  test("a capture is marked as bad, and filters find it and those that nobody reviewed", async () => {
+  test("a capture is marked as bad, and filters find it and the unreviewed ones", async () => {
     await page.getByLabel("Rating").selectOption("Bad");
     await page.getByLabel("Note").fill("<b>No</b> spores");
     await page.getByRole("button", { name: "Save review" }).click();
@@ -94,7 +94,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     expect(await rows.allTextContents()).toEqual([expect.stringContaining("Bad: <b>No</b> spores")]);
   });
 
-  test("nobody sees the comparisons of captures without a login, or changes reviews", async () => {
+  test("viewing comparisons and changing reviews require a login", async () => {
     const list = await fetch(`${node.webUrl}/checks`, { redirect: "manual" });
     expect([list.status, list.headers.get("location")]).toEqual([303, "/login?next=%2Fchecks"]);
     const body = new URLSearchParams({

@@ -1,4 +1,4 @@
-/** A node crawls a site on this machine by itself: what it fetches, what it leaves alone, and how it goes on after `kill -9`. */
+/** A node crawls a local site: what it fetches, what it skips, and how it resumes after `kill -9`. */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import type { IncomingHttpHeaders } from "node:http";
@@ -26,7 +26,7 @@ const crawlOf = (seed: string, more: Partial<CrawlConfig> = {}): CrawlConfig => 
   ...more,
 });
 
-test("headers are kept byte for byte, and a Location leads where it leads a browser", async () => {
+test("headers are kept byte for byte, and a Location is resolved as in a browser", async () => {
   const utf8 = Buffer.from("/docs/café").toString("latin1");
   await using site = await startWebsite({
     "/docs/": (_request, response) => response.writeHead(302, { location: utf8 }).end(),
@@ -53,7 +53,7 @@ async function captured(node: ArchiveNodeProcess, site: Website): Promise<readon
   return lines.map((line) => new URL((JSON.parse(line) as { readonly url: string }).url).pathname);
 }
 
-test("a crawl follows the links of its scope, takes what belongs to the pages, and keeps to robots.txt", async () => {
+test("a crawl follows links in its scope, fetches embedded resources, and obeys robots.txt", async () => {
   await using secret = await startWebsite({ "/": "<p>an internal service</p>" });
   await using site = await startWebsite({
     "/robots.txt": "User-agent: *\nDisallow: /docs/private/\n",
@@ -126,7 +126,7 @@ test("a page behind a cookie is stored, and no other site gets the cookie", asyn
   expect(seen).toEqual([undefined]);
 });
 
-test("of a page that sets a cookie and loads itself again, only what is behind it is stored", async () => {
+test("for a page that sets a cookie and reloads, only the final content is stored", async () => {
   const gate =
     (cookie: string, text: string, headers = {}): Answer =>
     (request, response) => {
@@ -187,7 +187,7 @@ test("sitemaps lead to pages without links, and a missing one is not stored", as
   expect(node.log()).toMatch(/"state":"finished","pages":5,/);
 });
 
-test("a feed brings the pages of its new entries, on any site", async () => {
+test("a feed adds the pages of its new entries, on any site", async () => {
   const feed = (...urls: readonly string[]): string =>
     `<rss><channel>${urls.map((url) => `<item><link>${url}</link></item>`).join("")}</channel></rss>`;
   await using other = await startWebsite({
@@ -212,12 +212,12 @@ test("a feed brings the pages of its new entries, on any site", async () => {
   const seeds = [`${site.url}/feed`, `${other.url}/b`];
   await run(crawlOf(`${site.url}/feed`, { scope: "Page", seeds }));
   entries.push(`${other.url}/new`);
-  // Another definition makes it begin again, as its time would.
+  // A changed definition restarts it, as its schedule would.
   await run(crawlOf(`${site.url}/feed`, { scope: "Page", seeds: seeds.toReversed() }));
   expect(other.asked.filter((path) => path !== "/robots.txt")).toEqual(["/b", "/a", "/b", "/new"]);
 });
 
-test("the same content is stored once, also under another URL, and both URLs are answered", async () => {
+test("identical content under two URLs is stored once, and both URLs replay", async () => {
   const film = "a film ".repeat(5_000);
   const html =
     (text: string): Answer =>
@@ -249,7 +249,7 @@ test("the same content is stored once, also under another URL, and both URLs are
   expect(text).toBe(film);
 });
 
-test("a crawl keeps to its settings: seeds of a file, patterns, limits of a host, robots.txt and headers", async () => {
+test("a crawl obeys its settings: seed file, patterns, host limits, robots.txt and headers", async () => {
   const seen: IncomingHttpHeaders[] = [];
   const links = Array.from({ length: 9 }, (_, at) => `<a href="/page-${at}">page ${at}</a>`).join("");
   await using site = await startWebsite({
@@ -283,7 +283,7 @@ test("a crawl keeps to its settings: seeds of a file, patterns, limits of a host
   expect(site.asked).not.toContain("/file.zip");
 });
 
-test("a page that redirects to another site brings that page, and a site that has moved is crawled where it is", async () => {
+test("a redirect to another site captures the target page, and a moved site is crawled at its new address", async () => {
   const pages = { "/": '<a href="/next">next</a>', "/news": '<a href="/next">next</a>', "/next": "<p>next</p>" };
   await using other = await startWebsite(pages);
   await using current = await startWebsite(pages);
@@ -304,7 +304,7 @@ test("a page that redirects to another site brings that page, and a site that ha
   expect(other.asked).not.toContain("/next");
 });
 
-test("the report names an endless calendar and what came in the place of pages, and neither uses up the limit", async () => {
+test("the report lists an endless calendar and substitute pages, and neither uses up the limit", async () => {
   const month = (at: number): string => {
     const days = Array.from({ length: 28 }, (_, day) => `<a href="/calendar/${at}/${day + 1}">${day + 1}</a>`).join(
       " ",
@@ -351,7 +351,7 @@ test("a page is captured once whatever session ids its links have, and all of th
   expect(found.map(({ text }) => text)).toEqual(linked.map(() => "<p>The news</p>"));
 });
 
-test("after kill -9 a crawl goes on where it was, and does not begin again when it is over", async () => {
+test("a crawl resumes after kill -9, and does not restart once it has finished", async () => {
   const names = Array.from({ length: 60 }, (_, index) => `/page-${index}.html`);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
   const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
@@ -370,7 +370,7 @@ test("after kill -9 a crawl goes on where it was, and does not begin again when 
   await waitUntil("all pages", async () => new Set(await captured(second, site)).size === names.length + 2, {
     deadlineMs: SOON_MS,
   });
-  // What was under way when the node was killed is fetched again, and robots.txt.
+  // Requests in flight when the node was killed are repeated, and so is robots.txt.
   const twice = site.asked.length - new Set(site.asked).size;
   expect(before.size).toBeLessThan(names.length);
   expect(twice).toBeLessThanOrEqual(4);
@@ -381,7 +381,7 @@ test("after kill -9 a crawl goes on where it was, and does not begin again when 
   expect(site.asked).toHaveLength(asked);
 });
 
-test("a crawl follows robots.txt where it moved, pauses behind it, and ends bodies that never end", async () => {
+test("a crawl follows a redirected robots.txt, applies its delay, and truncates endless bodies", async () => {
   const times = new Map<string, number>();
   const noted =
     (name: string, answer: Answer): Answer =>
@@ -416,7 +416,7 @@ test("a crawl follows robots.txt where it moved, pauses behind it, and ends bodi
   expect(Number(received)).toBeLessThanOrEqual(bytes);
 });
 
-test("what was crawled for a private collection stays there when the crawl gets another one", async () => {
+test("captures of a private collection stay there when the crawl's collection changes", async () => {
   const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 50);
   const names = Array.from({ length: 200 }, (_, index) => `/page-${index}.html`);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");

@@ -1,4 +1,4 @@
-/** A person manages a crawl with the forms of the archive, without scripts. The tests build on each other. */
+/** A user manages a crawl with the archive's forms, without scripts. The tests build on each other. */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -142,7 +142,7 @@ test("it can be repeated, stopped and scheduled", async () => {
   expect(site.asked.filter((path) => /print|zip|closed|blog/.test(path))).toEqual([]);
 });
 
-test("the crawl, its schedule and the audit log come back from the journal alone", async () => {
+test("the crawl, its schedule and the audit log are restored from the journal alone", async () => {
   await node.stop();
   await rm(join(folder.path, "crawls"), { recursive: true });
   expect((await runNodeCommand("rebuild", "--data", folder.path)).exitCode).toBe(0);

@@ -1,4 +1,4 @@
-/** What an archived page lacks is fetched from a peer and from the live site when a person asks for it, and the page then shows it. */
+/** On request, missing resources of an archived page are fetched from a peer and from the live site, and then shown. */
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -52,7 +52,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
   });
   afterAll(() => browser.close());
 
-  test("each missing resource is looked for, and the page says where it was found or why it was not", async () => {
+  test("each missing resource is looked up, and the page reports where it was found or why it was not", async () => {
     const query = new URLSearchParams({ collection: "default", timestamp: "20260102030405", url: `${site.url}/moss` });
     await page.goto(`${node.webUrl}/check?${query.toString()}`);
     await page.getByText("5 of 5 resources").waitFor();

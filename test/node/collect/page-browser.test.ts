@@ -1,4 +1,4 @@
-/** The browser of a crawl, with pages that are made to stop it. */
+/** The browser of a crawl, with pages designed to block it. */
 import { request } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
@@ -32,7 +32,7 @@ const fetcher = () =>
     headersFor,
   });
 
-test.skipIf(!hasBrowser())("a page that hangs is given up, and the next one is shown", async () => {
+test.skipIf(!hasBrowser())("a page that hangs is abandoned, and the next one is loaded", async () => {
   await using site = await startWebsite({
     "/stuck": "<h1>Stuck</h1><script>for (;;);</script>",
     "/next": '<h1>Next</h1><script>document.title = "Shown"</script>',
@@ -55,7 +55,7 @@ test.skipIf(!hasBrowser())("a page that hangs is given up, and the next one is s
   await pages.close();
 });
 
-test.skipIf(!hasBrowser())("the steps of a crawl lead to what a page shows only then", async () => {
+test.skipIf(!hasBrowser())("the steps of a crawl reveal content that needs interaction", async () => {
   await using site = await startWebsite({
     "/search": `<input name="q"><button id="go">go</button><p></p><script>
       document.querySelector("#go").onclick = async () => {
@@ -94,7 +94,7 @@ test.skipIf(!hasBrowser())("the steps of a crawl lead to what a page shows only 
 });
 
 describe("the proxy", () => {
-  test("answers the browser that has its password, and nobody else", async () => {
+  test("serves only the browser that has its password", async () => {
     const now = new Date();
     const certificate = await selfSigned({
       commonName: "test",

@@ -1,4 +1,4 @@
-/** Crawls that a person starts with `archive-node crawl`, on a running node and without one. */
+/** Crawls that a user starts with `archive-node crawl`, with and without a running node. */
 import { expect, test } from "vitest";
 import { askRunningNode } from "../../../node/src/start/control/control-client.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -48,7 +48,7 @@ test("without a running node, the command opens the archive itself", async () =>
   await folder.remove();
 });
 
-test("the command says what came in the place of a page", async () => {
+test("the command reports what it got instead of a page", async () => {
   await using site = await startWebsite({
     "/members": "<title>Members</title><form>Password <input type=password><button>Log in</button></form>",
   });
@@ -58,7 +58,7 @@ test("the command says what came in the place of a page", async () => {
   expect(ended.stderr).toContain(`1 × login form in the place of a page, such as ${site.url}/members`);
 });
 
-test("a crawl goes on after a restart, until somebody stops it", async () => {
+test("a crawl resumes after a restart, until it is stopped", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `/page-${index}.html`);
   const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");

@@ -1,4 +1,4 @@
-/** Crawls behind a login: what they see, where their cookies go, and that no file of the archive has these. */
+/** Crawls behind a login: what they see, where their cookies are sent, and that no archive file contains the cookies. */
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type Answer, startWebsite } from "../../testkit/website.ts";
 
-/** In the exported file; the site replaces it with each answer. */
+/** In the exported file; the site replaces it with each response. */
 const SAVED = "saved-6c1f0f7e2d";
 const RENEWED = "renewed-9b8e3a5c41";
 
@@ -32,7 +32,7 @@ const forMembers =
     return void response.writeHead(200, { "content-type": "text/html", "set-cookie": cookie }).end(text);
   };
 
-/** @param other - address of a picture on another site */
+/** @param other - URL of an image on another site */
 const club = (other: string) =>
   startWebsite({
     "/members": forMembers(
@@ -44,7 +44,7 @@ const club = (other: string) =>
     "/login": "<title>Log in</title><form>Password <input type=password><button>Log in</button></form>",
   });
 
-/** Files below a folder as they are, and decompressed. */
+/** The files below a folder, both raw and decompressed. */
 async function contentsOf(folder: string): Promise<string> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile());
@@ -97,7 +97,7 @@ describe.each(hasBrowser() ? [[], ["--browser"]] : [[]])("a crawl %s", (...optio
   });
 });
 
-test.skipIf(!hasBrowser())("a person logs in in a window, and crawls use that login", async () => {
+test.skipIf(!hasBrowser())("a user logs in through a browser window, and crawls use that login", async () => {
   await using site = await startWebsite({
     "/login": (request, response) => {
       const headers = { "set-cookie": `sid=${SAVED}`, location: "/members" };
@@ -108,7 +108,7 @@ test.skipIf(!hasBrowser())("a person logs in in a window, and crawls use that lo
     },
     "/members": forMembers("<title>Members</title><h1>Minutes of the fern club</h1>"),
   });
-  // The window is on no screen, and this test is the person in front of it.
+  // The window is not displayed; this test acts as its user.
   await using folder = await tempDir("login-window");
   const program = join(folder.path, "chromium");
   const port = await freePort();
@@ -134,7 +134,7 @@ test.skipIf(!hasBrowser())("a person logs in in a window, and crawls use that lo
   const page = pages().find((one) => one.url().endsWith("/login"));
   await page?.getByRole("button", { name: "Log in" }).click();
   await page?.getByRole("heading", { name: "Minutes" }).waitFor();
-  // The command looks every half second.
+  // The command polls every half second.
   await pause(1_000);
   await page?.close();
   expect(await ended).toMatchObject({ exitCode: 0, stdout: "session window saved\n" });
@@ -188,7 +188,7 @@ test("a site that accepts only the latest cookie is open to later crawls, too", 
   }
 });
 
-test("a configured crawl waits for its session, and the node says so", async () => {
+test("a configured crawl waits for its session, and the node reports that", async () => {
   await using site = await club("/fern.png");
   await using folder = await tempDir("waiting-crawl");
   const crawl: CrawlConfig = {

@@ -1,4 +1,4 @@
-/** Two nodes that trust each other and have the same crawl fetch each site once, and each of them some. */
+/** Two nodes that trust each other and have the same crawl divide its sites, and fetch each site once. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -15,7 +15,7 @@ const SOON = { deadlineMs: COPYING_MS };
 
 afterEach(endNodes);
 
-/** Places in the list of the sites that a node has captured. */
+/** Indexes of the sites that a node has captured. */
 async function capturedBy({ node }: Place, sites: readonly Website[]): Promise<readonly number[]> {
   await using archive = new NodeArchive(node);
   const found = await Promise.all(sites.map(({ url }) => archive.cdx(`${url}/next.html`)));

@@ -1,4 +1,4 @@
-/** A node takes archive files by itself: from a folder, from URLs, and from a WASAPI service with credentials. */
+/** A node imports archive files from a folder, from URLs, and from a WASAPI service with credentials. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdir, readdir, stat, utimes, writeFile } from "node:fs/promises";
@@ -21,7 +21,7 @@ import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 const SOON_MS = 60_000;
 const warc = (name: string) => gzipEach([pageRecord(`https://${name}.example/`)]);
 
-test("files come from each kind of source once, and what fails is named", async () => {
+test("files are imported once from each kind of source, and failures are reported", async () => {
   const folder = await tempDir("sources");
   const at = (name: string) => join(folder.path, name);
   const data = at("data");
@@ -36,7 +36,7 @@ test("files come from each kind of source once, and what fails is named", async 
   await writeFile(join(secret, "host"), "localhost\n");
   const put = async (path: string, content: string | Buffer) => {
     await writeFile(join(volume, path), content);
-    // As old as if its writer had finished it.
+    // Old enough to count as completely written.
     await utimes(join(volume, path), new Date(0), new Date(Date.now() - 3_600_000));
   };
   await put("2026/folder.warc.gz", warc("folder"));
@@ -48,7 +48,7 @@ test("files come from each kind of source once, and what fails is named", async 
     volume: { folder: volume },
     web: { urls: [`${service.url}/moved/web.warc.gz`] },
     institution: { wasapi: `${service.url}/webdata`, sourceCollection: "7", credentials: secret },
-    // Credentials that do not say that they are for this service stay here.
+    // Credentials that are not bound to this service are not sent.
     unbound: { wasapi: `${service.url}/webdata`, credentials: foreign },
     gone: { urls: [`${service.url}/nothing.warc.gz`, `${service.url}/files/web.warc.gz`] },
   };
@@ -84,7 +84,7 @@ test("files come from each kind of source once, and what fails is named", async 
   expect(await metricsOf(first)).toContain('archivestream_source_files_total{source="volume",outcome="refused"} 1');
   expect((await configured.status()).message).toMatch(/source gone: .*nothing\.warc\.gz answered 404/);
   expect((await configured.status()).message).toMatch(/source unbound: .* are for localhost/);
-  // What cannot be had does not stand before the rest, and a wrong schedule does not end the node.
+  // An unavailable file does not block the rest, and an invalid schedule does not stop the node.
   expect(await metricsOf(first)).toMatch(/source_files_total\{source="gone",outcome="(?:stored|held)"\} 1/);
   expect((await configured.status()).message).toContain('source volume: the schedule "0 22-4 * * *" cannot be read');
   expect(service.refused()).toBe(0);
@@ -99,12 +99,12 @@ test("files come from each kind of source once, and what fails is named", async 
   await folder.remove();
 });
 
-test("a file behind a URL goes on where a killed node had come to", async () => {
+test("a download from a URL resumes where a killed node stopped", async () => {
   await using data = await tempDir("half-a-file");
   const { bytes, sha256 } = sampleFile({ name: "half", pages: 1, padding: randomBytes(300_000) });
   const half = Math.floor(bytes.length / 2);
   const asked: unknown[] = [];
-  // It stops in the middle of the whole file, and gives the rest to whoever has the beginning of the same one.
+  // It stalls in the middle of a full download, and serves the rest to a range request for the same version.
   const server = createPlainServer(({ method, headers }, response) => {
     const { range, "if-range": of } = headers;
     if (method === "GET") asked.push([range, of]);

@@ -1,4 +1,4 @@
-/** The list of pages of an exported collection leads only to what players can open. */
+/** The page list of an exported collection contains only pages that replay tools can open. */
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";

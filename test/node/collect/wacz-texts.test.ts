@@ -1,4 +1,4 @@
-/** What browsers showed of pages is found, where the recorded bytes have no words. */
+/** Text that browsers rendered is searchable, even if the recorded bytes do not contain it. */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
@@ -62,7 +62,7 @@ test("pages that scripts build are found by the text that a browser showed", asy
   expect(total).toBe(3);
   const shown = hits.map(({ url, title, captures }) => `${url} ${title} ${captures.count}`);
   expect(shown.toSorted()).toEqual([`${app} Seahorses <live> 1`, `${noted} App 1`, `${plain} Plain 1`]);
-  // A package that is made of the collection names its pages for the players that show it.
+  // An export of the collection lists its pages for replay tools.
   const { pages } = await exportedPackage(node.webUrl);
   const names = pages
     .trim()
@@ -74,7 +74,7 @@ test("pages that scripts build are found by the text that a browser showed", asy
   const text = await fetch(`${node.webUrl}/default/20260102030411id_/urn:text:${noted}`);
   expect(text.headers.get("memento-datetime")).toBe("Fri, 02 Jan 2026 03:04:11 GMT");
   expect(await text.text()).toBe("Noted: the seahorse swims");
-  // The same package again brings nothing new.
+  // Uploading the same package again adds nothing.
   expect(await archive.uploadWacz(wacz)).toMatchObject({ status: 200 });
 });
 

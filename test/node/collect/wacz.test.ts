@@ -1,4 +1,4 @@
-/** WACZ files of browser-based crawlers are taken apart: their archive files are stored like any other upload. */
+/** WACZ files of browser-based crawlers are unpacked: their archive files are stored like any other upload. */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFile, rm, writeFile } from "node:fs/promises";
@@ -39,7 +39,7 @@ interface Receipt {
   readonly signature?: unknown;
 }
 
-test("its archive files are stored byte for byte under their names, and again nothing is new", async () => {
+test("its archive files are stored byte for byte under their names, and a second upload adds nothing", async () => {
   const one = sampleFile({ name: "waczone", pages: 2 });
   const two = sampleFile({ name: "wacztwo", pages: 1 });
   const pages = Buffer.from('{"format":"json-pages-1.0"}\n');
@@ -61,7 +61,7 @@ test("its archive files are stored byte for byte under their names, and again no
   await nothingIncoming(node.dataDir);
 });
 
-test("a package of packages gives what is in each", async () => {
+test("nested packages are all imported", async () => {
   const one = sampleFile({ name: "innerone", pages: 1 });
   const two = sampleFile({ name: "innertwo", pages: 1 });
   const wacz = await waczFile({
@@ -72,7 +72,7 @@ test("a package of packages gives what is in each", async () => {
   expect((answer.json as Receipt).files.map(({ hash }) => hash)).toEqual([one.sha256, two.sha256]);
 });
 
-test("a package that was unpacked and zipped again with its folder, and a ZIP file of archive files, are taken", async () => {
+test("a package that was zipped again with its folder, and a ZIP file of archive files, are accepted", async () => {
   const inner = sampleFile({ name: "rezipped", pages: 1 });
   const loose = sampleFile({ name: "loose", pages: 1 });
   const listed = { url: inner.urls[0], ts: "2026-01-02T03:04:05Z", title: "Again", text: "written on the page" };
@@ -88,7 +88,7 @@ test("a package that was unpacked and zipped again with its folder, and a ZIP fi
   expect(await archive.upload(bare)).toMatchObject({ json: { files: [{ hash: loose.sha256 }], refused: [] } });
 });
 
-test("a file that is not what the package says is refused and named, the others are taken", async () => {
+test("a file that does not match the package's description is rejected and reported; the others are accepted", async () => {
   const good = sampleFile({ name: "waczgood", pages: 1 });
   const bad = sampleFile({ name: "waczbad", pages: 1 });
   const files = { "archive/good.warc.gz": good.bytes, "archive/bad.warc.gz": bad.bytes };
@@ -101,7 +101,7 @@ test("a file that is not what the package says is refused and named, the others 
   expect(await archive.state(bad.sha256)).toBeUndefined();
 });
 
-test("what is no package, is cut short, or has no archive in it is refused and leaves nothing", async () => {
+test("an invalid, truncated or empty package is rejected and leaves nothing", async () => {
   const wacz = await waczFile({ "archive/data.warc.gz": sampleFile({ name: "waczcut", pages: 1 }).bytes });
   const empty = await waczFile({ "pages/pages.jsonl": Buffer.from("{}") });
   for (const body of [wacz.subarray(0, wacz.length - 30), empty, Buffer.alloc(0)]) {
@@ -110,7 +110,7 @@ test("what is no package, is cut short, or has no archive in it is refused and l
   await nothingIncoming(node.dataDir);
 });
 
-test("a collection comes back as a package that other tools read, and that another archive takes in whole", async () => {
+test("a collection is exported as a package that other tools read and another archive imports completely", async () => {
   const one = sampleFile({ name: "exportone", pages: 3 });
   const two = sampleFile({ name: "exporttwo", pages: 1 });
   for (const { bytes } of [one, two]) await archive.upload(bytes, "default", "?filename=page.warc.gz");
@@ -128,7 +128,7 @@ test("a collection comes back as a package that other tools read, and that anoth
   expect(receipt.refused).toEqual([]);
   expect((await receiver.hashes()).toSorted()).toEqual((await archive.hashes()).toSorted());
   for (const url of [...one.urls, ...two.urls]) expect(await receiver.cdx(url)).toHaveLength(1);
-  // It says who packed it, and shows when somebody changed it.
+  // It identifies its creator, and modifications are detectable.
   expect(receipt.signature).toMatchObject({ isValid: true, nodeId: node.nodeId });
   const changed = await renamed(path);
   const reason = "datapackage.json was changed after it was signed";
@@ -149,7 +149,7 @@ async function renamed(path: string): Promise<Buffer> {
   return readFile(`${path}.changed`);
 }
 
-/** What a node gives that has two files, of which it lost one. */
+/** The export of a node that has lost one of its two files. */
 async function expectOther(webUrl: string | undefined, lost: SampleFile, kept: SampleFile): Promise<void> {
   const { description, pages } = await exportedPackage(webUrl);
   expect(description).toMatchObject({
@@ -160,7 +160,7 @@ async function expectOther(webUrl: string | undefined, lost: SampleFile, kept: S
   expect(pages).not.toContain(lost.urls[0]);
 }
 
-test("a file that the volume has lost does not keep anybody from the others, and is named", async () => {
+test("a file that the volume has lost is reported and does not block the export of the others", async () => {
   await using own = await startArchiveNode({ web: true });
   await using files = new NodeArchive(own);
   const lost = sampleFile({ name: "lost", pages: 1 });
@@ -193,7 +193,7 @@ const FIXTURES: readonly (readonly [string, number, object?])[] = [
 ];
 for (const [name, files, signature] of FIXTURES) {
   const path = fixturePath(name);
-  test.skipIf(path === undefined)(`fixture ${name} is taken in whole`, async () => {
+  test.skipIf(path === undefined)(`fixture ${name} is imported completely`, async () => {
     const answer = await archive.uploadWacz(await readFile(path ?? ""));
     expect(answer).toMatchObject({ status: 201, json: { refused: [] } });
     const receipt = answer.json as Receipt;

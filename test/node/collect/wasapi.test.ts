@@ -1,4 +1,4 @@
-/** A node gives its files to institutions' downloaders, as WASAPI services do. The first client is another node. */
+/** A node serves its files to WASAPI clients. The first client is another node. */
 import { createHash } from "node:crypto";
 import { appendFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -63,7 +63,7 @@ async function names(query: string, caller: keyof typeof CALLERS = "token"): Pro
   return answer.json<Page>().files.map(({ filename }) => filename);
 }
 
-test("a file is described as WASAPI says, with what it takes to fetch and check it", async () => {
+test("a file is described as WASAPI specifies, with its location and checksums", async () => {
   const answer = await app.inject({ url: `${LIST}?filename=old*`, headers: { host: "archive.example" } });
   const hash = sha256Of(OLD);
   expect(answer.json()).toEqual({
@@ -86,7 +86,7 @@ test("a file is described as WASAPI says, with what it takes to fetch and check 
   });
 });
 
-test("callers are told of the files that they may have whole, under names that lead nowhere else", async () => {
+test("the list has only files that the caller may download, under names without path traversal", async () => {
   const plain = `${sha256Of(file("new"))}.warc.gz`;
   expect(await names("")).toEqual(["old.warc.gz", plain, "hiding.warc.gz", "secret.warc.gz"]);
   expect(await names("", "anonymous")).toEqual(["old.warc.gz", plain]);
@@ -115,7 +115,7 @@ test.each([
   expect(await names(query)).toHaveLength(count);
 });
 
-test("pages lead to each other", async () => {
+test("result pages link to each other", async () => {
   const read = async (url: string) => (await app.inject({ url, headers: CALLERS.token })).json<Page>();
   const found: string[] = [];
   let last: Page | undefined;
@@ -127,7 +127,7 @@ test("pages lead to each other", async () => {
   expect(last?.previous).toMatch(/page=1$/);
 });
 
-test("another node takes all files by its own WASAPI source", { timeout: 4 * SOON_MS }, async () => {
+test("another node imports all files through its WASAPI source", { timeout: 4 * SOON_MS }, async () => {
   await using service = await startArchiveNode({ web: true });
   await using offering = new NodeArchive(service);
   const files = ["one", "two"].map((name) => file(name));
@@ -143,7 +143,7 @@ test("another node takes all files by its own WASAPI source", { timeout: 4 * SOO
   expect((await taking.hashes()).toSorted()).toEqual(hashes);
 });
 
-test("a damaged file gets no checksums that would let it pass for sound", async () => {
+test("a damaged file gets no checksums that would make it look intact", async () => {
   const bytes = file("damaged");
   await store(archive, "default", bytes, "damaged.warc.gz");
   await appendFile(blobPath(dataFiles(dir.path).blobs, sha256Of(bytes)), "x");

@@ -27,7 +27,7 @@ type CallerName = keyof typeof CALLERS;
 interface Sight {
   /** Whole files, and lists of them. */
   readonly copies: readonly Name[];
-  /** Pages, when it asks for a member of its own; for the public it is always those of `public`. */
+  /** Pages, when it searches on behalf of one of its members; public searches always get those of `public`. */
   readonly finds: readonly Name[];
   /** Whether a Private node serves it lists and search results. Files of Public collections are served to everyone. */
   readonly isAdmitted: boolean;

@@ -41,7 +41,7 @@ test.each([
   { caller: "anonymous", mode: "Private", answer: [401, undefined] },
   { caller: "stranger", mode: "Private", answer: [401, undefined] },
 ] as const)(
-  "only of a peer that proved its key anything is wanted: $caller, $mode",
+  "offers are accepted only from a peer that proved its key: $caller, $mode",
   async ({ caller, mode, answer }) => {
     const app = await appIn(mode);
     const offer = { collection: "default", have: [`sha256:${"a".repeat(64)}`] };
@@ -59,7 +59,7 @@ test("a list of changes is read in pages; a cursor of another index is refused w
   expect(page).toMatchObject({ more: true, next: `${epoch}:1` });
   const { bytes, sha256: hash } = first;
   const media = "application/gzip";
-  // Of the first record, as every holder of these bytes says.
+  // Of the first record, so it is the same for every holder of these bytes.
   const t = Date.UTC(2026, 0, 2, 3, 4, 5) / 1000;
   expect(page.items).toEqual([{ seq: 1, op: "have", hash, size: bytes.length, t, media, filename: "first.warc.gz" }]);
   const rest = (await get(`&since=${page.next}`)).json<typeof page>();

@@ -1,4 +1,4 @@
-/** A node fetches a page that a peer gave it as a hit: for a reader, and to find in it what the peer had said. */
+/** A node fetches the page of a peer's hit: to show it to a reader, and to verify the peer's claims. */
 
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -11,7 +11,7 @@ import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 const SOON_MS = 120_000;
 const RESULT = /^archivestream_search_checked_hits_total\{result="(\w+)"\} [1-9]/m;
 
-test("the page of a peer's hit is fetched, found to be as good as the peer said, and shown to readers", {
+test("the page of a peer's hit is fetched, verified, and shown to readers", {
   timeout: 2 * SOON_MS,
 }, async () => {
   await using asking = await startArchiveNode({ metrics: true });
@@ -23,7 +23,7 @@ test("the page of a peer's hit is fetched, found to be as good as the peer said,
   await archive.searchable(sha256Of(file));
   await addPeer(asking, peer);
   await using client = nodeClient(asking.url, { ca: asking.caPem });
-  // One answer in ten is followed by a check.
+  // One response in ten is followed by a check.
   const checked = async (): Promise<string | undefined> => {
     expect((await client.call("/api/v1/search?q=old+boats")).status).toBe(200);
     return RESULT.exec(await (await fetch(`${asking.metricsUrl}/metrics`)).text())?.[1];
@@ -32,7 +32,7 @@ test("the page of a peer's hit is fetched, found to be as good as the peer said,
   const { hits } = (await client.call("/api/v1/search?q=old+boats")).json as { hits: readonly { replay: string }[] };
   const shown = { status: 200, text: page, headers: { "asfp-source": peer.nodeId } };
   expect(await client.call(hits[0]?.replay ?? "")).toMatchObject(shown);
-  // Whoever only asks where the page is leaves its bytes unread.
+  // A request that only locates the page does not read its body.
   const gate = await client.call("/timegate/https://harbour.example.org/boats?of=all");
   expect(gate.status).toBe(302);
   expect(await client.call(String(gate.headers["location"]))).toMatchObject(shown);

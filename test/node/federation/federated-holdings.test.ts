@@ -1,7 +1,7 @@
 /**
- * Archives, each with pages of its own, tell what they hold. A question for a page goes to few of them and loses nothing,
- * also when all have pages of the same site; a question of usual words finds the first ten pages of one index that holds
- * everything.
+ * Archives with distinct pages publish summaries of their holdings. A query for one page goes to few of them and misses
+ * nothing, even if all have pages of the same site; a query of common words finds the top ten pages of a single
+ * combined index.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -16,7 +16,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const PEERS = 50;
 const PAGES = 900;
 const QUESTIONS = 30;
-/** Of the peers, for a question that names a page. */
+/** Of the peers, for a query that targets one page. */
 const MOST_ASKED = 0.25;
 const SIGNAL = new AbortController().signal;
 
@@ -46,7 +46,7 @@ beforeAll(async () => {
     peers: named(({ leaf }) => leafPeer(leaf)),
     profiles: named(({ leaf }) => leafProfile(leaf)),
   });
-  // From the first question on, the archive learns what the others hold. A few hosts are wrongly recognised.
+  // From the first query on, the archive learns what the others hold. A few hosts are false positives.
   const isLearnt = async () => selectedBy(await ask("host:nowhere.example")) < PEERS / 10;
   await waitUntil("peers to have told what they hold", isLearnt, { deadlineMs: 30_000 });
 }, 120_000);
@@ -56,17 +56,17 @@ const ask = (q: string): Promise<FederatedAnswer> => federation.search(asked(q, 
 const urlsOf = ({ hits }: Pick<FederatedAnswer, "hits">): readonly string[] => hits.map(({ url }) => url);
 const selectedBy = ({ coverage }: FederatedAnswer): number => coverage.peers.selected;
 
-test("a question for one page asks a quarter of the peers at most, and always finds it", async () => {
+test("a query for one page goes to at most a quarter of the peers, and always finds it", async () => {
   for (const { url } of pages.filter((_page, at) => at % 9 === 0)) {
     const found = await ask(`url:${url}`);
     expect(urlsOf(found)).toEqual([url]);
     expect(selectedBy(found)).toBeLessThanOrEqual(MOST_ASKED * PEERS);
-    // Summaries lack the pages of the last minutes, so nobody can promise that this is all.
+    // Summaries lack the pages of the last minutes, so the result is not guaranteed to be complete.
     expect([found.coverage.documents, found.ranking]).toEqual([1, "approximate"]);
   }
 });
 
-test.each([8, 50])("of %i archives with pages of one site, a quarter is asked for one page at most", async (count) => {
+test.each([8, 50])("of %i archives with pages of one site, at most a quarter are queried for one page", async (count) => {
   await using stack = new AsyncDisposableStack();
   const dir = stack.use(await tempDir("federated-site"));
   const urls = Array.from({ length: 400 }, (_none, n) => `https://site.example/page/${n}`);
@@ -92,7 +92,7 @@ test.each([8, 50])("of %i archives with pages of one site, a quarter is asked fo
   }
 });
 
-test("usual words find the first ten pages of one index", async () => {
+test("common words find the top ten pages of a combined index", async () => {
   const random = randomNumbers(8);
   const wrong: unknown[] = [];
   for (let n = 0; n < QUESTIONS; n += 1) {

@@ -1,4 +1,4 @@
-/** What `POST /federation/search` refuses and never tells; who finds which pages: `federation-access.test.ts`. */
+/** What `POST /federation/search` rejects and never reveals. For who finds which pages, see `access.test.ts`. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { SearchAnswerMessage } from "../../../node/src/protocol/search-messages.ts";
@@ -48,7 +48,7 @@ async function post(body: object) {
   return answer;
 }
 
-test("the beginning of a word names no word of a hidden page", async () => {
+test("a prefix query reveals no word of a hidden page", async () => {
   const found = await post({ query: "only*", stats: true, features: true, timeout_ms: 10_000 });
   const { stats, results } = found.json<SearchAnswerMessage>();
   expect(results).toHaveLength(1);
@@ -69,7 +69,7 @@ test("the document's two members get ranked results and nothing else", async () 
   expect(found.results[0]).not.toHaveProperty("features");
 });
 
-test("whoever asked sees the pages of hits as they were recorded, and no others", async () => {
+test("the caller can fetch the recorded pages of its hits, and no others", async () => {
   const app = await openApp();
   const found = (
     await app.inject({
@@ -100,7 +100,7 @@ test.each([
   expect([answer.statusCode, answer.json()]).toMatchObject([status, { code }]);
 });
 
-test("a caller has its burst, and is then told how long to wait; a trusted peer asks for all its users and has more", async () => {
+test("a caller that exceeds its burst gets a retry time; a trusted peer queries for all its users and has a higher limit", async () => {
   let nowMs = 0;
   const app = await openApp({ monotonicMs: () => nowMs });
   const ask = (headers: object) =>

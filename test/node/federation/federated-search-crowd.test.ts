@@ -1,6 +1,6 @@
 /**
- * Questions to many peers that all are alive and prove who they are. Most of them spoil every answer, each in its own way. Those
- * that are well are found among them, no question takes longer than it may, and the node does not grow.
+ * Queries to many live, authenticated peers, most of which send invalid responses of various kinds. The healthy ones
+ * are found, no query exceeds its deadline, and the node's memory does not grow.
  */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
@@ -17,9 +17,9 @@ const CROWD: Readonly<Record<BadAnswer | "well", number>> = IS_FULL
   ? { silent: 10, dripping: 10, resetting: 5, garbling: 5, flooding: 5, well: 15 }
   : { silent: 3, dripping: 3, resetting: 1, garbling: 1, flooding: 1, well: 5 };
 const QUESTIONS = IS_FULL ? 1_000 : 20;
-/** So little that no peer is blamed for being late. */
+/** So short that no peer is penalised for a timeout. */
 const BUDGET_MS = 600;
-/** Promised: an answer is there so long after its time at the latest. */
+/** Guarantee: the response arrives at most this long after the deadline. */
 const GRACE_MS = 50;
 const MOST_GROWTH_BYTES = 100_000_000;
 const MEET_MS = 120_000;
@@ -52,7 +52,7 @@ async function search(client: NodeClient, token: string): Promise<FederatedAnswe
   return json as FederatedAnswer;
 }
 
-/** How long the node's main thread was ready to run while others had the processors, milliseconds since its start. */
+/** Time that the node's main thread spent waiting for a CPU since its start, milliseconds. */
 async function waitedMs(pid: number): Promise<number> {
   const [, waitedNs] = (await readFile(`/proc/${pid}/task/${pid}/schedstat`, "utf8")).split(" ");
   return Number(waitedNs) / 1_000_000;
@@ -63,7 +63,7 @@ async function memoryOf(pid: number): Promise<number> {
   return Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) * 1_024;
 }
 
-test("peers that are well are heard among many that are not", { timeout: TEST_MS }, async () => {
+test("results of healthy peers arrive among many faulty ones", { timeout: TEST_MS }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const peers = await crowd(cleanUp);
   const node = await crowdedNode(peers.values(), cleanUp);
@@ -71,8 +71,8 @@ test("peers that are well are heard among many that are not", { timeout: TEST_MS
   const nameOf = new Map([...peers].map(([name, { nodeId }]) => [nodeId, name]));
   const answers: FederatedAnswer[] = [];
   /**
-   * What each answer took, without the time in which the node was kept from running. On a busy machine this is too little,
-   * because the node also waits before and after the question.
+   * Latency of each response, minus the time the node waited for a CPU. On a busy machine this underestimates, because
+   * the node also waits before and after the query.
    */
   const tookMs: number[] = [];
   const wellHeard = (answer: FederatedAnswer | undefined): number =>
@@ -85,7 +85,7 @@ test("peers that are well are heard among many that are not", { timeout: TEST_MS
     tookMs.push(Math.round(answer.tookMs - ((await waitedMs(node.pid)) - before)));
     return wellHeard(answers.at(-1)) === CROWD.well;
   };
-  // All of them are there with fifteen others that spoil each answer: first the node has to find out who is who.
+  // They are mixed with fifteen faulty peers, which the node first has to identify.
   await waitUntil("all that are well to be heard at once", ask, { deadlineMs: MEET_MS, everyMs: 20 });
   const met = answers.length;
   const before = await memoryOf(node.pid);

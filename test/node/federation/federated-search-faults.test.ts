@@ -1,6 +1,6 @@
 /**
- * One question to peers that are well, killed, silent from the start and silent when it comes to an answer: it is answered in
- * its time, each peer is named with what became of it, and those that come back are asked again.
+ * One query to peers that are healthy, killed, unresponsive from the start, or unresponsive to searches: it returns in
+ * time with the status of each peer, and peers that recover are queried again.
  */
 
 import { generateKeyPairSync } from "node:crypto";
@@ -21,15 +21,15 @@ import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
-/** Promised: an answer is there so long after its time at the latest. */
+/** Guarantee: the response arrives at most this long after the deadline. */
 const GRACE_MS = 50;
-/** So little that a peer is not blamed for being late. */
+/** So short that a peer is not penalised for a timeout. */
 const SHORT_MS = 900;
-/** So much that it is. */
+/** Long enough that it is. */
 const FAIR_MS = 1_000;
-/** Enough for all that are well, also on a busy machine. */
+/** Enough for all healthy peers, even on a busy machine. */
 const LONG_MS = 5_000;
-/** Of these the best has to keep the promise: a busy machine takes the node off its processor now and then. */
+/** Only the fastest of these must meet the guarantee: a busy machine sometimes preempts the node. */
 const REPEATED = 5;
 const SOON_MS = 90_000;
 const TEST_MS = 300_000;
@@ -44,7 +44,7 @@ async function upload(node: ArchiveNodeProcess, name: string): Promise<void> {
   expect(status).toBe(201);
 }
 
-/** Knows one page. */
+/** Holds one page. */
 function answerAs(name: string): SearchAnswerMessage {
   const none = { host: [], type: [], language: [], year: [] };
   const total = { value: 1, relation: "eq" as const };
@@ -70,7 +70,7 @@ function answerAs(name: string): SearchAnswerMessage {
   };
 }
 
-/** Takes connections and never says a word. */
+/** Accepts connections and never responds. */
 async function blackHole() {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => void sockets.add(socket.on("error", () => undefined)));
@@ -101,7 +101,7 @@ const hostsOf = ({ hits }: FederatedAnswer): readonly string[] => hits.map(({ ho
 const searchesOf = ({ requests }: EngineeredPeer): number =>
   requests.filter((request) => request.endsWith("/search")).length;
 
-/** The first answer for which the check holds. */
+/** The first response that passes the check. */
 function answerThat(what: string, client: NodeClient, timeoutMs: number, holds: (answer: FederatedAnswer) => boolean) {
   return waitUntil(
     what,
@@ -119,7 +119,10 @@ async function metric(node: ArchiveNodeProcess, name: string): Promise<number> {
   return Number(line?.slice(name.length + 1));
 }
 
-/** Asks until the silent peer has taken five questions: it is named each time, and what the others have is there. */
+/**
+ * Searches until the unresponsive peer has received five queries: it is reported each time, and the others' hits are
+ * returned.
+ */
 async function keepsTime(client: NodeClient, peers: Record<"well" | "silent" | "hole", { readonly nodeId: string }>) {
   const tookMs: number[] = [];
   while (tookMs.length < REPEATED) {
@@ -134,7 +137,7 @@ async function keepsTime(client: NodeClient, peers: Record<"well" | "silent" | "
   expect(Math.min(...tookMs)).toBeLessThanOrEqual(SHORT_MS + GRACE_MS);
 }
 
-/** A peer that failed often enough is not even asked. */
+/** A peer that failed often enough is skipped. */
 async function leavesAlone(asked: ArchiveNodeProcess, client: NodeClient, silent: EngineeredPeer): Promise<void> {
   const timeouts = 'archivestream_search_peers_asked_total{status="timeout"}';
   const before = await metric(asked, timeouts);
@@ -149,7 +152,7 @@ async function leavesAlone(asked: ArchiveNodeProcess, client: NodeClient, silent
   expect(await metric(asked, "archivestream_search_breakers_open")).toBe(1);
 }
 
-test("peers that do not answer are named in time, then left alone, and asked again when they are back", {
+test("unresponsive peers are reported in time, then skipped, and queried again when they recover", {
   timeout: TEST_MS,
 }, async () => {
   let isSilent = false;
@@ -173,7 +176,7 @@ test("peers that do not answer are named in time, then left alone, and asked aga
       await addPeer(asked, peer);
     await using client = nodeClient(asked.url, { ca: asked.caPem });
     const ALL = ["asked", "killed", "silent", "well"].map((name) => `${name}.example.org`);
-    // An answer can have the pages of all while one of them has not told all that it knows.
+    // A response can have the pages of all peers while one of them has sent incomplete information.
     const isAll = (answer: FederatedAnswer): boolean =>
       hostsOf(answer).join() === ALL.join() && answer.coverage.peers.partial === 0;
     const first = await answerThat("an answer of all", client, LONG_MS, isAll);

@@ -61,7 +61,7 @@ async function slowTransfer(of: ArchiveNodeProcess, hash: string, session: strin
   socket.write(`GET ${path} HTTP/1.1\r\nhost: ${host}\r\nauthorization: ${session}\r\n\r\n`);
   await once(socket, "readable");
   return {
-    /** Bytes that still came, until the connection ended. */
+    /** Bytes that still arrived before the connection ended. */
     restOfIt: async () => {
       let size = 0;
       socket.on("data", (chunk: Buffer) => {
@@ -98,7 +98,7 @@ describe("a public node", () => {
     expect(Object.keys(answer.body).sort()).toEqual(["challenge", "status"]);
   });
 
-  test("refuses other versions, broken bodies and large ones with a problem that says what to do", async () => {
+  test("rejects other versions, malformed bodies and large ones with a problem that gives a remedy", async () => {
     const answerer = await node("Public");
     const caller = await peer();
     const connection = await caller.connect(answerer.url);

@@ -15,7 +15,7 @@ interface Seen {
 }
 
 test.skipIf(!canWatchNetworks())(
-  "whatever strangers and name servers say, packets go to allowed networks only",
+  "whatever unknown peers and name servers claim, packets go only to allowed networks",
   async () => {
     const { stdout } = await promisify(execFile)("unshare", ["--net", "--mount", process.execPath, WORKER]);
     const { tried, refused, failures, elsewhere } = JSON.parse(stdout) as Seen;

@@ -23,7 +23,7 @@ import { sampleFile } from "../../testkit/uploads.ts";
 
 const LIAR = "d".repeat(64);
 const MIB = 1024 ** 2;
-/** So large that they come from several peers at once. */
+/** Large enough to be fetched from several peers at once. */
 const LARGE = ["one", "two"].map((name) => sampleFile({ name, pages: 1, padding: randomBytes(17 * MIB) }));
 const LATER = sampleFile({ name: "later", pages: 1 });
 

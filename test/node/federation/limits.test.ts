@@ -153,7 +153,7 @@ async function stored(archive: Archive, names: readonly string[]): Promise<numbe
 /** The duration of these bytes at 1 MiB/s, allowing for a burst of a quarter of a second. */
 const leastMs = (bytes: number) => (bytes / 1024 ** 2) * 1_000 * 0.9 - 250;
 
-test("all transfers of a policy together keep to its bandwidth", async () => {
+test("the transfers of a policy together stay within its bandwidth limit", async () => {
   const a = await holder();
   const total = await stored(a.archive, ["one", "two"]);
   const begun = performance.now();
@@ -162,7 +162,7 @@ test("all transfers of a policy together keep to its bandwidth", async () => {
   expect(performance.now() - begun).toBeGreaterThan(leastMs(total));
 });
 
-test("all policies together keep to the limit of the node", async () => {
+test("all policies together stay within the node's limit", async () => {
   const a = await holder();
   const total = await stored(a.archive, ["one", "two"]);
   const begun = performance.now();

@@ -11,7 +11,7 @@ const WORKER = resolve(import.meta.dirname, "../../testkit/lossy-link.worker.ts"
 const LOSS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 0.3 : 0.1;
 
 test.skipIf(!canLosePackets())(
-  `${LOSS * 100} % of packets lost, 200 ms for each answer: every file comes whole`,
+  `${LOSS * 100} % packet loss, 200 ms round trip: every file arrives intact`,
   async () => {
     const { stdout } = await promisify(execFile)("unshare", ["--net", process.execPath, WORKER, String(LOSS)]);
     const { sent, lost, ...outcome } = JSON.parse(stdout) as Readonly<Record<"sent" | "lost" | "files", number>>;

@@ -116,7 +116,7 @@ test.each([
   ["trusted", "for-members", 404],
   ["trusted", "theirs", 404],
   ["token", "for-nobody", 404],
-] as const)("%s asks for %s: %i", async (caller, page, status) => {
+] as const)("%s requests %s: %i", async (caller, page, status) => {
   expect((await get(`/memento/2010id_/http://example.org/${page}`, caller)).statusCode).toBe(status);
 });
 

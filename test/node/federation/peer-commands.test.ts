@@ -63,7 +63,7 @@ async function tellAll(data: string) {
   }
 }
 
-test("a stopped node's folder needs an identity first, then takes peers and policies, and a node starts with them", async () => {
+test("a stopped node's folder needs an identity first, then accepts peers and policies, and a node starts with them", async () => {
   await using folder = await tempDir("peers");
   const id = await runNodeCommand("identity", "--data", folder.path);
   expect(id.exitCode).toBe(0);
@@ -86,7 +86,7 @@ test("a stopped node's folder needs an identity first, then takes peers and poli
 test.each([
   ["a folder", "a"],
   ["a folder whose path is too long for a socket", join("x".repeat(100), "y".repeat(100))],
-])("a running node on %s takes them through its socket, which others cannot open", async (_name, below) => {
+])("a running node on %s accepts them through its socket, which others cannot open", async (_name, below) => {
   await using folder = await tempDir("peers");
   const dataDir = join(folder.path, below);
   await mkdir(dataDir, { recursive: true });

@@ -32,7 +32,7 @@ function sees(node: ArchiveNodeProcess, other: ArchiveNodeProcess, as: Partial<P
   );
 }
 
-test("two Private nodes that added each other are alive to each other; one that is killed is suspect, then comes back", async () => {
+test("two Private nodes that added each other see each other alive; a killed one becomes suspect, then recovers", async () => {
   await using folder = await tempDir("peer-b");
   await using a = await startArchiveNode();
   let b = await startArchiveNode({ dataDir: folder.path });
@@ -88,7 +88,7 @@ test("a third node is found by gossip, is counted, waits for approval, and is di
   expect([again.status, again.body]).toEqual([304, ""]);
 });
 
-test("a Private node lists the seed that it was given, says how to approve it, and calls it after that", async () => {
+test("a Private node lists its seed, explains how to approve it, and calls it after approval", async () => {
   await using seed = await startArchiveNode({ args: ["--trust", "Public"] });
   await using node = await startArchiveNode({ args: ["--trust", "Private", "--seed", seed.url] });
   await sees(node, seed, { origin: "discovered", admission: "pending", state: "unknown" }, MEET_MS);

@@ -101,7 +101,7 @@ test.each([
   { name: "more than listed", reason: "corrupt", listed: 10, body: sample.bytes },
   { name: "less than listed", reason: "corrupt", listed: 1_000_000, body: sample.bytes },
   { name: "more than is taken", reason: "too-large", listed: 200_000_000, body: sample.bytes },
-])("a peer that sends $name: $reason, and nothing of it stays", async ({ reason, listed, body }) => {
+])("a peer that sends $name: $reason, and nothing of it is kept", async ({ reason, listed, body }) => {
   const url = await listing(sample.sha256, listed, (response) => {
     response.writeHead(200, { "content-length": String(body.length) }).end(body);
   });
@@ -135,7 +135,7 @@ test.each([
   [404, "no-holder"],
   [403, "refused"],
   [500, "failed"],
-] as const)("a peer that answers %i for a file that it lists: %s", async (status, reason) => {
+] as const)("a peer that returns %i for a file that it lists: %s", async (status, reason) => {
   const url = await listing(sample.sha256, sample.bytes.length, (response) => response.writeHead(status).end());
   expect((await line(await puller({ address: () => url }), missingFor(reason))).missing).toHaveLength(1);
 });
@@ -200,7 +200,7 @@ test("a file withdrawn here is not copied again, and one that a peer withdrew is
   expect(await line(b, (one) => one.held === 2)).toMatchObject({ wanted: 2, missing: [] });
   expect(await b.archive.services.blobs.blob("default", here.sha256, signal)).toBeUndefined();
   expect(await readdir(join(b.dir, "transfers"))).toEqual([]);
-  // A file that this archive does not take.
+  // A file that this archive does not accept.
   const large = sampleFile({ name: "large", pages: 1, padding: randomBytes(MOST_BYTES) });
   await store(other.archive, "default", large.bytes);
   await line(b, missingFor("too-large"));
@@ -267,7 +267,7 @@ test("a peer without lists offers hashes; they are fetched only where a policy n
 });
 
 test.each(["not a schedule", "0 0 30 2 *"])(
-  "a policy that never runs says so, and takes no offer: %s",
+  "a policy that never runs reports that, and accepts no offer: %s",
   async (schedule) => {
     const b = await puller({ address: () => undefined, policies: [{ name: "copies", schedule }] });
     await soon("the target", () => b.sync.policies().policies[0]?.targets.length === 1);

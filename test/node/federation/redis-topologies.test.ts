@@ -98,7 +98,7 @@ test("a user with only GET and SET keeps working, with rate limits for each pod"
   expect(one.status()).toEqual({ redis: { state: "Connected" } });
 });
 
-test("a user that is limited to the keys of one archive is of no use to another", async () => {
+test("a user that is limited to the keys of one archive cannot be used by another", async () => {
   await using redis = await startRedis({ rights: `+incr resetkeys ~archivestream:${NODE_ID}:*` });
   await using one = await pod(redis);
   await using other = await pod(redis);

@@ -1,4 +1,4 @@
-/** Coordination through a real Redis over TLS, with a user that may do no more than it must, and what breaks there. */
+/** Coordination through a real Redis over TLS, with a least-privilege user, and its failure modes. */
 import { writeFile } from "node:fs/promises";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -46,7 +46,7 @@ afterAll(async () => {
 
 coordinationCompliance("Redis", async () => [(await replica()).coordination, (await replica()).coordination]);
 
-test("archives that share a Redis do not see what the other one used and kept", async () => {
+test("archives that share a Redis do not see each other's nonces and cache entries", async () => {
   const { coordination: one } = await replica();
   const { coordination: other } = await replica("archivestream:other:");
   one.keep("shared", "secret", LONG_MS);
@@ -54,7 +54,7 @@ test("archives that share a Redis do not see what the other one used and kept", 
   expect([await one.recall("shared"), await other.recall("shared")]).toEqual(["secret", undefined]);
 });
 
-test("an answer that one replica found is given by the other, and none is waited for when Redis hangs", async () => {
+test("a response cached by one replica is served by the other, and searches do not wait when Redis hangs", async () => {
   const one = await replica();
   const other = await replica();
   let calls = 0;
@@ -85,7 +85,7 @@ test("an answer that one replica found is given by the other, and none is waited
   }
 });
 
-test("calls to a server that was killed fail at once, and it is used again when it is back", async () => {
+test("calls to a killed server fail immediately, and it is used again when it is back", async () => {
   const { coordination, recovers } = await replica();
   expect(await coordination.useOnce("before", LONG_MS)).toBe(true);
   await redis.server.stop(0);
@@ -95,7 +95,7 @@ test("calls to a server that was killed fail at once, and it is used again when 
   await recovers("after the kill");
 });
 
-test("a server that hangs costs one call half a second, and the next ones nothing", async () => {
+test("a hung server delays one call by half a second, and the next ones not at all", async () => {
   const { coordination, recovers } = await replica();
   redis.server.signal("SIGSTOP");
   try {
@@ -110,7 +110,7 @@ test("a server that hangs costs one call half a second, and the next ones nothin
   await recovers("after the hang");
 });
 
-test("calls to a full server fail, the reason is said, and it is used again when there is room", async () => {
+test("calls to a full server fail with a reason, and it is used again when there is space", async () => {
   const { coordination, troubles, recovers } = await replica();
   await redis.admin("CONFIG", "SET", "maxmemory", "1");
   await expect(coordination.useOnce("full", LONG_MS)).rejects.toMatchObject({ code: "FAILED" });
@@ -120,7 +120,7 @@ test("calls to a full server fail, the reason is said, and it is used again when
   expect(troubles.at(-1)).toBeUndefined();
 });
 
-test("a wrong password is said without telling it; a new one is taken from the file", async () => {
+test("a wrong password is reported without being revealed; a new one is read from the file", async () => {
   await redis.usePassword("wrong-password");
   const { coordination, troubles, recovers } = await replica();
   await expect(coordination.useOnce("password", LONG_MS)).rejects.toMatchObject({ code: "NOT_CONNECTED" });
@@ -130,7 +130,7 @@ test("a wrong password is said without telling it; a new one is taken from the f
   await recovers("password");
 });
 
-test("the URL may name the default user and a database, and says so when it is none", async () => {
+test("the URL may name the default user and a database, and an invalid URL is reported", async () => {
   const url = `rediss://:admin@localhost:${redis.port}`;
   await writeFile(redis.urlFile, `${url}/first`);
   const { coordination, troubles, recovers } = await replica();

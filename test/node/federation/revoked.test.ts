@@ -69,7 +69,7 @@ test("blocking a peer stops a transfer in either direction, and approving it res
   proxy.pace(Number.POSITIVE_INFINITY);
   await b.ask("peer-approve", { nodeId: a.node.nodeId });
   await copied(b, 1);
-  // No byte of it came twice.
+  // No byte was transferred twice.
   expect(await b.receivedBytes()).toBe(file.bytes.length);
   expect(await b.metric('archivestream_sync_missing_files{reason="refused"}')).toBe(0);
   await using archive = new NodeArchive(b.node);

@@ -114,7 +114,7 @@ test("files damaged by a power failure are restored from the pack at the next st
   expect((await readdir(join(dir.path, "incoming"))).filter((name) => name.endsWith(".pack"))).toEqual([]);
 });
 
-test("a receiver that is killed right after small files came has them all after its next start", async () => {
+test("a receiver that is killed right after receiving small files has them all after a restart", async () => {
   const { a, b } = await pair();
   for (const [at, file] of FILES.slice(0, 8).entries()) await upload(a, file, `${at}.warc.gz`);
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");

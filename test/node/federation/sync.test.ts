@@ -6,7 +6,7 @@ import { afterEach, expect, test } from "vitest";
 import { copied, endNodes, pair, partSize, under, upload } from "../../testkit/copying-nodes.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-/** A transfer of this takes long enough to be cut in its middle. */
+/** Large enough that its transfer can be interrupted. */
 const LARGE_PAGES = 24;
 const LARGE_PADDING_BYTES = 4 * 1024 ** 2;
 
@@ -61,7 +61,7 @@ test("a transfer resumes without loss when either node is killed in the middle o
   await a.kill();
   await a.start();
   await copied(b, 1);
-  // Less than all of it since the restart: the rest was there before.
+  // Less than the whole file was transferred since the restart: the rest was already there.
   expect([first > 1, second > 1, kept > 0]).toEqual([true, true, true]);
   expect(await b.receivedBytes()).toBe(file.bytes.length - kept);
   await using archive = new NodeArchive(b.node);

@@ -14,7 +14,7 @@ const DEADLINE_MS = 60_000;
 const REQUESTS = "/withdrawal-requests";
 
 test(
-  "a trusted peer asks to withdraw a page and a file, people decide, and the peer learns how",
+  "a trusted peer requests the withdrawal of a page and a file, users decide, and the peer learns the outcome",
   async () => {
     await using peer = await engineeredPeer();
     await using node = await startArchiveNode();

@@ -1,6 +1,6 @@
 /**
- * Archived pages with rewritten addresses in a real browser, while the site they came from is there to be asked, and is not. This is how
- * frames, and browsers without service workers, see them.
+ * Archived pages with rewritten URLs in a real browser. The original site is reachable but must get no requests.
+ * Frames, and browsers without service workers, use this mode.
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -143,7 +143,7 @@ async function opened(path: string, tab?: Page): Promise<Page> {
 }
 
 test.skipIf(!hasBrowser())(
-  "a page is shown with all that belongs to it, and nothing is asked of its site",
+  "a page is shown with all its resources, and no request goes to the live site",
   async () => {
     const tab = await opened("/");
     await tab.waitForFunction("document.querySelector('#fetched').textContent !== '' && document.body.dataset.asked");
@@ -162,7 +162,7 @@ test.skipIf(!hasBrowser())(
 );
 
 test.skipIf(!hasBrowser())(
-  "pictures that scripts bring in by styles and copied elements come out of the archive",
+  "images that scripts add through styles and cloned elements are loaded from the archive",
   async () => {
     const tab = await browser.newPage();
     const shown: string[] = [];
@@ -189,7 +189,7 @@ test.skipIf(!hasBrowser())("links out of a frame and redirects stay in the archi
 });
 
 test.skipIf(!hasBrowser())(
-  "scripts see the address that the page had, and whoever shows it learns where it is",
+  "scripts see the original URL, and the embedding page learns the current location",
   async () => {
     const tab = await browser.newPage();
     await tab.route(`${node.replayUrl}/around`, (route) =>
@@ -216,7 +216,7 @@ test.skipIf(!hasBrowser())(
 );
 
 test.skipIf(!hasBrowser())(
-  "an archived page reaches neither cookies nor pages of the archive's host, and asks it as nobody",
+  "an archived page cannot access cookies or pages of the archive's host, and its requests are anonymous",
   async () => {
     const context = await browser.newContext();
     await context.addCookies([
@@ -244,7 +244,7 @@ test.skipIf(!hasBrowser())(
   },
 );
 
-test("of a page that is not archived, a reader is told so, and a script gets no page", async () => {
+test("for a page that is not archived, a reader gets a notice and a script gets no page", async () => {
   if (!hasBrowser()) return;
   const missing = await archive.get(`/default/2026mp_/${origin}/%3Cb%3E?"<script>`);
   expect(missing).toMatchObject({ status: 404, headers: { "content-type": "text/html; charset=utf-8" } });

@@ -69,7 +69,7 @@ describe.skipIf(!hasBrowser() || !hasHaproxy())("below a configured domain", { t
     expect(await tab.evaluate("document.cookie")).toBe("");
   });
 
-  test("a domain that shares cookies with the archive is not used, and the node says so", async () => {
+  test("a domain that shares cookies with the archive is not used, and the node reports that", async () => {
     await using folder = await tempDir("one-domain");
     const archivedSites = { url: "https://*.pages.example.org", archive: "https://archive.example.org" };
     await using configured = await configuredNode({ dataDir: folder.path, archivedSites });
@@ -79,7 +79,7 @@ describe.skipIf(!hasBrowser() || !hasHaproxy())("below a configured domain", { t
     expect((await configured.status()).message).toContain("have the same registered domain");
   });
 
-  test("by another name of the archive, its own page shows the archived one", async () => {
+  test("under another host name, the archive's own page shows the archived one", async () => {
     await using browser = await openBrowser(["mirror.test"]);
     const tab = await browser.newPage();
     await tab.goto(`https://mirror.test:${port}/default/${TIME}/https://www.town.test/start`);

@@ -1,4 +1,4 @@
-/** What clients of the Memento protocol (RFC 7089) expect of an archive, step by step as they ask it. */
+/** What Memento clients (RFC 7089) expect of an archive, in the order of their requests. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
@@ -26,13 +26,13 @@ afterAll(async () => {
   await node.stop();
 });
 
-/** Links of a header or a list by what they are. */
+/** Links of a header or a TimeMap, by relation. */
 function linksOf(text: string): ReadonlyMap<string, string> {
   const links = text.matchAll(/<([^>]*)>\s*;\s*rel="([^"]*)"/g);
   return new Map(Array.from(links, ([, uri = "", rel = ""]) => [rel, uri]));
 }
 
-test.each(["/default/timegate/", "/default/"])("the gate %s leads to the capture nearest to a time", async (gate) => {
+test.each(["/default/timegate/", "/default/"])("the TimeGate %s leads to the capture nearest to a time", async (gate) => {
   const asked = { "accept-datetime": "Wed, 01 Apr 2020 00:00:00 GMT" };
   const answer = await archive.get(gate + PAGE, asked);
   expect(answer).toMatchObject({ status: 302, headers: { vary: expect.stringMatching(/accept-datetime/i) as string } });
@@ -47,7 +47,7 @@ test.each(["/default/timegate/", "/default/"])("the gate %s leads to the capture
   expect(await archive.get(String(latest.headers["location"]))).toMatchObject({ text: "third" });
 });
 
-test("a time that is none is refused, with how to write one", async () => {
+test("an invalid time is rejected with the expected format", async () => {
   const answer = await archive.get(`/default/timegate/${PAGE}`, { "accept-datetime": "last spring" });
   expect(answer).toMatchObject({
     status: 400,
@@ -55,7 +55,7 @@ test("a time that is none is refused, with how to write one", async () => {
   });
 });
 
-test("a capture leads to the list of all, whose links are whole and in order", async () => {
+test("a capture links to the TimeMap, whose links are absolute and in order", async () => {
   const memento = await archive.get(`/default/2019id_/${PAGE}`);
   const map = await archive.get(linksOf(String(memento.headers["link"])).get("timemap") ?? "");
   expect(map).toMatchObject({ status: 200, headers: { "content-type": "application/link-format" } });
@@ -67,7 +67,7 @@ test("a capture leads to the list of all, whose links are whole and in order", a
   expect(await archive.get(last.pathname + last.search)).toMatchObject({ status: 200, text: "third" });
 });
 
-test("the same list as JSON and as index lines", async () => {
+test("the TimeMap is also served as JSON and as index lines", async () => {
   const { json } = await archive.get(`/default/timemap/json/${PAGE}`);
   expect(json).toMatchObject({
     original_uri: PAGE,
@@ -77,7 +77,7 @@ test("the same list as JSON and as index lines", async () => {
   expect(text).toMatch(/^org,example\)\/page\?a=1&b=2 \d{14} \{/);
 });
 
-test("a page that is not held has neither", async () => {
+test("a page that is not archived has neither TimeGate nor TimeMap", async () => {
   for (const path of ["timegate", "timemap/link"]) {
     expect(await archive.get(`/default/${path}/http://example.org/none`)).toMatchObject({ status: 404 });
   }

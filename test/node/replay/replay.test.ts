@@ -1,4 +1,4 @@
-/** Captures as they were recorded: revisits, whatever their writers call the bytes they refer to. */
+/** Replay of captures as recorded, including revisits with any notation for the payload they refer to. */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { toBase32 } from "../../../node/src/archive/warc/digest.ts";
@@ -33,7 +33,7 @@ const revisit = (uri: string, fields: Readonly<Record<string, string>>, head = "
   warcRecord({ type: "revisit", uri, date: NOW, contentType: "application/http", block: head, fields });
 const named = (uri: string) => ({ "WARC-Refers-To-Target-URI": uri, "WARC-Refers-To-Date": THEN });
 
-/** Uploads the records; what the capture of `NOW` answers. */
+/** Uploads the records; returns the replay response for the capture of `NOW`. */
 async function replayed(uri: string, records: readonly Buffer[]) {
   const file = gzipEach(records);
   expect((await archive.upload(file)).status).toBe(201);
@@ -81,7 +81,7 @@ test.each([
   ],
   ["has a digest of another algorithm and is not named", ["wanted"], { "WARC-Payload-Digest": sha256("wanted") }],
   ["is not named at all", ["wanted"], {}],
-])("a revisit of which the capture it refers to %s is not answered as an empty page", async (name, bodies, fields) => {
+])("a revisit whose original capture %s is not served as an empty page", async (name, bodies, fields) => {
   const uri = `http://lost-${name.replaceAll(" ", "-")}.example.org/`;
   const records = [...bodies.map((body) => original(uri, body, base32(body))), revisit(uri, fields)];
   const { answer } = await replayed(uri, records);
@@ -116,7 +116,7 @@ test("a revisit whose original alone was withdrawn is listed, and neither replay
   expect(await archive.search("withdrawnoriginal")).toEqual([uri]);
 });
 
-test("a revisit that recorded 'not modified' answers with the head of the capture it refers to", async () => {
+test("a revisit that recorded 'not modified' replays with the headers of the capture it refers to", async () => {
   const uri = "http://unchanged.example.org/";
   const records = [
     original(uri, "wanted", base32("wanted")),
@@ -144,7 +144,7 @@ test.each([
 });
 
 test.each(["/caf%E9.html", "/%83J%83e/x", "/100%/x", "/a%zz?q=%ff"])(
-  "a URL that is no UTF-8 replays: %s",
+  "a URL that is not valid UTF-8 replays: %s",
   async (path) => {
     const uri = `http://escapes.example.org${path}`;
     expect(await replayed(uri, [original(uri, path, base32(path))])).toMatchObject({
@@ -168,14 +168,14 @@ test.each([
   ["www.", "http://to-www.example.org/", "http://www.to-www.example.org/"],
   ["a slash", "http://to-slash.example.org/a", "http://to-slash.example.org/a/"],
   ["itself, with a cookie", "http://to-itself.example.org/", "http://to-itself.example.org/"],
-])("a redirect to %s never leads to itself while another capture is there", async (_name, from, to) => {
+])("a redirect to %s never leads to itself while another capture exists", async (_name, from, to) => {
   const redirect = answerOf(from, "2020-01-01T00:00:05Z", "301 Moved", `Location: ${to}\r\nSet-Cookie: a=b\r\n`);
   const page = answerOf(to, "2020-01-01T00:00:07Z", "200 OK", "Content-Type: text/html\r\n", "arrived");
   expect((await archive.upload(gzipEach([redirect, page]))).status).toBe(201);
   expect(await archive.get(`/default/20200101000005id_/${from}`)).toMatchObject({ status: 200, text: "arrived" });
 });
 
-test("two redirects to each other do not go round while a page is there", async () => {
+test("two redirects to each other do not loop if a page capture exists", async () => {
   const page = "http://wall.example.org/page";
   const login = "http://wall.example.org/login";
   const records = [
@@ -187,7 +187,7 @@ test("two redirects to each other do not go round while a page is there", async 
   expect(await archive.get(`/default/20200101000005id_/${page}`)).toMatchObject({ status: 200, text: "arrived" });
 });
 
-test("a redirect to elsewhere stays one", async () => {
+test("a redirect to another URL is replayed as a redirect", async () => {
   const uri = "http://moved.example.org/old";
   const records = [
     answerOf(uri, "2020-01-01T00:00:05Z", "301 Moved", "Location: /new\r\n"),
@@ -209,7 +209,7 @@ test.each(["304 Not Modified", "206 Partial Content"])("a full page is preferred
   expect(await archive.get(`/default/20200102000005id_/${uri}`)).toMatchObject({ status: 200, text: "full" });
 });
 
-test("a status that no table has is told", async () => {
+test("an unknown status code is reported", async () => {
   const uri = "http://odd.example.org/";
   const { answer } = await replayed(uri, [answerOf(uri, THEN, "999 Request denied", "", "denied")]);
   expect(answer).toMatchObject({ status: 999, text: "denied" });
@@ -218,7 +218,7 @@ test("a status that no table has is told", async () => {
 test.each([
   ["plain", "Content-Type: video/mp4\r\n", "0123456789"],
   ["chunked", "Transfer-Encoding: chunked\r\n", "4\r\n0123\r\n6\r\n456789\r\n0\r\n\r\n"],
-])("a part of a %s capture is answered with 206, HEAD with the length", async (name, head, body) => {
+])("a range request for a %s capture returns 206, and HEAD returns the length", async (name, head, body) => {
   const uri = `http://ranges-${name}.example.org/`;
   const { answer } = await replayed(uri, [answerOf(uri, THEN, "200 OK", head, body)]);
   expect(answer).toMatchObject({ status: 200, text: "0123456789", headers: { "accept-ranges": "bytes" } });
@@ -235,7 +235,7 @@ test.each([
   expect(await archive.head(path)).toMatchObject({ status: 200, headers: { "content-length": "10" } });
 });
 
-test("text that was taken out of a page is found and shown, and answers for the page only where that is not held", async () => {
+test("extracted text is searchable and shown, and replaces the page only if that is not archived", async () => {
   const alone = "http://converted.example.org/alone";
   const both = "http://converted.example.org/both";
   const converted = (uri: string) =>
@@ -257,7 +257,7 @@ test("an ARC page that was recorded without an HTTP head is found by its text, a
   expect(await archive.search("headlessword")).toEqual([uri]);
 });
 
-test("redirects in a ring of three end at a page that is there", async () => {
+test("a cycle of three redirects ends at an existing page capture", async () => {
   const uri = (page: number) => `http://ring.example.org/${page}`;
   const moved = (from: number, to: number) =>
     answerOf(uri(from), `2020-01-01T00:00:0${from}Z`, "302 Found", `Location: ${uri(to)}\r\n`);

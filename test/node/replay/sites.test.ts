@@ -1,4 +1,4 @@
-/** Archived sites on hosts of their own, in a real browser. The server on which they were live is there to be asked, and is not. */
+/** Archived sites on their own hosts, in a real browser. The original server is reachable but must get no requests. */
 
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -25,9 +25,9 @@ let node: ArchiveNodeProcess;
 let archive: NodeArchive;
 let browser: Browser;
 let context: BrowserContext;
-/** Of the server that the archived sites name. */
+/** Of the server that the archived sites refer to. */
 let live: string;
-/** Connections that it got: none of them may come from an archived page. */
+/** Connections that it received: none may come from an archived page. */
 let connections = 0;
 const server = createServer((socket) => {
   connections += 1;
@@ -62,14 +62,14 @@ async function open(url: string, path = `/default/${TIME}/${url}`): Promise<Page
 const textOf = (tab: Page, selector: string, text: string | RegExp) =>
   tab.locator(selector).filter({ hasText: text }).waitFor();
 
-/** Status and text for a request that names its host itself. */
+/** Status and text for a request with an explicit Host header. */
 async function asked(url: string, path: string, host: string): Promise<{ status: number | undefined; text: string }> {
   const request = get(`${url}${path}`, { headers: { host } });
   const [answer] = (await once(request, "response")) as [IncomingMessage];
   return { status: answer.statusCode, text: await text(answer) };
 }
 
-test("without options, a node serves readers on this machine, by the names of this machine only", async () => {
+test("without options, a node serves only local readers, under local host names", async () => {
   await using alone = await startArchiveNode();
   const url = alone.webUrl ?? "";
   const { port } = new URL(url);
@@ -85,7 +85,7 @@ test("without options, a node serves readers on this machine, by the names of th
   expect(other.webUrl).not.toBe(url);
 });
 
-test("on the host of a site, nobody reads more than elsewhere, and no capture is shown by itself", async () => {
+test("the host of a site grants no additional access, and serves no capture directly", async () => {
   await using folder = await tempDir("private-site");
   const open = { embargoSeconds: 0, exclude: [] };
   await using configured = await configuredNode({
@@ -159,7 +159,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     expect(new URL(tab.url()).hostname).toBe(`${TIME}---app-example.localhost`);
   });
 
-  test("browsers are led to the site's host, and programs get the page with rewritten addresses", async () => {
+  test("browsers are redirected to the site's host, and programs get the page with rewritten URLs", async () => {
     await store({ "https://town.example/a?b=1": '<a href="/next">next</a>' });
     const tab = await open("", `/default/2024mp_/https://town.example/a?b=1#part`);
     await tab.waitForURL(`http://${TIME}---town-example.localhost:${new URL(node.webUrl ?? "").port}/a?b=1#part`);
@@ -220,7 +220,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     expect(own.map(({ name }) => name)).toEqual(["session"]);
   });
 
-  test("whatever a page tries by itself, nothing reaches the live web", async () => {
+  test("no action of a page reaches the live web", async () => {
     const socket = live.replace("http", "ws");
     const attempts: Readonly<Record<string, string>> = {
       fetch: `fetch("${live}/fetched", { mode: "no-cors" })`,
@@ -295,7 +295,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
-  test("whatever a reader does with a page, nothing reaches the live web", async () => {
+  test("no action of a reader reaches the live web", async () => {
     const link = (id: string, more = "") => `<a id="${id}" href="${live}/next" ${more}>${id}</a>`;
     const made = (id: string, more = "") =>
       `document.body.append(Object.assign(document.createElement("a"), { id: "${id}", href: "${live}/next", textContent: "${id}", ${more} }));`;
@@ -338,7 +338,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
-  test("scripts see the time of the capture, which the toolbar says and can change, and what is missing is listed", async () => {
+  test("scripts see the capture time, which the toolbar shows and can change, and missing resources are listed", async () => {
     await store({
       "https://cinema.example/": `<p id="date"></p><p id="cookie"></p><img src="https://cdn.example/none.png"><img data-src="https://cdn.example/late.png"><script>
         const day = new Date(Date.now() + 86_400_000);
@@ -350,7 +350,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     const tab = await open("https://cinema.example/");
     await textOf(tab, "#date", "2024-05-06true");
     await textOf(tab, "#cookie", "seen=yes");
-    // Playwright sees closed shadow roots no more than scripts do, so that the keyboard finds the links.
+    // Playwright cannot see into closed shadow roots, so the links are reached by keyboard.
     const toolbar = tab.locator("archive-toolbar");
     await toolbar.waitFor();
     expect(await toolbar.evaluate((element: { readonly shadowRoot: unknown }) => element.shadowRoot)).toBeNull();
@@ -371,7 +371,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
-  test("forms, changing addresses and files that were recorded in one part are answered", async () => {
+  test("forms, varying URLs and range requests for files recorded in one part are served", async () => {
     const json = { "Content-Type": "application/json" };
     const exchange = (uri: string, body: string, answer: string, type = "application/json") => {
       const id = `<urn:uuid:${randomUUID()}>`;
@@ -509,7 +509,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
-  test("browsers that cannot keep scripts from leaving get rewritten pages", async () => {
+  test("browsers that cannot confine scripts get rewritten pages", async () => {
     await store({ "https://older.example/": "<p>an older browser</p>" });
     const older = await browser.newContext();
     await older.addInitScript("delete window.navigation");
@@ -524,7 +524,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await older.close();
   });
 
-  test("a reader is told of a page that is not archived", async () => {
+  test("a reader gets a notice for a page that is not archived", async () => {
     await store({ "https://gap.example/": '<a href="/none">next</a>' });
     const tab = await open("https://gap.example/");
     await tab.click("a");
@@ -533,7 +533,7 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     expect(calendar).toBe(`${node.webUrl?.replace("127.0.0.1", "localhost")}/default/*/https://gap.example/none`);
   });
 
-  test("the host of a site is understood by a node that was started later", async () => {
+  test("the host name of a site is resolved by a node that was started later", async () => {
     await store({ "https://kept.example/": "<p>kept</p>" });
     const port = new URL(node.webUrl ?? "").port;
     await node.stop();

@@ -1,4 +1,4 @@
-/** Text that would stop an indexer: bombs are read under caps, a lock is waited out, and what stands aside is told. */
+/** Input that could block an indexer: bombs are read with limits, locks are waited for, and skipped files are reported. */
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { gzipSync } from "node:zlib";
@@ -15,7 +15,7 @@ const DEADLINE_MS = 240_000;
 const MIB = 1024 ** 2;
 const filled = (bytes: number, text: string) => text.repeat(Math.ceil(bytes / text.length));
 
-/** A parser that takes too long for these takes hours. */
+/** A parser with bad worst-case complexity would take hours for these. */
 const SIZE = process.env["ARCHIVE_TEST_FULL"] === "1" ? MIB : MIB / 4;
 
 const BOMBS: Readonly<Record<string, string>> = {
@@ -34,7 +34,7 @@ const BOMBS: Readonly<Record<string, string>> = {
   "one letter full of accents": `a${filled(4 * SIZE, "\u0301")}`,
 };
 
-test("pages made to stop a parser do not stop it: every file becomes searchable, and so does what lies around them", async () => {
+test("pathological pages do not block the parser: every file becomes searchable, including the surrounding pages", async () => {
   const bombs = Object.entries(BOMBS).map(([name, html]) =>
     pageRecord(`https://bombs.example.org/${encodeURIComponent(name)}`, `<title>fuse</title><p>boom ${html}`),
   );
@@ -61,7 +61,7 @@ test("pages made to stop a parser do not stop it: every file becomes searchable,
   expect(node.log()).not.toContain("is started again");
 });
 
-test("an index that another program holds is waited for, and nothing is set aside", async () => {
+test("an index that another program has locked is waited for, and no file is skipped", async () => {
   await using node = await startArchiveNode();
   await using archive = new NodeArchive(node);
   const file = sampleFile({ name: "waits", pages: 3 });
@@ -89,7 +89,7 @@ async function withNode(
   await check(archive, settings, metrics);
 }
 
-test("a file set aside is named in status, metric and its own state; another version of the program tries it again", async () => {
+test("a skipped file is reported in status, metric and its own state; another version of the program retries it", async () => {
   await using dir = await tempDir("aside");
   const file = sampleFile({ name: "aside", pages: 2 });
   const noted = (program: string) => {

@@ -1,7 +1,7 @@
 /**
- * Ranking, guarded by the indexes of real books: their entries are questions, and the pages that they name are the right answers.
- * One archive must be clearly better than SQLite's plain `bm25()` over the same texts. Several that hold parts of the books must
- * answer as one that holds everything, which simpler ways to merge their answers do not.
+ * Ranking, checked against the indexes of real books: their entries are queries, and the pages that they name are the
+ * correct results. One archive must be clearly better than SQLite's plain `bm25()` over the same texts. Several that
+ * hold parts of the books must rank like one that holds everything, which simpler merge strategies do not.
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -19,7 +19,7 @@ import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const TEST_MS = 900_000;
 const SHOWN = 10;
-/** What indexes answer does not depend on how busy the machine is. */
+/** Results must not depend on machine load. */
 const SEARCH_MS = 60_000;
 
 const cleanUp = new AsyncDisposableStack();
@@ -39,19 +39,19 @@ function open(name: string, entries: readonly BatchEntry[]): IndexInProcess {
   return index;
 }
 
-/** Words of an entry without signs that mean something to the query. */
+/** Words of an entry, without query syntax characters. */
 const plain = (entry: string): string => (entry.match(/[\p{L}\p{N}]+/gu) ?? []).join(" ");
 const questions = (count: number): string[] => [
   ...new Set(chooseQuestions(corpus, count).map(({ query }) => plain(query))),
 ];
 
-/** By which one archive is better, in mean reciprocal rank. */
+/** The required lead of one archive, in mean reciprocal rank. */
 const MARGIN = 0.05;
 /** Mean reciprocal rank; 0.80 was seen, less a margin for newer editions of the books. */
 const FLOOR = 0.6;
 const KNOWN_ANSWERS = FULL ? 200 : 100;
 
-test("finds what the books' own indexes say, better than plain bm25()", { timeout: TEST_MS }, async () => {
+test("finds the pages that the books' own indexes name, better than plain bm25()", { timeout: TEST_MS }, async () => {
   const books = FULL ? await openCorpus(ALL_BOOKS) : corpus;
   expect(books.pages.length).toBeGreaterThanOrEqual(FULL ? 3_000 : 1_500);
   const chosen = chooseQuestions(books, KNOWN_ANSWERS);
@@ -66,14 +66,14 @@ test("finds what the books' own indexes say, better than plain bm25()", { timeou
 
 const NODES = 8;
 const ASKED = FULL ? 400 : 100;
-/** Of each page: the beginning of a chapter has words enough, and less to cut snippets from. */
+/** Per page: the beginning of a chapter has enough words, and makes snippets cheaper. */
 const PAGE_BYTES = 6_000;
-/** Questions that are asked without one of the archives; after more failures in a row it would not be asked. */
+/** Queries that run without one of the archives; after more consecutive failures it would be skipped. */
 const INCOMPLETE = 3;
-/** Ways to merge that know less than searches do; the others change one thing. */
+/** Merge strategies with less information than the real one; the others vary one aspect of it. */
 const SIMPLER_WAYS = 5;
 
-/** Each page has a home by its place in the book; every third is held by others too, some by all. */
+/** Each page is assigned to an archive by its position in the book; every third is also held by others, some by all. */
 function holdersOf(at: number, pages: number, random: () => number): ReadonlySet<number> {
   const home = Math.floor((at / pages) ** 2 * NODES);
   const copies = at % 3 === 0 ? Math.floor(random() ** 3 * NODES) + 1 : 0;
@@ -103,7 +103,7 @@ test("several archives rank as one that holds everything", { timeout: TEST_MS },
   );
   await expectSameRanking(whole, overlapping);
 
-  // By book and by place: shares of unlike size, whose words are not equally common.
+  // By book and by position: shards of different sizes and word frequencies.
   const shareOf = (at: number): number => (at % 5 < 2 ? 0 : at < entries.length / 2 ? 1 : 2);
   const disjoint = [0, 1, 2].map((share) =>
     open(
@@ -114,7 +114,7 @@ test("several archives rank as one that holds everything", { timeout: TEST_MS },
   await expectSameTotals(whole, disjoint);
 });
 
-/** The first ten pages are the same, in the same order; and an answer without one of the archives says so. */
+/** The top ten pages are the same, in the same order; and a response that lacks one of the archives reports it. */
 async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInProcess[]): Promise<void> {
   const [first, ...others] = nodes;
   if (first === undefined) throw new Error("no archives");
@@ -141,7 +141,7 @@ async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInP
   expectSimplerIsWorse(strategies);
   console.log(`${ASKED - wrong.length} of ${ASKED} alike, ${exact} said to be exact`);
   expect(wrong).toEqual([]);
-  // Of a few it cannot be told from what the archives sent.
+  // For a few, the archives' responses are not enough to decide.
   expect(exact).toBeGreaterThan(0.95 * ASKED);
 
   const without = federationOf(first, { peers: { ...peers, "peer-0": failing(new Error("gone")) } });

@@ -1,4 +1,4 @@
-/** The search of a node over the real index: query language, timeline, access, hostile questions, snippets, resuming. */
+/** A node's search over the real index: query language, timeline, access, hostile queries, snippets, resuming. */
 import { open, rm, stat, writeFile } from "node:fs/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -21,7 +21,7 @@ const PAGES = [
   { ...page("lake", "", "", "20180101000000", "lake"), revisit: true },
 ];
 
-test("answers words, phrases, prefixes, fields, negation; one hit per page with its timeline", async () => {
+test("supports words, phrases, prefixes, fields, negation; one hit per page with its timeline", async () => {
   await using dir = await tempDir("search");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add(PAGES);
@@ -51,7 +51,7 @@ test("hides excluded prefixes and embargoed captures", async () => {
   expect(found.hits[0]?.captures).toEqual({ count: 1, first: "20140203112233", last: "20140203112233" });
 });
 
-test("counts and dates a page by the captures that may be seen, not by its first and last", async () => {
+test("counts and dates a page by its visible captures, not by its first and last", async () => {
   await using dir = await tempDir("search");
   const scopeOf = (name: string) => ({ name, cutoff: 20170101000000, exclude: [] });
   await using archive = await openFullTextArchive({ dir: dir.path, scopeOf });
@@ -63,7 +63,7 @@ test("counts and dates a page by the captures that may be seen, not by its first
   expect(found.hits[0]?.timestamp).toBe("20160101000000");
 });
 
-test("a revisit that arrives before its text joins it when it comes", async () => {
+test("a revisit that arrives before its original is linked to it later", async () => {
   await using dir = await tempDir("search");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add([{ ...page("lake", "", "", "20180101000000", "lake"), revisit: true }]);
@@ -87,7 +87,7 @@ test("finds the text of JSON", async () => {
   expect((await archive.ask("otter -type:json")).total).toBe(0);
 });
 
-test("pages of answers do not overlap and leave nothing out", async () => {
+test("result pages neither overlap nor omit hits", async () => {
   await using dir = await tempDir("search");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add(
@@ -108,7 +108,7 @@ test("pages of answers do not overlap and leave nothing out", async () => {
   await expect(archive.ask("lake", { offset: 990, limit: 20 })).rejects.toMatchObject({ code: "BAD_QUERY" });
 });
 
-test("no question is a syntax error or an unexpected failure", async () => {
+test("no query causes a syntax error or an unexpected failure", async () => {
   await using dir = await tempDir("search");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add(PAGES);
@@ -155,7 +155,7 @@ test("archived markup never reaches a snippet", () => {
   );
 });
 
-test("goes on after a restart, and fills a deleted database again", async () => {
+test("resumes after a restart, and rebuilds a deleted database", async () => {
   await using dir = await tempDir("search");
   {
     await using archive = await openFullTextArchive({ dir: dir.path });
@@ -167,7 +167,7 @@ test("goes on after a restart, and fills a deleted database again", async () => 
   expect((await archive.ask("lake")).total).toBe(1);
 });
 
-/** Overwrites everything behind the first page, as a failing disk would; the database still opens. */
+/** Overwrites everything after the first page, as a failing disk would; the database still opens. */
 async function damage(file: string): Promise<void> {
   await using handle = await open(file, "r+");
   const { size } = await handle.stat();
@@ -177,7 +177,7 @@ async function damage(file: string): Promise<void> {
 test.each([
   ["in its pages", damage],
   ["that leaves no database", async (file: string) => writeFile(file, "x".repeat(20_000))],
-])("sets a damaged database aside and fills a new one: damage %s", async (_name, spoil) => {
+])("moves a damaged database aside and builds a new one: damage %s", async (_name, spoil) => {
   await using dir = await tempDir("search");
   {
     await using archive = await openFullTextArchive({ dir: dir.path });
@@ -194,7 +194,7 @@ test.each([
   expect((await stat(`${dir.path}/fulltext.db.damaged`)).size).toBeGreaterThan(0);
 });
 
-test("damage that a question meets makes the index fill again while it runs", async () => {
+test("damage detected by a query triggers a rebuild of the index at run time", async () => {
   await using dir = await tempDir("search");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add(PAGES);

@@ -17,7 +17,7 @@ async function example(): Promise<NodeConfig> {
   return JSON.parse(block ?? "null") as NodeConfig;
 }
 
-test("the example starts in an empty folder, makes its keys and token there, and keeps them", async () => {
+test("the example starts in an empty folder, generates its keys and token there, and keeps them", async () => {
   await using dir = await tempDir("configured");
   const dataDir = join(dir.path, "data");
   const config = join(dir.path, "config.json");
@@ -36,7 +36,7 @@ test("the example starts in an empty folder, makes its keys and token there, and
   expect(seen[0]?.token).toBe((await readFile(localFiles(dataDir).token, "utf8")).trim());
 });
 
-test("a member that this version does not know is named in the log, and the node starts without it", async () => {
+test("an unknown field is logged, and the node starts without it", async () => {
   await using dir = await tempDir("configured");
   const dataDir = join(dir.path, "data");
   const config = join(dir.path, "config.json");
@@ -46,7 +46,7 @@ test("a member that this version does not know is named in the log, and the node
   expect(node.log()).toContain('"members":["/listen/quic","/later"]');
 });
 
-test("an admin port without the operator's keys is refused by the name of the member", async () => {
+test("an admin port without the operator's keys is rejected with the field name", async () => {
   await using dir = await tempDir("configured");
   const config = join(dir.path, "config.json");
   const { listen, ...rest } = await example();
@@ -55,7 +55,7 @@ test("an admin port without the operator's keys is refused by the name of the me
   await expect(start).rejects.toThrow(/ended with 2 .*\/files\/adminTls/s);
 });
 
-test("an exclusion that would exclude nothing is refused by its place, with what to write", async () => {
+test("an exclusion that would match nothing is rejected with its path and a suggestion", async () => {
   await using dir = await tempDir("configured");
   const config = join(dir.path, "config.json");
   const collections = [{ name: "manuals", access: "Public", embargoSeconds: 0, exclude: ["example.org", "private"] }];
@@ -64,7 +64,7 @@ test("an exclusion that would exclude nothing is refused by its place, with what
   await expect(start).rejects.toThrow(/ended with 2 .*\/collections\/0\/exclude\/1: .*write a URL or its beginning/s);
 });
 
-test("a crawl with a pattern that RE2 lacks is left out, as are addresses for archived sites that are none", async () => {
+test("a crawl with a pattern that RE2 does not support is skipped, as are invalid addresses for archived sites", async () => {
   await using site = await startWebsite({ "/": "<p>a page</p>" });
   await using dir = await tempDir("configured");
   const crawl: CrawlConfig = {

@@ -1,4 +1,4 @@
-/** What a person with curl or a browser meets first: the page at the root, names of files, and messages that say which flag works. */
+/** First contact with curl or a browser: the root page, file names, and messages that suggest the right flag. */
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -21,7 +21,7 @@ afterAll(async () => {
   await node.stop();
 });
 
-test("the first page tells a person and a program what is here", async () => {
+test("the root page describes the archive to users and programs", async () => {
   const program = await client.call("/");
   expect(program.json).toMatchObject({ api: "/api/v1/openapi.json", lookUps: ["/default/cdx?url=example.org"] });
   const person = await client.call("/", { headers: { accept: "text/html,application/xhtml+xml,*/*;q=0.8" } });
@@ -36,7 +36,7 @@ test.each(["/", "/api/v1/collections", "/nothing"])("the JSON of %s ends with a 
   expect(headers["content-length"]).toBe(String(Buffer.byteLength(text)));
 });
 
-test("a form with a file in it is refused with what to do", async () => {
+test("a multipart form upload is rejected with instructions", async () => {
   const answer = await client.call(WARCS, {
     method: "POST",
     body: "WARC/1.1\r\n",
@@ -50,7 +50,7 @@ test("a form with a file in it is refused with what to do", async () => {
 });
 
 test.each(["application/x-www-form-urlencoded", "text/plain", "application/json", "no/such-type"])(
-  "an archive file that is sent as %s is taken",
+  "an archive file that is sent as %s is accepted",
   async (type) => {
     const page = `http://types.example.org/${type}`;
     for (const path of [WARCS, "/api/v1/collections/default/wacz"]) {
@@ -74,7 +74,7 @@ test.each([
   ["a file that was gzipped twice", gzipSync(gzipEach([pageRecord("http://twice.example.org/")])), /gunzip/],
   ["an empty file", Buffer.alloc(0), /empty file/],
   ["text", Buffer.from("filename=page.warc.gz"), /check what was sent/],
-])("%s is refused with what it is", async (_name, body, hint) => {
+])("%s is rejected with its detected type", async (_name, body, hint) => {
   const answer = await client.call(WARCS, { method: "POST", body, headers: { ...bearer, ...warcType } });
   expect(answer.json).toMatchObject({
     status: 422,
@@ -89,7 +89,7 @@ test.each([
   ["both", { "content-disposition": "attachment; filename=header.warc" }, "?filename=query.warc", "query.warc"],
   ["nothing that is a name", { "content-disposition": ";;;" }, "", undefined],
   ["a control", { "content-disposition": "attachment; filename*=UTF-8''a%0Ab.warc" }, "", undefined],
-])("the name of a file sent with %s is as its sender says", async (uri, headers, query, name) => {
+])("a file sent with %s keeps the sender's file name", async (uri, headers, query, name) => {
   const page = `http://names.example.org/${encodeURIComponent(uri)}`;
   const body = gzipEach([pageRecord(page)]);
   const answer = await client.call(`${WARCS}${query}`, {

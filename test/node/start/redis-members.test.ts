@@ -45,7 +45,7 @@ test("members share the rate limit of an address, and cached responses without w
   const isGone = async () => (await search(replica, `${secret.word}&scope=local`)).total === 0;
   await waitUntil("the withdrawal at the replica", isGone, SOON);
 
-  // For a moment after a withdrawal, the keys of a member are its own.
+  // Shortly after a withdrawal, each member uses its own cache keys.
   const isShared = async () => {
     await search(primary, kept.word);
     await first.kill();

@@ -1,4 +1,7 @@
-/** A node as a process with a real Redis: what peers sign is good once, over restarts too, and never while nobody can tell. */
+/**
+ * A node process with a real Redis: a signed request is valid once, also across restarts, and never while replay cannot
+ * be checked.
+ */
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { signRequest } from "../../../node/src/protocol/message-signature.ts";
@@ -12,7 +15,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const DEADLINE = { deadlineMs: 60_000 };
 const BODY = JSON.stringify({ peers: [] });
 
-test("a signed request is taken once, also by the next process, and refused with 503 while Redis is away", async () => {
+test("a signed request is accepted once, even across a restart, and rejected with 503 while Redis is down", async () => {
   await using redis = await startRedis();
   await using folder = await tempDir("remembering-node");
   await using peer = await engineeredPeer();
@@ -46,15 +49,15 @@ test("a signed request is taken once, also by the next process, and refused with
     expect((await fetch(`${node.webUrl ?? node.metricsUrl}/readyz`)).status).toBe(200);
     await waitUntil("the log to say so", () => node.log().includes("Redis cannot be used"), DEADLINE);
     await redis.server.startAgain();
-    // Redis is empty now. A request that is dated as far ahead as clocks may differ cannot be from before that.
+    // Redis is empty now. A request dated ahead by the maximum clock skew cannot have been sent before that.
     await waitUntil("signed requests to be taken again", async () => (await after(signed(29_000))) === 200, DEADLINE);
-    // This process never saw it: the one before accepted it.
+    // This process never saw it: the previous one accepted it.
     expect(await after(unseen)).toBe(503);
     const metrics = await (await fetch(`${node.metricsUrl}/metrics`)).text();
     expect(metrics).toMatch(/^archivestream_redis_data_losses_total 1$/m);
     expect(metrics).toMatch(/^archivestream_redis_connected 1$/m);
 
-    // Whoever connected before the change could go on with the old password.
+    // Connections opened before the change would keep working with the old password.
     const own = async () => /^id=(\d+).*user=archive/m.exec(await redis.admin("CLIENT", "LIST"))?.[1];
     const connection = await own();
     await redis.admin("ACL", "SETUSER", "archive", ">another-password");

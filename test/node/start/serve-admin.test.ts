@@ -1,4 +1,4 @@
-/** The admin port as the operator meets it: mutual TLS, status with ETag, sequenced documents, a stop; and `--config`. */
+/** The admin port as the operator uses it: mutual TLS, status with ETag, sequenced documents, shutdown; and `--config`. */
 import { createHash } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -96,7 +96,7 @@ afterAll(async () => {
   await cluster.folder.remove();
 });
 
-test("says who it is, and that it took the mounted trust document", async () => {
+test("reports its identity, and that it loaded the mounted trust document", async () => {
   expect(await status()).toMatchObject({
     nodeID: node.nodeId,
     phase: "Serving",
@@ -106,12 +106,12 @@ test("says who it is, and that it took the mounted trust document", async () => 
   });
 });
 
-test("names its configuration by the digest of the file's bytes, which its writer can compute", async () => {
+test("identifies its configuration by the digest of the file's bytes, which its writer can compute", async () => {
   const bytes = await readFile(cluster.configFile);
   expect((await status()).configDigest).toBe(`sha256:${createHash("sha256").update(bytes).digest("hex")}`);
 });
 
-test("answers 304 to the ETag it gave, while nothing changed", async () => {
+test("returns 304 for its ETag while nothing has changed", async () => {
   const first = await operator.call(ADMIN_PATHS.status);
   const again = await operator.call(ADMIN_PATHS.status, {
     headers: { "if-none-match": String(first.headers["etag"]) },
@@ -119,12 +119,12 @@ test("answers 304 to the ETag it gave, while nothing changed", async () => {
   expect([first.status, again.status, again.text]).toEqual([200, 304, ""]);
 });
 
-test("before its deletion the node tells its peers, of whom it has none", async () => {
+test("before its deletion the node announces its departure, even without peers", async () => {
   const { status: code, json } = await operator.call(ADMIN_PATHS.departure, { method: "POST" });
   expect([code, json]).toEqual([200, { peers: 0, told: 0 }]);
 });
 
-test("nobody without the operator's certificate gets in", async () => {
+test("rejects clients without the operator's certificate", async () => {
   await using nobody = nodeClient(cluster.adminUrl, { ca: cluster.authority.ca, servername: SERVER_NAME });
   await expect(nobody.call(ADMIN_PATHS.status)).rejects.toThrow();
   await using stranger = await clientNamed(ADMIN_CLIENT_NAME, await testAuthority());
@@ -143,7 +143,7 @@ test("the admin API is not on the federation port", async () => {
   expect((await calls.call(ADMIN_PATHS.status)).status).toBe(404);
 });
 
-test("a document is taken when it is newer and its digest verifies, and only then", async () => {
+test("a document is accepted only if it is newer and its digest verifies", async () => {
   expect((await put(ADMIN_PATHS.trust, trustDocument(2))).json).toMatchObject({ code: "document-sequence-old" });
   expect((await put(ADMIN_PATHS.trust, trustDocument(3))).status).toBe(409);
   const forged = { ...trustDocument(9), revoked: ["0".repeat(64)] };
@@ -154,7 +154,7 @@ test("a document is taken when it is newer and its digest verifies, and only the
   expect((await put(ADMIN_PATHS.trust, newer)).json).toEqual({ sequence: 5, digest: newer.digest });
 });
 
-test("a federation document is taken the same way", async () => {
+test("a federation document is accepted the same way", async () => {
   const content = { node: "archive", peers: [], policies: [{ name: "p" }] };
   const document = { sequence: 1, issuedAt: ISSUED_AT, ...content, digest: documentDigest(content) };
   expect((await put(ADMIN_PATHS.federation, document)).status).toBe(200);
@@ -169,7 +169,7 @@ test("a restart keeps the highest sequence, though the mounted file is older", a
   expect((await status()).trust.sequence).toBe(before);
 });
 
-test("a swapped folder symlink brings a newer document, an invalid one is logged and not taken", async () => {
+test("a swapped folder symlink loads a newer document; an invalid one is logged and ignored", async () => {
   const publish = async (version: string, text: string) => {
     const folder = join(cluster.folder.path, version);
     await cp(join(cluster.folder.path, "trust.v1"), folder, { recursive: true });
@@ -185,7 +185,7 @@ test("a swapped folder symlink brings a newer document, an invalid one is logged
   expect((await status()).trust.sequence).toBe(20);
 });
 
-test("a node that stops refuses uploads, says Draining, is not ready, and lets a running upload finish", async () => {
+test("a stopping node rejects uploads, reports Draining, is not ready, and lets a running upload finish", async () => {
   await using calls = nodeClient(node.url, { ca: node.caPem });
   const upload = (body: NonNullable<CallOptions["body"]>) =>
     calls.call("/api/v1/collections/main/warcs", {

@@ -1,4 +1,4 @@
-/** `archive-node serve` as a process: identity, restarts, hot reload, drain, refusals at start. */
+/** `archive-node serve` as a process: identity, restarts, hot reload, drain, startup errors. */
 import { spawn, spawnSync } from "node:child_process";
 import { createPublicKey, randomBytes, X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -54,7 +54,7 @@ test("keys and token can be read by their owner alone", async () => {
   }
 });
 
-test("TLS 1.3 is spoken, TLS 1.2 is refused", async () => {
+test("TLS 1.3 is accepted, TLS 1.2 is rejected", async () => {
   const port = Number(new URL(node.url).port);
   const dial = (maxVersion: "TLSv1.2" | "TLSv1.3") =>
     new Promise<string>((done) => {
@@ -98,11 +98,11 @@ test("a restart keeps identity, token and certificate; after kill -9 the folder 
 });
 
 const TOKEN_WAIT = { deadlineMs: 60_000, everyMs: 200 };
-/** What a request with this token is answered. */
+/** The response to a request with this token. */
 const statusWith = (calls: Pick<ReturnType<typeof nodeClient>, "call">) => async (token: string) =>
   (await calls.call("/api/v1/collections", { headers: { authorization: `Bearer ${token}` } })).status;
 
-test("a changed token is taken without a restart, and ends when something unusable takes its place", async () => {
+test("a changed token is loaded without a restart, and stops working when it is replaced by an invalid one", async () => {
   await using dir = await tempDir("token");
   const { token } = localFiles(dir.path);
   const first = await startArchiveNode({ dataDir: dir.path });
@@ -120,7 +120,7 @@ test("a changed token is taken without a restart, and ends when something unusab
   }
   await first.stop();
 
-  // A node whose token nobody can use starts all the same.
+  // A node with an unusable token still starts.
   await using second = await startArchiveNode({ dataDir: dir.path });
   await using calls = nodeClient(second.url, { ca: second.caPem });
   const status = statusWith(calls);
@@ -131,7 +131,7 @@ test("a changed token is taken without a restart, and ends when something unusab
   await waitUntil("a usable token", async () => (await status(usable)) === 200, TOKEN_WAIT);
 });
 
-test("wrong usage and wrong configuration exit with 2 and name what is wrong", async () => {
+test("usage and configuration errors exit with 2 and name the problem", async () => {
   await using dir = await tempDir("usage");
   expect(run([]).status).toBe(2);
   expect(run(["serve"])).toMatchObject({
@@ -171,7 +171,7 @@ test("web serves the API over plain HTTP, replay nothing but captures, metrics p
   expect(text).toContain("archivestream_http_request_duration_seconds_bucket");
 });
 
-test("a changed certificate is served to new connections while open ones go on", async () => {
+test("a changed certificate is served to new connections while open ones continue", async () => {
   await using own = await startArchiveNode();
   await using calls = nodeClient(own.url, { ca: own.caPem });
   await calls.call("/healthz");
@@ -199,7 +199,7 @@ function servedSerial(of: ArchiveNodeProcess): Promise<string> {
   });
 }
 
-test("probes are answered while the index is made anew, and SIGTERM then ends it with 0", async () => {
+test("probes are served while the index is rebuilt, and SIGTERM then exits with 0", async () => {
   await using dir = await tempDir("starting");
   const first = await startArchiveNode({ dataDir: dir.path });
   {

@@ -1,4 +1,4 @@
-/** SIGTERM while uploads and queries run: what was acknowledged stays, everything else is answered or cut, in time. */
+/** SIGTERM during uploads and queries: acknowledged uploads persist, and all other requests complete or are aborted in time. */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -9,12 +9,12 @@ const SENDERS = 4;
 const ASKERS = 4;
 const ANSWERS_FIRST = 6;
 const DEADLINE_MS = 120_000;
-/** What pods are given before they are killed. */
+/** The termination grace period of pods. */
 const GRACE_MS = 60_000;
-/** What an upload is answered that comes too late; those that ran may also be cut. */
+/** The response to an upload that arrives too late; running ones may also be aborted. */
 const DRAINING = { status: 503, json: { code: "draining" } };
 
-test("SIGTERM under load: exit 0 within the grace period, nothing acknowledged lost, nothing left half", async () => {
+test("SIGTERM under load: exit 0 within the grace period, nothing acknowledged lost, no partial files", async () => {
   await using dir = await tempDir("shutdown");
   const acknowledged: SampleFile[] = [];
   const open = new Set<SampleFile>();

@@ -1,4 +1,4 @@
-/** The commands that the start pages tell a reader to copy, run as they are: only folders and addresses are others. */
+/** Runs the commands of the getting-started pages unchanged, except for folders and addresses. */
 import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -28,7 +28,7 @@ interface SearchAnswer {
 }
 
 withCurl.each(["README.md", "docs/start/one-node.md"])(
-  "%s: an archive starts, takes a file and finds it",
+  "%s: an archive starts, accepts a file and finds it",
   async (page) => {
     const [start = "", store = "", ...asking] = await shellBlocks(page);
     await using folder = await tempDir("start-page");
@@ -37,7 +37,7 @@ withCurl.each(["README.md", "docs/start/one-node.md"])(
       text
         .replaceAll("/tmp/archive", join(folder.path, "archive"))
         .replaceAll("127.0.0.1:8080", `127.0.0.1:${port}`)
-        // The HTTPS port has a default that another archive of this machine may have.
+        // The default HTTPS port may be in use by another archive on this machine.
         .replace("archive-node serve", "archive-node serve --listen 127.0.0.1:0");
     expect(start).toMatch(/^npm install\n.*\narchive-node serve --data \S+ --web \S+/);
     await using shell = new Shell(here(start.replace("npm install\n", "")).replace(/( #.*)?$/, " &"));

@@ -1,4 +1,4 @@
-/** Archiving a page by its address in a browser, and the log of what people did. The website is on this machine. */
+/** Archiving a page by URL in a browser, and the audit log. The website is on this machine. */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Browser, Page } from "playwright-core";
@@ -43,7 +43,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
   });
   afterAll(() => browser.close());
 
-  test("a page is archived when somebody presses the button, and shown as soon as it is there", async () => {
+  test("a page is archived when the button is pressed, and shown as soon as it is stored", async () => {
     await page.getByRole("button", { name: "Archive", exact: true }).waitFor();
     await page.goto(`${node.webUrl}/crawls`);
     // Opening the address alone starts nothing.
@@ -60,7 +60,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
       .waitFor();
   });
 
-  test("a page in the archive's own network is not fetched unless somebody says that it is there", async () => {
+  test("a page in the archive's own network is fetched only after explicit confirmation", async () => {
     await page.goto(`${node.webUrl}/save/${live}`);
     await page.getByRole("button", { name: "Archive", exact: true }).click();
     await page.getByText("127.0.0.1 is not public").waitFor();
@@ -83,7 +83,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByText("No crawl is running").waitFor();
   });
 
-  test("a file is withdrawn after a question for the reason", async () => {
+  test("a file is withdrawn after a prompt for the reason", async () => {
     await using archive = new NodeArchive(node);
     await archive.upload(gzipEach([pageRecord("http://old.example.org/")]), "default", "?filename=old.warc.gz");
     await page.goto(`${node.webUrl}/default/`);
@@ -96,7 +96,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByRole("listitem").filter({ hasText: "Withdrawn: old.warc.gz: asked by its author" }).waitFor();
   });
 
-  test("the log names who did what, and a spreadsheet runs nothing of it", async () => {
+  test("the audit log records who did what, and its export is safe from formula injection", async () => {
     await using archive = new NodeArchive(node);
     await archive.upload(gzipEach([pageRecord("http://log.example.org/")]), "default", "?filename=%2B1.warc.gz");
     await page.goto(`${node.webUrl}/changes`);

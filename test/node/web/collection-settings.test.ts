@@ -1,4 +1,4 @@
-/** Collections that people make, describe and restrict in the browser. */
+/** Collections that users create, describe and restrict in the browser. */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
@@ -11,7 +11,7 @@ const PAGE = "http://example.org/open";
 const SHUT = "http://example.org/shut";
 
 test(
-  "a collection made in the browser takes files at once, has rules and a description, and stays after a restart",
+  "a collection created in the browser accepts files at once, has rules and a description, and survives a restart",
   async () => {
     await using dir = await tempDir("collection-settings");
     const rules = { name: "theses", access: "Public", embargo: "0", exclude: "" };

@@ -1,4 +1,4 @@
-/** The pages for people: in Chromium as a reader goes through them, and by their text for what must never be in them. */
+/** The web pages: navigated in Chromium, and checked as text for what they must never reveal. */
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
@@ -70,7 +70,7 @@ afterAll(async () => {
   await dir.remove();
 });
 
-/** What stands between the common head and foot of the pages. */
+/** The content between the common header and footer. */
 async function textOf(path: string, headers: Record<string, string> = {}) {
   const answer = await fetch(url + path, { headers: { accept: "text/html", ...headers } });
   const text = /<main id="main">.*<\/main>/s.exec(await answer.text())?.[0] ?? "";
@@ -78,7 +78,7 @@ async function textOf(path: string, headers: Record<string, string> = {}) {
 }
 
 test.each(["/", "/search?q=shelf", "/books/", "/fresh/"])(
-  "%s tells a stranger nothing of private and embargoed captures",
+  "%s reveals nothing of private and embargoed captures to an anonymous reader",
   async (path) => {
     const { status, text } = await textOf(path);
     expect(status).toBe(200);
@@ -95,17 +95,17 @@ test.each([
   "/fresh/2026/http://embargo.example.org/",
   "/memento/*/http://secret.example.org/",
   "/memento/2026/http://embargo.example.org/",
-])("to a stranger %s is as if nothing had ever been captured there", async (path) => {
+])("to an anonymous reader %s looks as if it had never been captured", async (path) => {
   const unknown = await textOf(path.replace(/secret|embargo/, "unknown"));
   const { status, text } = await textOf(path);
   expect([status, text.replaceAll(/secret|embargo/g, "unknown")]).toEqual([unknown.status, unknown.text]);
 });
 
-test("a collection tells the years of all its captures, also of those in one file", async () => {
+test("a collection shows the years of all its captures, also of those in one file", async () => {
   for (const path of ["/", "/books/"]) expect((await textOf(path)).text).toContain("collected 2019 to 2021");
 });
 
-test("whoever has the token sees them", async () => {
+test("a holder of the token sees them", async () => {
   expect((await textOf("/", CALLERS.token)).text).toMatch(/hidden<\/a> <span class="mark">private/);
   expect((await textOf("/search?q=shelf", CALLERS.token)).text).toContain("secret.example.org");
   expect((await textOf("/fresh/", CALLERS.token)).text).toContain("embargo.warc.gz");
@@ -117,7 +117,7 @@ test("a private collection is refused with a page that leads to the login", asyn
   expect(headers.get("content-security-policy")).toMatch(/^default-src 'none'; /);
 });
 
-test("a login leads to pages of this archive only, and an address can try 20 tokens a minute", async () => {
+test("a login redirects only to pages of this archive, and an address can try 20 tokens a minute", async () => {
   const logIn = (token: string, next = "") =>
     app.inject({
       method: "POST",
@@ -138,7 +138,7 @@ test("a login leads to pages of this archive only, and an address can try 20 tok
   expect((await logIn(token)).statusCode).toBe(429);
 });
 
-test("an address that is not archived is a page with ways to go on", async () => {
+test("a URL that is not archived gets a page with suggestions", async () => {
   const { status, text } = await textOf("/fresh/2021/http://books.example.org/");
   expect([status, text]).toEqual([
     404,
@@ -146,7 +146,7 @@ test("an address that is not archived is a page with ways to go on", async () =>
   ]);
 });
 
-test("a question that asks for nothing is told beside the field", async () => {
+test("an empty query shows an error next to the field", async () => {
   const { status, text } = await textOf(`/search?q=${encodeURIComponent('""')}`);
   expect([status, text]).toEqual([400, expect.stringContaining("give at least one word to look for") as string]);
 });
@@ -158,7 +158,7 @@ test("the calendar of all archives leads to captures wherever they are", async (
   expect((await textOf("/memento/20210203141516/http://books.example.org/")).status).toBe(200);
 });
 
-test("a prefix lists its addresses with their captures counted", async () => {
+test("a prefix lists its URLs with their capture counts", async () => {
   const { text } = await textOf("/books/*/books.example.org/*");
   expect(text).toMatch(
     />http:\/\/books\.example\.org\/<\/a>[\s\S]*?>3 captures<[\s\S]*?example\.org\/other<\/a>[\s\S]*?>1 capture</,
@@ -204,7 +204,7 @@ describe.skipIf(!hasBrowser())("in a browser", () => {
     expect(said).toEqual([]);
   });
 
-  test("what an archived page is called and where it was runs no script and makes no element", async () => {
+  test("the title and URL of an archived page cannot inject scripts or elements", async () => {
     const { page, said } = await open();
     await page.goto("/search?q=venom");
     const hit = page.locator(".hits h2 a");
@@ -219,7 +219,7 @@ describe.skipIf(!hasBrowser())("in a browser", () => {
     expect(said).toEqual([]);
   });
 
-  test("the bar follows the reader through archived pages, and believes an address and digits alone", async () => {
+  test("the toolbar follows the reader through archived pages, and accepts only a URL and digits from them", async () => {
     const { page } = await open();
     await page.goto(`/books/20210203040506/${HOME}`);
     const tell = (data: object, source = 'document.querySelector("iframe").contentWindow') =>

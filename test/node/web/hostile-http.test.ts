@@ -1,4 +1,4 @@
-/** What an attacker sends to the federation and web ports, and what archived pages bring along: none of it gets through. */
+/** Malicious requests to the federation and web ports, and malicious archived pages, have no effect. */
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -45,7 +45,7 @@ afterAll(async () => {
   await node.stop();
 });
 
-/** Everything a port answers to these bytes until it closes the connection. */
+/** Everything a port sends in response to these bytes until it closes the connection. */
 async function exchange(port: "federation" | "web", text: string): Promise<string> {
   if (port === "federation") {
     using raw = await rawTls(node.url, node.caPem);
@@ -85,7 +85,7 @@ const AMBIGUOUS: Readonly<Record<string, string>> = {
 };
 
 test.each(Object.keys(AMBIGUOUS).flatMap((name) => [["federation", name] as const, ["web", name] as const]))(
-  "%s port: a request with %s is refused and the connection ends, so that nothing hides behind it",
+  "%s port: a request with %s is rejected and the connection is closed, which prevents request smuggling",
   async (port, name) => {
     const seen = statuses(await exchange(port, AMBIGUOUS[name] ?? ""));
     expect(seen).toHaveLength(1);
@@ -112,13 +112,13 @@ test.each([
   ["/constructor/cdx?url=a"],
   ["/api/v1/collections/default/warcs/..%2f..%2f..%2faccess-token"],
   ["/api/v1/collections/default/warcs/..%2f..%2f..%2faccess-token/content"],
-])("%s is no way out of the collections", async (path) => {
+])("%s cannot escape the collections", async (path) => {
   const answer = await archive.get(path);
   expect([400, 404]).toContain(answer.status);
   expect(answer.text).not.toContain(node.token);
 });
 
-test("line ends in a path or parameter make no header", async () => {
+test("line breaks in a path or parameter cannot inject a header", async () => {
   for (const path of [
     "/default/2024id_/http://a/%0d%0aSet-Cookie:%20a=b",
     "/default/cdx?url=a%0d%0aSet-Cookie:%20a=b",
@@ -145,7 +145,7 @@ test("an archived page is sandboxed, and none of its headers acts on our origin"
   expect(answer.text).toBe("<script>alert(1)</script>!!!");
 });
 
-test("stored files come as downloads that no browser shows", async () => {
+test("stored files are served as downloads that browsers do not render", async () => {
   const [hash = ""] = await archive.hashes();
   const { headers } = await archive.content(hash);
   expect(headers["content-disposition"]).toMatch(/^attachment/);
@@ -157,13 +157,13 @@ test.each([
   ["alternatives of the same", "~url:(a|a)*b"],
   ["a repetition of repetitions", "~url:((a{1,50}){1,50}){1,50}b"],
   ["an empty loop", "~url:(a*)*b"],
-])("a filter of %s on a long URL is answered or refused, and others meanwhile", async (_name, filter) => {
+])("a filter of %s on a long URL is served or rejected without blocking other requests", async (_name, filter) => {
   const slow = archive.get(`/default/cdx?url=evil.example.org&matchType=domain&filter=${encodeURIComponent(filter)}`);
   expect((await archive.get("/healthz")).status).toBe(200);
   expect([200, 400]).toContain((await slow).status);
 });
 
-test("a thousand filters, and a URL of 20,000 letters, are answered or refused", async () => {
+test("a thousand filters, and a URL of 20,000 characters, are served or rejected", async () => {
   const filters = Array.from({ length: 800 }, (_none, n) => `filter=~url:${n}.*`).join("&");
   expect([200, 400]).toContain((await archive.get(`/default/cdx?url=evil.example.org&${filters}`)).status);
   expect([200, 400, 404]).toContain((await archive.get(`/default/cdx?url=http://${"a.".repeat(10_000)}`)).status);

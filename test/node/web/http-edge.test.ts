@@ -1,4 +1,4 @@
-/** What the node does with requests it must not serve: every refusal is a problem with a stable code. */
+/** Requests that the node must not serve: every rejection is a problem response with a stable code. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -11,9 +11,9 @@ import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const UPLOAD_LIMIT = 1024 * 1024;
-/** More lists than an address may ask for in a minute without the token. */
+/** More lists than an address may request in a minute without the token. */
 const TOO_MANY = 4_000;
-/** Fit into one TLS record: Node refuses what comes while its answers wait to be read. */
+/** They fit into one TLS record: Node rejects requests that arrive while its responses are still unread. */
 const AT_ONCE = 250;
 const WARCS = "/api/v1/collections/default/warcs";
 let folder: TempDir;
@@ -101,7 +101,7 @@ test("collections that need the token are listed with the token only", async () 
   expect(await names(bearer)).toEqual(["default", "secret", "peers"]);
 });
 
-test("an unknown collection is said to be unknown", async () => {
+test("an unknown collection is reported as unknown", async () => {
   expectProblem(await client.call("/api/v1/collections/nothing/warcs"), 404, "collection-unknown");
   expectProblem(await client.call("/nothing/cdx?url=example.org"), 404, "collection-unknown");
   expectProblem(
@@ -115,7 +115,7 @@ test("an unknown collection is said to be unknown", async () => {
   );
 });
 
-test("an unknown path is a problem too", async () => {
+test("an unknown path also gets a problem response", async () => {
   expectProblem(await client.call("/api/v1/federation/nothing-here"), 404, "not-found");
   expectProblem(await client.call("/default/2024xx_/http://example.org/"), 404, "not-found");
 });
@@ -135,7 +135,7 @@ test.each(["PUT", "PATCH", "DELETE"] as const)("%s on a collection's files is 40
   expect(answer.headers["allow"]).toBe("GET, HEAD, OPTIONS, POST");
 });
 
-test("other origins' pages may read, and are told so before they ask with Range", async () => {
+test("cross-origin reads are allowed, including the preflight for Range", async () => {
   const preflight = await client.call(WARCS, { method: "OPTIONS" });
   expect(preflight.status).toBe(204);
   expect(preflight.headers).toMatchObject({
@@ -146,14 +146,14 @@ test("other origins' pages may read, and are told so before they ask with Range"
   expect(preflight.headers["access-control-allow-credentials"]).toBeUndefined();
 });
 
-test("a caller's request id comes back; one that is not harmless is replaced", async () => {
+test("a caller's request id is echoed; an unsafe one is replaced", async () => {
   const echo = async (id: string) =>
     (await client.call("/healthz", { headers: { "asfp-request-id": id } })).headers["asfp-request-id"];
   expect(await echo("abc-123")).toBe("abc-123");
   expect(await echo("a b<script>")).toMatch(/^[0-9a-f-]{36}$/);
 });
 
-test("HEAD answers as GET without a body", async () => {
+test("HEAD responds like GET without a body", async () => {
   const answer = await client.call("/api/v1/collections", { method: "HEAD" });
   expect([answer.status, answer.text]).toEqual([200, ""]);
   expect(Number(answer.headers["content-length"])).toBeGreaterThan(2);
@@ -162,7 +162,7 @@ test("HEAD answers as GET without a body", async () => {
 test.each([
   ["a form", { "content-type": "multipart/form-data; boundary=x" }],
   ["a content encoding", { ...warcType, "content-encoding": "gzip" }],
-])("an upload as %s is refused with what to send", async (_name, headers) => {
+])("an upload as %s is rejected with the expected type", async (_name, headers) => {
   expectProblem(await upload({ headers: { ...bearer, ...headers } }), 415, "media-type-unsupported");
 });
 
@@ -179,7 +179,7 @@ test("two digests that differ are refused", async () => {
   expectProblem(await upload({ headers }), 400, "bad-digest-field");
 });
 
-test("a body announced too long is refused before it is sent", async () => {
+test("a body with too large a declared length is rejected before it is sent", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write(
     `POST ${WARCS} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${node.token}\r\n` +
@@ -190,7 +190,7 @@ test("a body announced too long is refused before it is sent", async () => {
   expect(parseAnswer(raw.received())).toMatchObject({ status: 413, json: { code: "payload-too-large" } });
 });
 
-test("without a token nobody is told to go on", async () => {
+test("no 100 Continue is sent without a token", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write(
     `POST ${WARCS} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/warc\r\nContent-Length: 9000000\r\n` +
@@ -211,14 +211,14 @@ test("a URL that is too large is refused", async () => {
   expect((await client.call(`/${"a".repeat(40_000)}`)).json).toMatchObject({ status: 431, code: "headers-too-large" });
 });
 
-test("bytes that are not HTTP are answered once and cut", async () => {
+test("bytes that are not HTTP get one response, and the connection is closed", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write("\x16\x03\x01 hello\r\n\r\n");
   await raw.closed;
   expect(parseAnswer(raw.received())).toMatchObject({ status: 400, json: { code: "bad-request" } });
 });
 
-test("a header that never ends is cut, and says why", async () => {
+test("a header that never ends is cut off with a reason", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write("GET /healthz HTTP/1.1\r\nHost: localhost\r\nX-Slow: ");
   await raw.closed;
@@ -239,22 +239,22 @@ test.each([
   ["a bound with 15 digits", "/api/v1/search?q=a&to=202401010000000"],
   ["a page that is too long", `${WARCS}?limit=1001`],
   ["a hash that is none", `${WARCS}/xyz`],
-])("%s is a problem, not a search", async (_name, path) => {
+])("%s gets a problem response, not a search", async (_name, path) => {
   expectProblem(await client.call(path), 400, "bad-query");
 });
 
-test("a URL with broken percent signs is a problem", async () => {
+test("a URL with invalid percent-encoding gets a problem response", async () => {
   expectProblem(await client.call("/%zz/cdx"), 400, "bad-request");
 });
 
-test("an address that asks for too many lists is told when to come back; pages, files and the token are not limited", async () => {
+test("an address that requests too many lists gets a retry time; pages, files and the token are not limited", async () => {
   await using own = await startArchiveNode();
   await using calls = nodeClient(own.url, { ca: own.caPem });
-  // Refused for its question, but counted: the cheapest request that uses up the limit.
+  // Rejected for its query, but counted: the cheapest request that uses up the limit.
   const path = "/nothing/cdx?url=a";
   const page = "/default/2020mp_/http://a.example/";
   const ask = (headers: Record<string, string> = {}) => calls.call(path, { headers });
-  // Many in one piece, so that a slow machine as well answers them all within the minute that the limit is for.
+  // Pipelined, so that even a slow machine serves them all within the limit's one-minute window.
   using raw = await rawTls(own.url, own.caPem);
   for (let asked = AT_ONCE; asked <= 2 * TOO_MANY; asked += AT_ONCE) {
     const wanted = asked <= TOO_MANY ? page : path;
@@ -266,7 +266,7 @@ test("an address that asks for too many lists is told when to come back; pages, 
   expectProblem(refused, 429, "rate-limited");
   expect(raw.received().split("HTTP/1.1 404").length).toBeGreaterThan(TOO_MANY);
   expect(Number(refused.headers["retry-after"])).toBeGreaterThan(0);
-  // Other answers that take much work are counted with them, under whatever path.
+  // Other expensive requests count against the same limit, whatever their path.
   for (const path of [
     WARCS,
     "/api/v1/search?q=a",
@@ -276,7 +276,7 @@ test("an address that asks for too many lists is told when to come back; pages, 
   ]) {
     expectProblem(await calls.call(path), 429, "rate-limited");
   }
-  // Other readers behind the same address go on.
+  // Other readers behind the same address are still served.
   expect(raw.received()).not.toContain("HTTP/1.1 503");
   for (const path of [page, `${WARCS}/${"0".repeat(64)}`]) expect((await calls.call(path)).status).toBe(404);
   for (const path of ["/", "/default/"]) expect((await calls.call(path)).status).toBe(200);

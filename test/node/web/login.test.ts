@@ -1,4 +1,4 @@
-/** Logging in with a browser, and what it opens: by the link that a node prints, and by the access token. */
+/** Logging in with a browser, by the link that a node prints or by the access token, and the access it grants. */
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -92,7 +92,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.goto(address(`/hidden/2024/${PAGE}#rewritten`));
     const frame = page.frameLocator("#archived");
     await frame.getByRole("heading", { name: "A secret shelf" }).waitFor();
-    // What belongs to the page comes without the cookie.
+    // The page's resources load without the cookie.
     const widthOf = (image: { readonly naturalWidth: number }) => image.naturalWidth;
     await expect.poll(() => frame.locator("img").evaluate(widthOf)).toBe(7);
     expect(await frame.locator("body").evaluate("origin")).toBe("null");

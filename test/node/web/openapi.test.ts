@@ -1,4 +1,4 @@
-/** The OpenAPI document keeps its word: schemathesis (MIT) makes requests from it and checks every answer against it. */
+/** The OpenAPI document is accurate: schemathesis (MIT) generates requests from it and checks every response against it. */
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,8 +17,8 @@ const RUN_MS = FULL ? 1_800_000 : 280_000;
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
 
 /**
- * Real values for the paths, so that not every answer is a 404. What makes a body a WARC, or words a question, no schema
- * can say: there a refusal of data that fit the schema is right.
+ * Real path values, so that not every response is a 404. No schema can describe a valid WARC body or a valid query, so
+ * rejecting schema-valid data is correct there.
  */
 async function settings(node: ArchiveNodeProcess): Promise<string> {
   await using client = nodeClient(node.url, { ca: node.caPem });
@@ -35,7 +35,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "POST /api/v1/collections/{name}/warcs",
     "POST /api/v1/collections/{name}/wacz",
     "GET /api/v1/search",
-    // What is an address, and a time that does not end before it begins.
+    // No schema can describe a valid URL, or a time range that does not end before it begins.
     "POST /api/v1/collections/{name}/withdrawn-pages",
     "GET /api/v1/collections/{name}/withdrawn-pages/preview",
     "POST /api/v1/federation/withdrawals",
@@ -43,13 +43,13 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "GET /wasapi/v1/webdata",
     "GET /cdx/search/cdx",
     "GET /cdx/search/xd",
-    // A cursor that was never given, and a list that is too long, are no matter of the schema.
+    // The schema cannot describe an unknown cursor, or a list that is too long.
     "GET /api/v1/federation/sync/changes",
     "POST /api/v1/federation/sync",
     "POST /api/v1/federation/search",
-    // Its messages are none of JSON.
+    // Its messages are not JSON.
     "POST /api/v1/federation/sync/reconcile",
-    // Further members make it a handshake of both rounds, with rules that no schema can say.
+    // Additional fields make it a two-round handshake, with rules that no schema can express.
     "POST /api/v1/federation/handshake",
   ];
   const lenient = refusing.map(
@@ -59,12 +59,12 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
   const tolerant = ["POST /api/v1/collections/{name}/uploads", "PATCH /api/v1/collections/{name}/uploads/{id}"].map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.negative_data_rejection.enabled = false\n`,
   );
-  // 508 is the protocol's word for a question that was asked on. A federation's answer is there however short the time is;
-  // whoever asks this archive alone may be told that it was too short, so that is not asked here.
+  // 508 is the protocol's status for a forwarded query. A federated search responds however short its deadline is; a
+  // local search may fail if the deadline is too short, so that is not requested here.
   const statuses = [
     `[[operations]]\ninclude-name = "POST /api/v1/federation/search"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "508"]\nchecks.negative_data_rejection.expected-statuses = ["400", "401", "403", "404", "406", "413", "422", "428", "429", "508"]\n`,
     '[[operations]]\ninclude-name = "GET /api/v1/search"\nparameters = { "query.scope" = "federation" }\n',
-    // The file that the others ask for stays.
+    // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
   ];
   return `[parameters]\nname = "default"\ncollection = "default"\nhash = "${hash}"\n\n${[...lenient, ...tolerant, ...statuses].join("\n")}`;
@@ -75,7 +75,7 @@ interface Operation {
   readonly responses: Record<string, { readonly content?: Record<string, unknown> }>;
 }
 
-test("documents every path, with problems for the refusals", async () => {
+test("documents every path, with problem responses for errors", async () => {
   await using node = await startArchiveNode();
   await using client = nodeClient(node.url, { ca: node.caPem });
   const document = (await client.call("/api/v1/openapi.json")).json as {
@@ -136,7 +136,7 @@ test("documents every path, with problems for the refusals", async () => {
   }
 });
 
-test("names every problem code that an answer may carry", async () => {
+test("lists every problem code that a response may carry", async () => {
   await using node = await startArchiveNode();
   await using client = nodeClient(node.url, { ca: node.caPem });
   const { text } = await client.call("/api/v1/openapi.json");
@@ -148,7 +148,7 @@ test("names every problem code that an answer may carry", async () => {
 });
 
 test(
-  `a live server answers ${EXAMPLES} generated requests a path as documented`,
+  `a live server responds to ${EXAMPLES} generated requests per path as documented`,
   async () => {
     const { bin } = await pythonEnv(PYTHON_PINS.schemathesis);
     await using node = await startArchiveNode();
@@ -156,9 +156,9 @@ test(
     await writeFile(join(cwd.path, "schemathesis.toml"), await settings(node));
     const args = ["run", `${node.url}/api/v1/openapi.json`, "--tls-verify", node.caFile, "--no-color"];
     const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", "examples,coverage,fuzzing"];
-    // A slow machine is no finding.
+    // A slow machine is not a failure.
     const patience = ["--request-timeout", "60", "--suppress-health-check", "too_slow"];
-    // With the token, so that the rate limit for strangers is not what is tested.
+    // With the token, so that the rate limit for anonymous clients does not interfere.
     const token = ["--header", `Authorization: Bearer ${node.token}`, "--exclude-checks", "ignored_auth"];
     const run = await promisify(execFile)(join(bin, "schemathesis"), [...args, ...limits, ...patience, ...token], {
       cwd: cwd.path,

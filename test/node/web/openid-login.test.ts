@@ -74,7 +74,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     return page;
   }
 
-  test("while the provider is away, the login page says so, and tokens go on working", async () => {
+  test("while the provider is down, the login page reports it, and tokens keep working", async () => {
     const page = await browser.newPage();
     await page.goto(`${node.webUrl}/login/openid?next=/manage`);
     await page.getByText("The login with your account failed").waitFor();
@@ -84,7 +84,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await provider.open(String(node.webUrl));
   });
 
-  test("groups decide about the role, and a logout ends the login at the provider, too", async () => {
+  test("groups determine the role, and a logout also ends the provider's session", async () => {
     const page = await logIn("ada");
     await page.getByText("You are logged in as ada").waitFor();
     expect((await page.goto(`${node.webUrl}/changes`))?.status()).toBe(200);
@@ -99,7 +99,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.locator("[name=password]").waitFor();
   });
 
-  test("a role in one collection opens no other one", async () => {
+  test("a role in one collection grants no access to another", async () => {
     const page = await logIn("bob");
     await page.getByText("You are logged in as bob").waitFor();
     const statusOf = async (path: string) => (await page.goto(`${node.webUrl}${path}`))?.status();
@@ -108,7 +108,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     expect(await statusOf("/changes")).toBe(403);
   });
 
-  test("an account without a role does not get in, nor an answer that this browser did not ask for", async () => {
+  test("an account without a role is rejected, as is a callback that this browser did not initiate", async () => {
     const page = await logIn("eve");
     await page.getByText("Your account has no role in this archive").waitFor();
     expect((await page.goto(`${node.webUrl}/manage`))?.url()).toContain("/login");

@@ -1,4 +1,4 @@
-/** Requests that programs send which were written for earlier versions, or for earlier answers. */
+/** Requests from clients that were written for earlier versions or use their responses. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
@@ -18,7 +18,7 @@ afterAll(async () => {
   await dir.remove();
 });
 
-test("a list of files goes on at a place that an earlier version gave as a number", async () => {
+test("a file list continues from the numeric cursor of an earlier version", async () => {
   const list = async (query: string) => {
     const { json } = await archive.get(`/api/v1/collections/default/warcs?${query}`);
     return (json as { blobs: { hash: string }[] }).blobs.map(({ hash }) => hash);
@@ -30,21 +30,21 @@ test("a list of files goes on at a place that an earlier version gave as a numbe
   expect(await list("after=1")).toEqual([]);
 });
 
-test("parameters that a list of captures does not know change nothing", async () => {
+test("unknown parameters of a capture list are ignored", async () => {
   const path = "/default/cdx?url=example.org&matchType=domain&output=json";
   const plain = await archive.get(path);
   expect(plain.status).toBe(200);
   expect((await archive.get(`${path}&collapse=digest&offset=1&sort=newest&_=1700000000`)).text).toBe(plain.text);
 });
 
-test("HEAD tells the size of a whole file, also with a range", async () => {
+test("HEAD returns the size of the whole file, also with a range", async () => {
   const [{ bytes, sha256 } = { bytes: Buffer.of(), sha256: "" }] = FILES;
   const answer = await archive.head(`/api/v1/collections/default/warcs/${sha256}/content`, { range: "bytes=0-9" });
   expect(answer).toMatchObject({ status: 200, headers: { "content-length": String(bytes.length) } });
   expect(answer.headers["content-range"]).toBeUndefined();
 });
 
-test("scripts of other sites may name the time that they want to see", async () => {
+test("cross-origin scripts may request a capture time", async () => {
   const { headers } = await archive.get("/default/timegate/http://example.org/");
   expect(headers["access-control-allow-headers"]).toContain("Accept-Datetime");
 });

@@ -1,16 +1,16 @@
-/** The page that shows how the archive and its peers are. */
+/** The status page of the archive and its peers. */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 
-test("the state of the archive names a peer that cannot be reached, and what to do", async () => {
+test("the status page names an unreachable peer and a remedy", async () => {
   const nobody = `https://127.0.0.1:${await freePort()}`;
   await using node = await startArchiveNode();
   const peer = "ab".repeat(32);
   const added = await runNodeCommand("peer", "add", nobody, "--node-id", peer, "--data", node.dataDir);
   expect(added).toMatchObject({ exitCode: 0 });
-  // As a browser says to its own machine.
+  // As a browser sends it for localhost.
   const typed = { "sec-fetch-site": "none" };
   const login = await fetch(node.loginLink ?? "", { redirect: "manual", headers: typed });
   const cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";

@@ -1,4 +1,4 @@
-/** Tags that people give to pages, searches for them, and results as files. */
+/** Tags that users give to pages, searching by tag, and exporting results. */
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";

@@ -1,4 +1,4 @@
-/** Uploads that go on after a lost connection: by the page of the archive in a browser, and by a client of the protocol tus. */
+/** Resumable uploads: from the archive's page in a browser, and with a tus client. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdir, readdir, stat, writeFile } from "node:fs/promises";
@@ -43,7 +43,10 @@ async function hasPart(): Promise<boolean> {
   return sizes.some((size) => size > 0);
 }
 
-/** Between a browser and the node: breaks a connection once, when so many bytes have gone to the node and it has kept some of them. */
+/**
+ * A proxy between browser and node that breaks one connection, after the given number of bytes were sent and the node
+ * has stored some.
+ */
 async function breakingProxy(port: number, afterBytes: number) {
   let carried = 0;
   let isBroken = false;
@@ -66,7 +69,7 @@ async function breakingProxy(port: number, afterBytes: number) {
   return { port: (server.address() as AddressInfo).port, close: () => server.close() };
 }
 
-/** Refuses longer requests with a page of its own, as ingress-nginx does. */
+/** Rejects larger requests with its own error page, as ingress-nginx does. */
 async function limitingProxy(target: string, mostBytes: number) {
   const server = createHttpServer((incoming, outgoing) => {
     const { method, url = "/", headers } = incoming;
@@ -92,7 +95,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
   });
   afterAll(() => browser.close());
 
-  test("an upload goes on where the connection was cut, and other files are refused with what they are", async () => {
+  test("an upload resumes after a broken connection, and other files are rejected with their detected type", async () => {
     const proxy = await breakingProxy(Number(new URL(node.webUrl ?? "").port), 2 * MEGABYTE);
     const page = await browser.newPage();
     page.setDefaultTimeout(WAIT_MS);
@@ -145,7 +148,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByText("Uploaded: 1 of 1", { exact: true }).waitFor();
   });
 
-  test("parts become smaller until a proxy takes them, and a proxy that takes none is named", async () => {
+  test("chunks shrink until a proxy accepts them, and a proxy that accepts none is reported", async () => {
     const upload = async (mostBytes: number, outcome: RegExp) => {
       const proxy = await limitingProxy(node.webUrl ?? "", mostBytes);
       const page = await browser.newPage();
@@ -188,7 +191,7 @@ test("tus-js-client resumes an upload that it had aborted", async () => {
   expect(await stored.json()).toMatchObject({ filename: "client.warc.gz", captures: 1 });
 });
 
-test("an upload goes on after a restart, and is answered when the file is in the archive", async () => {
+test("an upload resumes after a restart, and is acknowledged when the file is in the archive", async () => {
   const file = fileOf("http://restart.example.org/");
   const half = 2 * MEGABYTE;
   const headers = () => ({ authorization: `Bearer ${node.token}`, "tus-resumable": "1.0.0" });

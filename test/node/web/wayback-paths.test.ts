@@ -1,4 +1,4 @@
-/** Links and programs for the Wayback Machine work with another host name alone. */
+/** Links and clients for the Wayback Machine work when only the host name is changed. */
 import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
