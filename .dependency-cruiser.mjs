@@ -119,7 +119,7 @@ export default {
     ),
     forbid(
       "sqlite-in-storage",
-      "SQLite is known to storage, the index workers, the list of wanted files and the database of a crawl only",
+      "only storage, the index workers, the list of wanted files and the database of a crawl may import SQLite",
       {
         path: "^node/src/(?!archive/(storage|catalog)|search/(index|query)|federation/sync/wanted|collect/crawl/(?:frontier|findings))",
         pathNot: TESTS,

@@ -19,7 +19,7 @@ const DIALLER = { file: `${OUTGOING}/tls-dialler.ts`, test: `${OUTGOING}/tls-dia
 
 export const ATTACKS: readonly Attack[] = [
   {
-    name: "a signed call is sent again to another node",
+    name: "a signed call is replayed to another node",
     guard: {
       file: `${PEERS}/signed-calls.ts`,
       text: "request.headers[SIGNATURES.toHeader] !== nodeId()",
@@ -28,12 +28,12 @@ export const ATTACKS: readonly Attack[] = [
     test: REPLAY,
   },
   {
-    name: "a signed call is sent again to another replica",
+    name: "a signed call is replayed to another replica",
     guard: { file: `${PEERS}/signed-calls.ts`, text: "if (!isNew) throw", instead: "if (false) throw" },
     test: REPLAY,
   },
   {
-    name: "a signed call is sent again to another path",
+    name: "a signed call is replayed to another path",
     guard: {
       file: `${ASFP}/message-signature.ts`,
       text: '"@authority",\n  "@path",\n  "@query"',
@@ -42,7 +42,7 @@ export const ATTACKS: readonly Attack[] = [
     test: REPLAY,
   },
   {
-    name: "somebody in between passes on a handshake",
+    name: "a man in the middle relays a handshake",
     guard: {
       file: `${ASFP}/handshake.ts`,
       text: 'channel: Buffer.from(channel).toString("base64url"),',
@@ -51,7 +51,7 @@ export const ATTACKS: readonly Attack[] = [
     test: HANDSHAKE,
   },
   {
-    name: "an answer to a challenge is given long after it",
+    name: "an expired challenge is answered",
     guard: {
       file: `${ASFP}/sealed.ts`,
       text: 'return nowMs < head.expiryMs ? "valid" : "expired";',
@@ -60,7 +60,7 @@ export const ATTACKS: readonly Attack[] = [
     test: `${ASFP}/sealed.test.ts`,
   },
   {
-    name: "somebody in between takes away versions and features",
+    name: "a man in the middle downgrades versions and features",
     guard: {
       file: `${ASFP}/handshake.ts`,
       text: "features: { from: offered.features, to: answered.features },",
@@ -69,7 +69,7 @@ export const ATTACKS: readonly Attack[] = [
     test: HANDSHAKE,
   },
   {
-    name: "strangers name a victim's address as theirs",
+    name: "unknown peers advertise a victim's address",
     guard: {
       file: `${PEERS}/dial-backs.ts`,
       text: "if (waitMs > 0) throw unproven(endpoint, waitMs);",
@@ -78,7 +78,7 @@ export const ATTACKS: readonly Attack[] = [
     test: "test/node/federation/forged-endpoint.test.ts",
   },
   {
-    name: "strangers name addresses inside the node's network",
+    name: "unknown peers advertise addresses inside the node's network",
     guard: {
       file: DIALLER.file,
       text: "const reason = forbidden(address, port, rule);",
@@ -92,7 +92,7 @@ export const ATTACKS: readonly Attack[] = [
     test: `${OUTGOING}/address-filter.test.ts`,
   },
   {
-    name: "a name server gives another address to whoever asks again",
+    name: "DNS rebinding: a second lookup returns another address",
     guard: { file: DIALLER.file, text: "host: address,", instead: "host," },
     test: DIALLER.test,
   },
@@ -129,7 +129,7 @@ export const ATTACKS: readonly Attack[] = [
     test: LISTENER,
   },
   {
-    name: "one network opens all connections that a node takes",
+    name: "one network exhausts a node's connections",
     guard: {
       file: "node/src/web/limits/open-connections.ts",
       text: "if (size > most) [crowd, most] = [name, size];",
@@ -138,7 +138,7 @@ export const ATTACKS: readonly Attack[] = [
     test: LISTENER,
   },
   {
-    name: "one network reads all files that a node sends at once",
+    name: "one network exhausts a node's download slots",
     guard: {
       file: "node/src/web/limits/stranger-slots.ts",
       text: "if (ofGroup.length >= this.#limits.perGroup) return ofGroup;",
@@ -147,7 +147,7 @@ export const ATTACKS: readonly Attack[] = [
     test: "test/node/archive/stranger-downloads.test.ts",
   },
   {
-    name: "one owner's many nodes promise to keep files, and are gone",
+    name: "Sybil nodes promise to keep files, and disappear",
     guard: {
       file: "node/src/federation/sync/replication/free-copy.ts",
       text: "peers().filter(isTrusted)",
@@ -156,7 +156,7 @@ export const ATTACKS: readonly Attack[] = [
     test: "test/simulation/copies.test.ts",
   },
   {
-    name: "one owner's many nodes say that they have all files",
+    name: "Sybil nodes claim to have all files",
     guard: {
       file: "node/src/federation/sync/replication/placement.ts",
       text: "held.filter(({ isTrusted }) => isTrusted)",
@@ -165,12 +165,12 @@ export const ATTACKS: readonly Attack[] = [
     test: "test/simulation/copies.test.ts",
   },
   {
-    name: "malformed requests, which programs read in different ways",
+    name: "malformed requests that parsers interpret differently",
     guard: { file: "node/src/web/public-app.ts", text: "  addStrictJson(app);", instead: "" },
     test: "test/node/federation/conformance.test.ts",
   },
   {
-    name: "slander: a living node is said to be gone",
+    name: "false suspicion: a live node is reported dead",
     guard: {
       file: "node/src/federation/gossip/piggyback.ts",
       text: "if (ofOwn !== undefined) refute(ofOwn.suspicion.incarnation);",
@@ -197,7 +197,7 @@ export const ATTACKS: readonly Attack[] = [
     test: "test/integration/federation-discovery.test.ts",
   },
   {
-    name: "eclipse: all that a node hears comes from one owner",
+    name: "eclipse: all gossip that a node receives comes from one owner",
     guard: {
       file: "node/src/federation/gossip/partners.ts",
       text: "firstOf(drawn(anchors, random), (nodeId) => nodeId !== tried)",

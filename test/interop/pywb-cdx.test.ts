@@ -226,7 +226,7 @@ describe.skipIf(peer === undefined)(`responses of ${PIN} over pywb/iana.cdxj (ne
     expect("type" in answer ? withoutAdditions(answer) : answer).toEqual(expected);
   });
 
-  test.each(REFUSED)("%s is rejected with an error that names %s, although pywb accepts it", async (query, parameter) => {
+  test.each(REFUSED)("%s is rejected, naming %s, although pywb accepts it", async (query, parameter) => {
     expect(theirs.get(query)).toHaveProperty("text");
     await expect(ask(query, await readFile(INDEX, "utf8"))).rejects.toMatchObject({
       code: "BAD_QUERY",

@@ -1,10 +1,10 @@
 /**
- * `npm test`: makes everything ready that tests need, checks the sources, runs all tests, and closes with one line
+ * `npm test`: prepares everything that tests need, checks the sources, runs all tests, and ends with one line
  * `N passed, N failed, N skipped`. Node 20, no dependencies.
  *
  *   all.mjs [--full] [NAME...]  only test files whose path contains a NAME, and projects of that name; `--full` runs them with larger
  *                               numbers, and keeps its reports apart
- *   all.mjs --changed           only checks and tests that changes concern: see `changed-files.mjs`
+ *   all.mjs --changed           only checks and tests that changes affect: see `changed-files.mjs`
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -62,7 +62,7 @@ async function plan(env) {
 /** Rejects at the deadline. The work itself ends with this process. */
 function within(signal, work) {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new PlainError("Not everything that tests need was ready in time."));
+    const late = () => reject(new PlainError("Timed out while preparing the tests."));
     if (signal.aborted) late();
     signal.addEventListener("abort", late);
     work.then(resolve, reject);

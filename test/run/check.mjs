@@ -23,7 +23,7 @@ function tool(program, args) {
     } catch {
       // Run again for the user: tools colour and format their output on a terminal.
       await shown(program, args, { cwd: ROOT, env: toolEnv() });
-      throw new PlainError(`${program} found something.`);
+      throw new PlainError(`${program} reported problems.`);
     }
   };
 }
@@ -32,11 +32,11 @@ async function layersHold() {
   const { summary, modules } = await cruise(ROOT, toolEnv());
   if (summary.violations.length > 0) {
     const found = summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`);
-    throw new PlainError(`dependency-cruiser found something:\n${found.join("\n")}`);
+    throw new PlainError(`dependency-cruiser reported violations:\n${found.join("\n")}`);
   }
   const count = modules.filter((one) => LAYERED_FOLDERS.some((folder) => one.source.startsWith(`${folder}/`))).length;
   if (count < FEWEST_MODULES)
-    throw new PlainError(`dependency-cruiser looked at ${count} files, fewer than ${FEWEST_MODULES}.`);
+    throw new PlainError(`dependency-cruiser checked only ${count} files, fewer than ${FEWEST_MODULES}.`);
   return `${count} files`;
 }
 
@@ -56,7 +56,7 @@ async function documentationIsRight() {
     ...MAPS.flatMap((page) => missingMapPaths(read(page), ROOT).map((path) => `${page} -> ${path}`)),
     ...pages.flatMap((path) => missingLinks(read(path), path, ROOT)),
   ];
-  if (missing.length > 0) throw new PlainError(`The documentation names what is not there:\n${missing.join("\n")}`);
+  if (missing.length > 0) throw new PlainError(`Broken references in the documentation:\n${missing.join("\n")}`);
   return `${pages.length} pages`;
 }
 

@@ -18,7 +18,7 @@ let isStopping = false;
  * reaches this script alone, which ends the whole group.
  */
 export function startChild(program, args, options) {
-  if (isStopping) throw new Error(`${program} is not started: this script is ending`);
+  if (isStopping) throw new Error(`${program} was not started: this script is exiting`);
   const child = spawn(program, args, { ...options, detached: isManaged });
   running.add(child);
   const forget = () => running.delete(child);

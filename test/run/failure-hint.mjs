@@ -28,7 +28,7 @@ export function failureHint(message, folders) {
   if (
     /ENOTFOUND|EAI_AGAIN|could not resolve|temporary failure (in name resolution|resolving)|no such host/i.test(message)
   ) {
-    return "A name could not be resolved: this needs the network until everything is in the cache. Run the same command again once it is there.";
+    return "A host name could not be resolved: this needs the network until everything is cached. Run the same command again when the network is available.";
   }
   return undefined;
 }

@@ -17,6 +17,6 @@ await runScript(() => {
   const { skippedNames } = JSON.parse(readFileSync(join(CACHE, "test-reports/total.json"), "utf8"));
   const wrong = skippedNames.filter((name) => /fixture/i.test(name));
   if (wrong.length > 0)
-    throw new PlainError(`The fixture files are there, but these tests were skipped:\n${wrong.join("\n")}`);
+    throw new PlainError(`The fixture files exist, but these tests were skipped:\n${wrong.join("\n")}`);
   return 0;
 });

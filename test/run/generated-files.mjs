@@ -24,12 +24,12 @@ function snapshot(root) {
 
 /** @throws {PlainError} a file changed; it now has its new content, to be reviewed and committed */
 export async function generatedFilesAreCurrent(root, env) {
-  if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} is not there.`);
+  if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} does not exist.`);
   const before = snapshot(root);
   await output("node", [GENERATOR], { cwd: root, env });
   const after = snapshot(root);
   const changed = [...after]
     .filter(([path, hash]) => before.get(path) !== hash)
     .map(([path]) => path.slice(root.length));
-  if (changed.length > 0) throw new PlainError(`Out of date, now written anew; commit them: ${changed.join(", ")}`);
+  if (changed.length > 0) throw new PlainError(`Regenerated outdated files; commit them: ${changed.join(", ")}`);
 }

@@ -58,7 +58,7 @@ async function acquire(name, onTaken) {
 /** Holds the lock NAME while `work` runs; if another process holds it, prints the owner and waits. */
 export async function locked(name, work) {
   const release = await acquire(name, (owner) => {
-    process.stdout.write(`  waiting for ${owner}, which is busy with the same: ${name}\n`);
+    process.stdout.write(`  waiting for ${owner}, which holds the lock: ${name}\n`);
   });
   return await Promise.resolve().then(work).finally(release);
 }

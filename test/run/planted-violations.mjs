@@ -58,7 +58,7 @@ export async function plantedViolationsFire(root, env) {
     const { summary } = await cruise(copy, env);
     const fired = new Set(summary.violations.map((one) => one.rule.name));
     const silent = Object.keys(PLANTED).filter((rule) => !fired.has(rule));
-    if (silent.length > 0) throw new PlainError(`Planted violations that no rule noticed: ${silent.join(", ")}`);
+    if (silent.length > 0) throw new PlainError(`Planted violations that no rule reported: ${silent.join(", ")}`);
     return `${Object.keys(PLANTED).length} rules`;
   } finally {
     rmSync(copy, { recursive: true, force: true });

@@ -63,7 +63,7 @@ export async function runProject(project, options) {
     return await runVitest(project, { ...options, env }, CLOSED_NETWORK);
   }
   const found = await runVitest(project, options);
-  const name = "no test of nodes sends packets to others (needs the right to make network namespaces)";
+  const name = "node tests send no outbound packets (needs permission to create network namespaces)";
   return { ...found, skipped: found.skipped + 1, skippedNames: [...found.skippedNames, name] };
 }
 

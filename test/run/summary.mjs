@@ -46,7 +46,7 @@ export function closingLines(total, retried, reports) {
     ...total.skippedNames.map((name) => `skipped: ${name}`),
     ...retried.map(
       ({ name, reason, place }) =>
-        `passed at the second try: ${name}\n  at the first: ${reason}${place === undefined ? "" : ` (${place})`}`,
+        `passed on retry: ${name}\n  first failure: ${reason}${place === undefined ? "" : ` (${place})`}`,
     ),
     ...(slowest.length === 0 ? [] : ["", "Slowest test files:", ...slowest]),
     "",

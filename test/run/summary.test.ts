@@ -17,7 +17,7 @@ test("the summary lists the slowest files and the retried tests, and ends with o
   const lines = closingLines(totalOf(parts, 91_000), retried, "/reports").split("\n");
   expect(lines).toContain("skipped: no browser");
   expect(lines).toContain("3 more tests run in npm run test:full.");
-  expect(lines).toContain("  at the first: expected 1 to be 2 (test/a.test.ts:7)");
+  expect(lines).toContain("  first failure: expected 1 to be 2 (test/a.test.ts:7)");
   const slowest = lines.filter((line) => line.includes(".test.ts") && !line.includes("first"));
   expect(slowest).toHaveLength(20);
   expect(slowest[0]).toMatch(/^ {2}29\.0 s +test\/29\.test\.ts$/);

@@ -41,7 +41,7 @@ export function failingVolume(bytes: number): FailingVolume {
     breakFile: (file, from) => {
       run("sync", file);
       const [, first] = /^ +0: +0\.\. *\d+: +(\d+)\.\./m.exec(run("filefrag", "-v", file)) ?? [];
-      if (first === undefined) throw new Error(`nobody knows where ${file} is on the disk`);
+      if (first === undefined) throw new Error(`could not locate ${file} on the disk`);
       truncateSync(image, Number(first) * BLOCK_BYTES + from);
       // Recently used data would still be served from the page cache.
       run("dd", `of=${file}`, "oflag=nocache", "conv=notrunc,fdatasync", "count=0");

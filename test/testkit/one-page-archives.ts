@@ -53,7 +53,7 @@ export const own: Pick<ArchiveServices, "search" | "leaf"> = {
       facets: { host: [], type: [], language: [], year: [] },
     }),
   },
-  leaf: { ask: async () => answerWith("own"), profile: () => Promise.reject(new Error("nobody asks for it")) },
+  leaf: { ask: async () => answerWith("own"), profile: () => Promise.reject(new Error("not used in tests")) },
 };
 
 /** The status of each peer. */

@@ -47,7 +47,7 @@ export async function untilIdle({ admin, namespace, looks, metrics }: LookedAt):
   const signal = AbortSignal.timeout(DEADLINE_MS);
   await admin.create(CONFIG_MAPS, { apiVersion: "v1", kind: "ConfigMap", metadata }, signal);
   const wait = { deadlineMs: DEADLINE_MS, everyMs: 10 };
-  await waitUntil("the operator to look at a marker", () => looks.has(name), wait);
+  await waitUntil("the operator to reconcile a marker", () => looks.has(name), wait);
   const hasWork = async () => /^(workqueue_depth|controller_runtime_active_workers)\{.*\} [1-9]/m.test(await metrics());
   await waitUntil("the operator to have nothing to do", async () => !(await hasWork()), wait);
 }

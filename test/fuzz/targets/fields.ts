@@ -49,7 +49,7 @@ function checkRequest(headers: Readonly<Record<string, string>>): void {
     mustHold(range.start >= 0 && range.start <= range.end && range.end < size, "a range outside the file");
   }
   const promised = unlessRefused(HttpProblem, () => promisedSha256(headers));
-  mustHold(promised === undefined || /^[0-9a-f]{64}$/.test(promised), "a hash that is none");
+  mustHold(promised === undefined || /^[0-9a-f]{64}$/.test(promised), "an invalid hash");
 }
 
 /** Node throws if a response has a field that it cannot write. */

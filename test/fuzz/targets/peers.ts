@@ -75,8 +75,8 @@ function checkRecord(value: unknown, key: KeyObject, isOwn: boolean): void {
     mustHold(checked.refused !== "", "a refusal without a reason");
     return;
   }
-  mustHold(isOwn, "a record that the service key did not sign was taken");
-  mustHold(checked.record.node_id === ID && key === service.privateKey, "a record of another node was taken");
+  mustHold(isOwn, "a record that the service key did not sign was accepted");
+  mustHold(checked.record.node_id === ID && key === service.privateKey, "a record of another node was accepted");
 }
 
 export const peers: FuzzTarget = {
@@ -132,7 +132,7 @@ function checkSealed(text: string): void {
   mustHold(opened === undefined || Buffer.from(text, "base64url").equals(Buffer.from(session, "base64url")), "forged");
   const verdict = openChallenge(service.privateKey, text, challengeOf, NOW_MS);
   const isOurs = Buffer.from(text, "base64url").equals(Buffer.from(challenge, "base64url"));
-  mustHold(verdict === "foreign" || isOurs, "a challenge that was not handed out was taken");
+  mustHold(verdict === "foreign" || isOurs, "a challenge that was not issued was accepted");
 }
 
 function parsed(text: string): unknown {

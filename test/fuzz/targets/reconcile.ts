@@ -34,7 +34,7 @@ export const reconcile: FuzzTarget = {
       const told = unlessRefused(ReconcileError, () => answer(set, bytes, MOST_BYTES));
       mustHold(told === undefined || told.length <= MOST_BYTES, "an answer that is too long");
       const heard = unlessRefused(ReconcileError, () => hear(set, bytes, MOST_BYTES));
-      mustHold((heard?.reply?.length ?? 0) <= MOST_BYTES, "a question that is too long");
+      mustHold((heard?.reply?.length ?? 0) <= MOST_BYTES, "a request that is too long");
       mustHold((heard?.ours ?? 0) <= set.size, "more files than there are");
     }
   },

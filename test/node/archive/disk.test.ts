@@ -44,7 +44,7 @@ async function onSmallVolume(
   await check({ archive, settings, volume, dataDir });
 }
 
-mounted("a volume that is full to its reserve refuses uploads with 507, goes on reading, and heals", () =>
+mounted("a volume that is full to its reserve refuses uploads with 507, serves reads, and recovers", () =>
   onSmallVolume(8 * MIB, async ({ archive, settings, volume, dataDir }) => {
     const held = sampleFile({ name: "before", pages: 2 });
     expect((await archive.upload(held.bytes)).status).toBe(201);
@@ -85,7 +85,7 @@ mounted("without a byte left, an upload leaves nothing and what is held can be r
 );
 
 mounted(
-  "a volume that fills up while text is indexed loses nothing, says so, and goes on by itself when there is room",
+  "a volume that fills up while text is indexed loses nothing, reports it, and resumes by itself when there is space",
   () =>
     onSmallVolume(0, async ({ archive, settings, volume, dataDir }) => {
       const file = sampleFile({ name: "late", pages: 60, padding: randomBytes(16 * 1024) });
@@ -110,7 +110,7 @@ mounted(
     }),
 );
 
-mounted("a volume that refuses writes answers 503, goes on reading, and heals", () =>
+mounted("a volume that refuses writes answers 503, serves reads, and recovers", () =>
   onSmallVolume(0, async ({ archive, settings, dataDir }) => {
     const held = sampleFile({ name: "held", pages: 2 });
     expect((await archive.upload(held.bytes)).status).toBe(201);

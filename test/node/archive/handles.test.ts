@@ -15,7 +15,7 @@ async function limitHandles(pid: number, files: number | undefined, before: stri
   execFileSync("prlimit", ["--pid", String(pid), `--nofile=${limit}:`], { stdio: "pipe" });
 }
 
-withPrlimit("out of file handles, uploads are refused as the node's trouble, and taken afterwards", async () => {
+withPrlimit("out of file handles, uploads are rejected as a server error, and accepted afterwards", async () => {
   await using node = await startArchiveNode();
   await using archive = new NodeArchive(node);
   const held = sampleFile({ name: "held", pages: 2 });

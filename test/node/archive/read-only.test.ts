@@ -10,7 +10,7 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const VOLUME_BYTES = 64 * 1024 ** 2;
 const DEADLINE_MS = 60_000;
 
-test.skipIf(!canMount())("on a read-only volume a running node serves reads and recovers; a new one does not start", async () => {
+test.skipIf(!canMount())("on a read-only volume a node serves reads and recovers, but cannot start", async () => {
   using volume = smallVolume(VOLUME_BYTES);
   const dataDir = join(volume.path, "data");
   await using settings = await configuredNode({ dataDir, limits: { reserveBytes: 0 } });

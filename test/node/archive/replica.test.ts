@@ -222,7 +222,7 @@ test("a primary that lost its volume and started first recovers everything once 
       (hashes) => hashes.includes(file.sha256),
       () => false,
     );
-  await waitUntil("the files to be taken back", isBack, SOON);
+  await waitUntil("the files to be recovered", isBack, SOON);
 });
 
 test("a primary that lost its volume recovers everything from a replica before it serves requests", async () => {

@@ -18,7 +18,7 @@ test.skipIf(S3_PROGRAM === undefined)("an unavailable bucket is detected without
   await waitUntil("the complaint", async () => (await world.configured.status()).objectStore?.isWell === false, SOON);
 });
 
-test.skipIf(S3_PROGRAM === undefined)("no file is lost when the bucket is unavailable or the node is killed", async () => {
+test.skipIf(S3_PROGRAM === undefined)("neither an unavailable bucket nor a kill loses a file", async () => {
   await using place = await bucketPlace();
   await using world = await archiveWithBucket(place);
   const kept = sample("kept");

@@ -93,7 +93,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     ]);
   });
 
-  test("a crawl goes on when the pod is replaced between two pages", async () => {
+  test("a crawl continues when the pod is replaced between two pages", async () => {
     const { keys, nodeId } = await makeNode("museum");
     server = await startBrowserServer({ nodeId, port: 0, logger });
     const { port } = server;

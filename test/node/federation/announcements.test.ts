@@ -27,9 +27,9 @@ test("a peer fetches an announced file immediately; the announcer reports whom i
   const receiver = await puller({ address, nodeId: RECEIVER, peers: [ANNOUNCER_SEEN], policies: [HOURLY] });
   await line(receiver, ({ wanted }) => wanted === 0);
   const told = () => announcer.sync.policies().policies[0]?.targets[0];
-  await soon("nobody to be told", () => told()?.state === "Failed");
+  await soon("a failed announcement", () => told()?.state === "Failed");
   urls.set(RECEIVER, (await reachable(receiver)).url);
-  await soon("the peer to be told", () => told()?.state === "Synced");
+  await soon("the peer to be notified", () => told()?.state === "Synced");
   await store(announcer.archive, "default", sampleFile({ name: "news", pages: 1 }).bytes);
   await line(receiver, ({ held }) => held === 1);
   expect(await announcer.registry.metrics()).toContain("archivestream_sync_announced_files_total 1");

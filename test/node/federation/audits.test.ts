@@ -138,7 +138,7 @@ test("a copy that was made while another node was down is released when that nod
   });
   const isHere = async () =>
     (await archive.services.holdings.heldOf("default", [sample.sha256], AbortSignal.timeout(10_000))).size > 0;
-  await soon("a copy in place of the one that is away", isHere);
+  await soon("a replacement for the unavailable copy", isHere);
   isBack = true;
   await soon("it to go", async () => !(await isHere()));
 });

@@ -70,7 +70,7 @@ function finds(one: Behind, { file }: Behind, ca: string): Promise<unknown> {
   return waitUntil("the peer's page", look, MEET);
 }
 
-test.skipIf(!hasHaproxy())("a federation works behind proxies with TLS passthrough and with TLS termination", async () => {
+test.skipIf(!hasHaproxy())("a federation works behind TLS passthrough and TLS termination", async () => {
   const authority = await testAuthority();
   const issue = () => authority.issue({ commonName: HOST, usage: "serverAuth" });
   const place = async () => ({ port: await freePort(), nodePort: await freePort() });

@@ -48,7 +48,7 @@ beforeAll(async () => {
   });
   // From the first query on, the archive learns what the others hold. A few hosts are false positives.
   const isLearnt = async () => selectedBy(await ask("host:nowhere.example")) < PEERS / 10;
-  await waitUntil("peers to have told what they hold", isLearnt, { deadlineMs: 30_000 });
+  await waitUntil("the summaries of the peers", isLearnt, { deadlineMs: 30_000 });
 }, 120_000);
 afterAll(() => cleanUp.disposeAsync());
 
@@ -66,7 +66,7 @@ test("a query for one page goes to at most a quarter of the peers, and always fi
   }
 });
 
-test.each([8, 50])("of %i archives with pages of one site, at most a quarter are queried for one page", async (count) => {
+test.each([8, 50])("a query for one page goes to at most a quarter of %i archives of one site", async (count) => {
   await using stack = new AsyncDisposableStack();
   const dir = stack.use(await tempDir("federated-site"));
   const urls = Array.from({ length: 400 }, (_none, n) => `https://site.example/page/${n}`);
@@ -84,7 +84,7 @@ test.each([8, 50])("of %i archives with pages of one site, at most a quarter are
   });
   const askSite = (url: string) => site.search(asked(`url:${url}`), SIGNAL);
   const isLearnt = async () => selectedBy(await askSite("https://site.example/nowhere")) < MOST_ASKED * count;
-  await waitUntil("the archives to have told which pages they have", isLearnt, { deadlineMs: 30_000 });
+  await waitUntil("the page summaries of the archives", isLearnt, { deadlineMs: 30_000 });
   for (const url of urls.filter((_url, at) => at % 7 === 0)) {
     const found = await askSite(url);
     expect(urlsOf(found)).toEqual([url]);

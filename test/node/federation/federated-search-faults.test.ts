@@ -133,7 +133,7 @@ async function keepsTime(client: NodeClient, peers: Record<"well" | "silent" | "
     expect(answer.totalIsLowerBound).toBe(true);
     tookMs.push(answer.tookMs);
   }
-  console.log(`answers to questions with ${SHORT_MS} ms took ${tookMs.join(", ")} ms`);
+  console.log(`searches with ${SHORT_MS} ms took ${tookMs.join(", ")} ms`);
   expect(Math.min(...tookMs)).toBeLessThanOrEqual(SHORT_MS + GRACE_MS);
 }
 

@@ -46,7 +46,9 @@ test("an address that three unknown peers forged is called once and never relaye
   };
   try {
     for (const forger of forgers) await tell(forger, victim.endpoint);
-    await waitUntil("the call that finds nobody", () => victim.connections[0]?.isOver === true, { deadlineMs: 60_000 });
+    await waitUntil("the failed call to the victim", () => victim.connections[0]?.isOver === true, {
+      deadlineMs: 60_000,
+    });
     await tell(honest, honest.endpoint);
     // The node checks all new peers in each period. Once it relays the last one, it has rechecked the earlier ones.
     const listed = await waitUntil(

@@ -68,8 +68,8 @@ async function reluctant(atOnce: number) {
 }
 
 test.each([
-  ["as the policy says", { maxTransfers: 2 }, 2],
-  ["four when it says nothing", {}, 4],
+  ["as set by the policy", { maxTransfers: 2 }, 2],
+  ["four by default", {}, 4],
   ["never more than eight of one peer", { maxTransfers: 64 }, 8],
 ])("concurrent files: %s", async (_, limits, atOnce) => {
   const peer = await reluctant(atOnce);
@@ -100,7 +100,7 @@ test("a trusted peer that is stalled by its own bandwidth limit keeps its connec
   const stranger = await ask(CALLERS.anonymous);
   stranger.on("error", () => undefined);
   const connections = promisify(server.getConnections.bind(server));
-  await soon("the stranger to be cut", async () => (await connections()) === 1);
+  await soon("the unknown peer's disconnection", async () => (await connections()) === 1);
   expect(sha256Of(Buffer.concat(await waiting.toArray()))).toBe(sha256);
 });
 

@@ -16,7 +16,7 @@ const onFailingDisk = test.skipIf(!possible(() => failingVolume(VOLUME_BYTES)[Sy
 
 afterEach(endAll);
 
-onFailingDisk("what the disk cannot read any more comes from a peer, into a new file", async () => {
+onFailingDisk("unreadable sectors are fetched from a peer, into a new file", async () => {
   using volume = failingVolume(VOLUME_BYTES);
   const a = await holder();
   const { bytes, sha256: hash } = sampleFile({ name: "unreadable", pages: 1, padding: randomBytes(5 * MIB) });

@@ -143,7 +143,7 @@ async function opened(path: string, tab?: Page): Promise<Page> {
 }
 
 test.skipIf(!hasBrowser())(
-  "a page is shown with all its resources, and no request goes to the live site",
+  "a page is shown with all its resources, and no request is sent to the live site",
   async () => {
     const tab = await opened("/");
     await tab.waitForFunction("document.querySelector('#fetched').textContent !== '' && document.body.dataset.asked");

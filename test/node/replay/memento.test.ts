@@ -32,7 +32,7 @@ function linksOf(text: string): ReadonlyMap<string, string> {
   return new Map(Array.from(links, ([, uri = "", rel = ""]) => [rel, uri]));
 }
 
-test.each(["/default/timegate/", "/default/"])("the TimeGate %s leads to the capture nearest to a time", async (gate) => {
+test.each(["/default/timegate/", "/default/"])("the TimeGate %s leads to the nearest capture", async (gate) => {
   const asked = { "accept-datetime": "Wed, 01 Apr 2020 00:00:00 GMT" };
   const answer = await archive.get(gate + PAGE, asked);
   expect(answer).toMatchObject({ status: 302, headers: { vary: expect.stringMatching(/accept-datetime/i) as string } });

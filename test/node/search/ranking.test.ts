@@ -58,7 +58,7 @@ test("finds the pages that the books' own indexes name, better than plain bm25()
   expect(chosen).toHaveLength(KNOWN_ANSWERS);
   const ranks = await measureRelevance(books.pages, chosen, join(folder.path, "relevance.db"));
   console.log(
-    `MRR@10 of ${KNOWN_ANSWERS} questions: ours ${mean(ranks.ours).toFixed(3)}, bm25() ${mean(ranks.plain).toFixed(3)}`,
+    `MRR@10 of ${KNOWN_ANSWERS} queries: ours ${mean(ranks.ours).toFixed(3)}, bm25() ${mean(ranks.plain).toFixed(3)}`,
   );
   expect(mean(ranks.ours)).toBeGreaterThanOrEqual(mean(ranks.plain) + MARGIN);
   expect(mean(ranks.ours)).toBeGreaterThanOrEqual(FLOOR);
@@ -139,7 +139,7 @@ async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInP
     strategies.compare(q, right?.map(listedKey) ?? []);
   }
   expectSimplerIsWorse(strategies);
-  console.log(`${ASKED - wrong.length} of ${ASKED} alike, ${exact} said to be exact`);
+  console.log(`${ASKED - wrong.length} of ${ASKED} equal, ${exact} reported as exact`);
   expect(wrong).toEqual([]);
   // For a few, the archives' responses are not enough to decide.
   expect(exact).toBeGreaterThan(0.95 * ASKED);

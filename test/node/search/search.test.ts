@@ -201,7 +201,7 @@ test("damage detected by a query triggers a rebuild of the index at run time", a
   archive.checkpoint();
   await damage(archive.file);
   await waitUntil(
-    "a question to meet the damage and the index to be rebuilt",
+    "a query to detect the damage and the index to be rebuilt",
     async () => {
       await archive.ask("harbour").catch(() => undefined);
       return (await stat(`${archive.file}.damaged`).catch(() => undefined)) !== undefined;

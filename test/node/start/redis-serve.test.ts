@@ -47,10 +47,14 @@ test("a signed request is accepted once, even across a restart, and rejected wit
     await redis.server.stop(0);
     expect(await after()).toBe(503);
     expect((await fetch(`${node.webUrl ?? node.metricsUrl}/readyz`)).status).toBe(200);
-    await waitUntil("the log to say so", () => node.log().includes("Redis cannot be used"), DEADLINE);
+    await waitUntil("the log message", () => node.log().includes("Redis cannot be used"), DEADLINE);
     await redis.server.startAgain();
     // Redis is empty now. A request dated ahead by the maximum clock skew cannot have been sent before that.
-    await waitUntil("signed requests to be taken again", async () => (await after(signed(29_000))) === 200, DEADLINE);
+    await waitUntil(
+      "signed requests to be accepted again",
+      async () => (await after(signed(29_000))) === 200,
+      DEADLINE,
+    );
     // This process never saw it: the previous one accepted it.
     expect(await after(unseen)).toBe(503);
     const metrics = await (await fetch(`${node.metricsUrl}/metrics`)).text();

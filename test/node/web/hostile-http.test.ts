@@ -78,7 +78,7 @@ const AMBIGUOUS: Readonly<Record<string, string>> = {
   "a space before the colon": post("Transfer-Encoding : chunked\r\n", `0\r\n\r\n${SMUGGLED}`),
   "an unknown transfer coding": post("Transfer-Encoding: cow\r\n", SMUGGLED),
   "chunked twice over": post("Transfer-Encoding: chunked, identity\r\n", `0\r\n\r\n${SMUGGLED}`),
-  "a chunk length that is none": post("Transfer-Encoding: chunked\r\nConnection: close\r\n", `zz\r\n${SMUGGLED}`),
+  "an invalid chunk length": post("Transfer-Encoding: chunked\r\nConnection: close\r\n", `zz\r\n${SMUGGLED}`),
   "a folded header": `GET /healthz HTTP/1.1\r\nHost: localhost\r\nX-A: b\r\n Content-Length: 5\r\n\r\n${SMUGGLED}`,
   "a header line without colon": `GET /healthz HTTP/1.1\r\nHost: localhost\r\nnonsense\r\n\r\n${SMUGGLED}`,
   "no host": `GET /healthz HTTP/1.1\r\n\r\n${SMUGGLED}`,

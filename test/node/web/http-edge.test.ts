@@ -227,9 +227,9 @@ test("a header that never ends is cut off with a reason", async () => {
 
 test.each([
   ["no words", "/api/v1/search"],
-  ["an empty question", "/api/v1/search?q="],
-  ["a huge question", `/api/v1/search?q=${"a".repeat(2_000)}`],
-  ["two questions", "/api/v1/search?q=a&q=b"],
+  ["an empty query", "/api/v1/search?q="],
+  ["a huge query", `/api/v1/search?q=${"a".repeat(2_000)}`],
+  ["two queries", "/api/v1/search?q=a&q=b"],
   ["too many results", "/api/v1/search?q=a&limit=101"],
   ["no results", "/api/v1/search?q=a&limit=0"],
   ["a negative offset", "/api/v1/search?q=a&offset=-1"],
@@ -238,7 +238,7 @@ test.each([
   ["a bound that is no time", "/api/v1/search?q=a&from=yesterday"],
   ["a bound with 15 digits", "/api/v1/search?q=a&to=202401010000000"],
   ["a page that is too long", `${WARCS}?limit=1001`],
-  ["a hash that is none", `${WARCS}/xyz`],
+  ["an invalid hash", `${WARCS}/xyz`],
 ])("%s gets a problem response, not a search", async (_name, path) => {
   expectProblem(await client.call(path), 400, "bad-query");
 });
