@@ -1,10 +1,10 @@
 /**
- * `npm test`: makes everything ready that tests need, checks the sources, runs all tests, and closes with one line
+ * `npm test`: prepares everything that tests need, checks the sources, runs all tests, and ends with one line
  * `N passed, N failed, N skipped`. Node 20, no dependencies.
  *
  *   all.mjs [--full] [NAME...]  only test files whose path contains a NAME, and projects of that name; `--full` runs them with larger
  *                               numbers, and keeps its reports apart
- *   all.mjs --changed           only checks and tests that changes concern: see `changed-files.mjs`
+ *   all.mjs --changed           only checks and tests that changes affect: see `changed-files.mjs`
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -59,17 +59,17 @@ async function plan(env) {
   return { check: undefined, files };
 }
 
-/** Rejects when the time is up. The work itself ends with this process. */
+/** Rejects at the deadline. The work itself ends with this process. */
 function within(signal, work) {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new PlainError("Not everything that tests need was ready in time."));
+    const late = () => reject(new PlainError("Timed out while preparing the tests."));
     if (signal.aborted) late();
     signal.addEventListener("abort", late);
     work.then(resolve, reject);
   });
 }
 
-/** A step that fails here is one failed test: the rest runs on, and the closing line tells. */
+/** A step that fails here counts as one failed test: the run continues, and the summary reports it. */
 async function attempt(what, work) {
   try {
     if ((await work()) !== false) return counts();
@@ -84,7 +84,7 @@ async function runAll({ check, files }, env, signal) {
   const projects = PROJECTS.filter((name) => files.has(name));
   const untilReady = await prepareTests(projects, env);
   const parts = [];
-  /** Runs one part and keeps what came of it, with its duration. */
+  /** Runs one part and records its result and duration. */
   const part = async (name, work) => {
     const start = performance.now();
     const found = await work();
@@ -111,7 +111,7 @@ function retriedTests() {
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
 }
 
-/** Ends what runs when the time is up; what ran until then is counted. */
+/** Stops running programs at the deadline; results up to then are counted. */
 function startDeadline() {
   const controller = new AbortController();
   const timer = setTimeout(() => {

@@ -1,6 +1,6 @@
 /**
- * Fails when the fixture files are there and a test that needs them was skipped all the same. Such tests carry
- * "fixture" in their name. Reads the report of the last `npm test`. Node 20, no dependencies.
+ * Fails if a test that needs the fixture files was skipped although they exist. Such tests have "fixture" in their
+ * name. Reads the report of the last `npm test`. Node 20, no dependencies.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -17,6 +17,6 @@ await runScript(() => {
   const { skippedNames } = JSON.parse(readFileSync(join(CACHE, "test-reports/total.json"), "utf8"));
   const wrong = skippedNames.filter((name) => /fixture/i.test(name));
   if (wrong.length > 0)
-    throw new PlainError(`The fixture files are there, but these tests were skipped:\n${wrong.join("\n")}`);
+    throw new PlainError(`The fixture files exist, but these tests were skipped:\n${wrong.join("\n")}`);
   return 0;
 });

@@ -1,4 +1,4 @@
-/** Proves that the committed generated files are what their generator writes today. */
+/** Checks that the committed generated files are up to date. */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,14 +22,14 @@ function snapshot(root) {
   return hashes;
 }
 
-/** @throws {PlainError} a file changed; it now has its new content, to be looked at and committed */
+/** @throws {PlainError} a file changed; it now has its new content, to be reviewed and committed */
 export async function generatedFilesAreCurrent(root, env) {
-  if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} is not there.`);
+  if (!existsSync(join(root, GENERATOR))) throw new PlainError(`${GENERATOR} does not exist.`);
   const before = snapshot(root);
   await output("node", [GENERATOR], { cwd: root, env });
   const after = snapshot(root);
   const changed = [...after]
     .filter(([path, hash]) => before.get(path) !== hash)
     .map(([path]) => path.slice(root.length));
-  if (changed.length > 0) throw new PlainError(`Out of date, now written anew; commit them: ${changed.join(", ")}`);
+  if (changed.length > 0) throw new PlainError(`Regenerated outdated files; commit them: ${changed.join(", ")}`);
 }

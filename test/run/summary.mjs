@@ -1,4 +1,4 @@
-/** What a run of tests ends with: pure. */
+/** The summary of a test run. Pure. */
 import { formatDuration } from "./steps.mjs";
 
 const SLOWEST_FILES = 20;
@@ -46,7 +46,7 @@ export function closingLines(total, retried, reports) {
     ...total.skippedNames.map((name) => `skipped: ${name}`),
     ...retried.map(
       ({ name, reason, place }) =>
-        `passed at the second try: ${name}\n  at the first: ${reason}${place === undefined ? "" : ` (${place})`}`,
+        `passed on retry: ${name}\n  first failure: ${reason}${place === undefined ? "" : ` (${place})`}`,
     ),
     ...(slowest.length === 0 ? [] : ["", "Slowest test files:", ...slowest]),
     "",

@@ -1,4 +1,4 @@
-/** What strangers send before anybody trusts them: peer records, handshakes, challenges and session tokens, cursors. */
+/** Input from unauthenticated peers: peer records, handshakes, challenges and session tokens, cursors. */
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import Value from "typebox/value";
@@ -68,15 +68,15 @@ const SEEDS = [
   },
 ].map((value) => JSON.stringify(value));
 
-/** A value is either refused with a reason, or is what its signer said. */
+/** A value is either rejected with a reason, or equals what was signed. */
 function checkRecord(value: unknown, key: KeyObject, isOwn: boolean): void {
   const checked = checkPeerRecord(value, NOW_MS);
   if ("refused" in checked) {
     mustHold(checked.refused !== "", "a refusal without a reason");
     return;
   }
-  mustHold(isOwn, "a record that the service key did not sign was taken");
-  mustHold(checked.record.node_id === ID && key === service.privateKey, "a record of another node was taken");
+  mustHold(isOwn, "a record that the service key did not sign was accepted");
+  mustHold(checked.record.node_id === ID && key === service.privateKey, "a record of another node was accepted");
 }
 
 export const peers: FuzzTarget = {
@@ -99,7 +99,7 @@ export const peers: FuzzTarget = {
   },
 };
 
-/** Members beside `record` and `sig` are not signed; other spellings of the same signature are the same. */
+/** Members other than `record` and `sig` are not signed; different encodings of one signature count as equal. */
 function isAsSigned(value: unknown): boolean {
   const { record, sig } = (value ?? {}) as { readonly record?: unknown; readonly sig?: unknown };
   const bytes = (text: string): Buffer => Buffer.from(text, "base64url");
@@ -110,7 +110,7 @@ function isAsSigned(value: unknown): boolean {
   );
 }
 
-/** With a signature that is right, so that what lies behind that check is reached too. */
+/** With a valid signature, so that the code after that check is reached too. */
 function checkSignedAnew(value: unknown, key: KeyObject): void {
   const { record } = (value ?? {}) as { readonly record?: PeerRecord };
   if (typeof record !== "object" || record === null) return;
@@ -132,7 +132,7 @@ function checkSealed(text: string): void {
   mustHold(opened === undefined || Buffer.from(text, "base64url").equals(Buffer.from(session, "base64url")), "forged");
   const verdict = openChallenge(service.privateKey, text, challengeOf, NOW_MS);
   const isOurs = Buffer.from(text, "base64url").equals(Buffer.from(challenge, "base64url"));
-  mustHold(verdict === "foreign" || isOurs, "a challenge that was not handed out was taken");
+  mustHold(verdict === "foreign" || isOurs, "a challenge that was not issued was accepted");
 }
 
 function parsed(text: string): unknown {
