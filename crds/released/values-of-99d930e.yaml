@@ -1,4 +1,4 @@
-# Fields and values that 99d930e took, though some had no effect. `accepted` is what the condition Accepted says of them now.
+# Fields and values that 99d930e accepted, though some had no effect. `accepted` is their Accepted condition now.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
@@ -36,7 +36,7 @@ metadata:
   name: own-key
   annotations:
     accepted: >-
-      ValuesAdjusted: spec.crawl[news].limits.bytes is 100m, which is 1 byte; spec.identity.rotation does nothing;
+      ValuesAdjusted: spec.crawl[news].limits.bytes is 100m, which is 1 byte; spec.identity.rotation has no effect;
       the operator sets app.kubernetes.io/name, archivestream.io/config-hash itself
 spec:
   identity:
@@ -75,7 +75,7 @@ kind: SyncPolicy
 metadata:
   name: quarterly
   annotations:
-    accepted: "Accepted: every field of the spec is acted on"
+    accepted: "Accepted: the spec is valid, and all fields take effect"
 spec:
   nodeSelector: {}
   peerSelector: {}

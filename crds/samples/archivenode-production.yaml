@@ -1,4 +1,4 @@
-# An archive with every setting that one usually wants to decide on, all of which take effect in this release.
+# An archive with the settings that production installations usually need.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
@@ -7,7 +7,7 @@ metadata:
     # Labels of the ArchiveNode serve your own selectors; they are not copied to pods.
     department: special-collections
 spec:
-  # The first pod takes files, the others answer readers while it is away. 0 hibernates the archive: the pods go, the volumes stay.
+  # One primary and two read replicas. 0 hibernates the archive: the pods are deleted, the volumes are kept.
   replicas: 3
   collections:
     - name: government
@@ -18,7 +18,7 @@ spec:
       # Not shown before they are a year old.
       embargo: 8760h
       exclude:
-        # What no read path shows: the beginning of a URL, a host, or *. before a host for all below it.
+        # Hidden from all read paths: a URL prefix, a host, or *.HOST for all subdomains.
         - https://example.org/private
     - name: workbench
       # Private: holders of the access token only.
@@ -36,7 +36,7 @@ spec:
       memory: 2Gi
   endpoint:
     service:
-      # An address of its own; ClusterIP when absent.
+      # An external address; ClusterIP when absent.
       type: LoadBalancer
   updateStrategy:
     type: RollingUpdate

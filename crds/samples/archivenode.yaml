@@ -12,7 +12,7 @@ spec:
   collections:
     # Uploads that name no collection go into the first one.
     - name: web
-      # Public: anyone may read. Writing always takes the token in Secret my-archive-access.
+      # Public: anyone may read. Writing always requires the token in Secret my-archive-access.
       access: Public
   storage:
     # May grow later, never shrink.

@@ -4,7 +4,7 @@ kind: SyncPolicy
 metadata:
   name: nightly
 spec:
-  # {} matches every ArchiveNode of this namespace; leaving the selector out is refused.
+  # {} matches every ArchiveNode of this namespace; the selector is required.
   nodeSelector: {}
   peerSelector:
     matchLabels:
@@ -16,12 +16,12 @@ spec:
   # Either schedule or interval.
   schedule: "0 22 * * *"
   timeZone: Europe/Berlin
-  # Transfers begin in these hours; one that began goes on.
+  # Transfers start only in these hours; one that has started is completed.
   windows:
     - start: "22:00"
       end: "06:00"
   limits:
-    # A second, of all transfers of a node together.
+    # Bytes per second, for all transfers of a node together.
     bandwidth: 50Mi
-    # Larger files are left out.
+    # Larger files are skipped.
     maxItemSize: 20Gi

@@ -10,10 +10,9 @@ import { limits } from "./archive-node/limits.ts";
 import { login } from "./archive-node/login.ts";
 import { monitoring, networkPolicy } from "./archive-node/network.ts";
 import { notifications } from "./archive-node/notifications.ts";
-import { readers } from "./archive-node/readers.ts";
 import { failover } from "./archive-node/recovery.ts";
 import { ArchiveNodeStatusSchema } from "./archive-node/status.ts";
-import { backup, coordination, index, restoreFrom, storage } from "./archive-node/storage.ts";
+import { backup, coordination, index, readers, restoreFrom, storage } from "./archive-node/storage.ts";
 import { browser, image, podTemplate, resources, scheduling, updateStrategy } from "./archive-node/workload.ts";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
 import { duration } from "./schema/formats.ts";
@@ -30,7 +29,7 @@ function immutableOnceSet(parent: string, field: string): CelRule {
   return cel({
     id: `${parent}-${field.replace(/[A-Z]/g, (upper) => `-${upper.toLowerCase()}`)}-immutable`,
     rule: `!${present("oldSelf", parent, field)} || (${present("self", parent, field)} && self.${path} == oldSelf.${path})`,
-    message: `${path} is immutable once set: restore the old value, or make a new ArchiveNode`,
+    message: `${path} is immutable once set: restore the old value, or create a new ArchiveNode`,
     reason: "FieldValueForbidden",
   });
 }
@@ -43,14 +42,14 @@ const SPEC_RULES: readonly CelRule[] = [
     id: "object-store-stays",
     rule: `!${objectStore("oldSelf")} || (${objectStore("self")} && self.storage.objectStore.bucket == oldSelf.storage.objectStore.bucket && ${prefix("self")} == ${prefix("oldSelf")})`,
     message:
-      "the bucket may hold files that are nowhere else: restore storage.objectStore with its bucket and prefix, or make a new ArchiveNode and sync into it",
+      "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it",
     reason: "FieldValueForbidden",
   }),
   cel({
     id: "proxy-needs-certificate",
     rule: `!${present("self", "endpoint", "termination")} || self.endpoint.termination != 'Proxy' || ${present("self", "tls", "secretRef")} || ${present("self", "tls", "certManager")}`,
     message:
-      "endpoint.termination Proxy needs a certificate that the proxy shows too: set tls.secretRef or tls.certManager",
+      "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager",
     fieldPath: ".endpoint.termination",
     reason: "FieldValueInvalid",
   }),
@@ -59,25 +58,26 @@ const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "identity-choice-immutable",
     rule: `${present("self", "identity", "secretRef")} == ${present("oldSelf", "identity", "secretRef")}`,
-    message: "identity.secretRef is set at creation or never: restore it as it was, or make a new ArchiveNode",
+    message:
+      "identity.secretRef cannot be added or removed after creation: restore its old state, or create a new ArchiveNode",
     reason: "FieldValueForbidden",
   }),
   cel({
     id: "restore-only-at-creation",
     rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom)",
-    message: "restoreFrom works only at creation: remove it or restore its old value, or make a new ArchiveNode",
+    message: "restoreFrom works only at creation: remove it or restore its old value, or create a new ArchiveNode",
     fieldPath: ".restoreFrom",
     reason: "FieldValueForbidden",
   }),
 ];
 
 export const ArchiveNodeSpecSchema = object(
-  { description: "What the node should be.", cel: SPEC_RULES },
+  { description: "Desired state of the archive node.", cel: SPEC_RULES },
   {
     optional: {
       className: string(
         {
-          description: "Which operator instance acts on this object, where several share a cluster.",
+          description: "The operator instance that manages this object, if a cluster has several.",
           absent: "The default instance.",
         },
         { maxLength: 63, pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$" },
@@ -90,14 +90,14 @@ export const ArchiveNodeSpecSchema = object(
       replicas: integer(
         {
           description:
-            "Pods, each with a volume of its own. One takes files, the first unless another was promoted; the others are read replicas, which copy its files and go on answering while it is away. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node: volumes stay. Has the only default of the API, since `kubectl scale` cannot read an absent field.",
-          absent: "1, which the API server writes in.",
+            "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field.",
+          absent: "1, set by the API server.",
         },
         { minimum: 0, maximum: 32, default: 1 },
       ),
       readers,
       capabilities: set(
-        { description: "What the node announces and serves.", absent: "All four." },
+        { description: "Capabilities that the node advertises and serves.", absent: "All four." },
         enumOf({ description: "One capability." }, ["crawl", "store", "search", "index"]),
         { minItems: 1, maxItems: 4 },
       ),
@@ -124,7 +124,7 @@ export const ArchiveNodeSpecSchema = object(
       failover,
       updateStrategy,
       podTemplate,
-      logLevel: enumOf({ description: "The least that the pods log. A change restarts them.", absent: "`info`." }, [
+      logLevel: enumOf({ description: "Minimum log level. A change restarts the pods.", absent: "`info`." }, [
         "debug",
         "info",
         "warn",
@@ -134,7 +134,7 @@ export const ArchiveNodeSpecSchema = object(
       monitoring,
       suspend: boolean({
         description:
-          "Leave the children as they are, keys and certificates included: some of these may end 30 days later. Status is still reported, deletion still works.",
+          "Stops reconciling child objects. Keys and certificates are not renewed, so some may expire after 30 days. The status is still updated, and deletion still works.",
         absent: "false.",
       }),
       deletion: object(
@@ -146,8 +146,8 @@ export const ArchiveNodeSpecSchema = object(
           optional: {
             announce: duration({
               description:
-                "How long deletion may wait until all peers know that the node leaves; at most `10m`. The node gets a finalizer, which the operator removes.",
-              absent: "Peers are not told.",
+                "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes.",
+              absent: "Peers are not notified.",
               cel: [
                 cel({
                   id: "deletion-announce-maximum",
@@ -170,7 +170,7 @@ const ROOT_RULES: readonly CelRule[] = [
     id: "node-name-form",
     rule: "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
     message:
-      "metadata.name takes lower-case letters, digits and -, begins with a letter and ends with a letter or digit",
+      "metadata.name must consist of lower-case letters, digits and -, begin with a letter and end with a letter or digit",
     reason: "FieldValueInvalid",
   }),
   cel({

@@ -8,7 +8,7 @@ const kinds = Object.keys(KINDS) as KindName[];
 const rules = kinds.flatMap((kind) => rulesOf(kind).map(({ rule }) => ({ kind, rule })));
 
 describe("the table of cases", () => {
-  it("has both ways for every rule, and no rule that does not exist", () => {
+  it("has accepted and rejected cases for every rule, and none for unknown rules", () => {
     expect(Object.keys(CEL_CASES).toSorted()).toEqual(rules.map(({ rule }) => rule.id).toSorted());
     for (const [id, { accepts, refuses }] of Object.entries(CEL_CASES)) {
       expect(accepts.length, id).toBeGreaterThan(0);
@@ -16,7 +16,7 @@ describe("the table of cases", () => {
     }
   });
 
-  it("updates something wherever a rule compares with the stored object", () => {
+  it("uses updates for every rule that compares with the stored object", () => {
     for (const { rule } of rules.filter(({ rule }) => rule.rule.includes("oldSelf"))) {
       expect(
         CEL_CASES[rule.id]?.refuses.every(({ old }) => old !== undefined),

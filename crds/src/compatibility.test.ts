@@ -14,7 +14,7 @@ const released = (kind: KindName) =>
   ) as CustomResourceDefinition;
 
 /**
- * Rules that came later. They refuse only texts that no program can read, and settings that would lose files or let in strangers.
+ * Rules added after the release. They reject only unparsable values, and settings that would lose files or admit unknown peers.
  * An object that breaks one can still be changed elsewhere: the API server checks what an update changes.
  */
 const LATER: ReadonlySet<string> = new Set([
@@ -37,7 +37,7 @@ const LATER: ReadonlySet<string> = new Set([
   "restore-backup-needs-bucket",
 ]);
 
-it.each(Object.keys(KINDS) as KindName[])("%s takes every object that the released one took", (kind) => {
+it.each(Object.keys(KINDS) as KindName[])("%s accepts every object that the released schema accepted", (kind) => {
   const later = rulesOf(kind).filter(({ rule }) => LATER.has(rule.id));
   // What was written for the release reads the status, and does not write it.
   const allowed = [
@@ -52,7 +52,7 @@ it.each(Object.keys(KINDS) as KindName[])("%s takes every object that the releas
 const SPEC = "spec/versions/0/schema/openAPIV3Schema/properties/spec/properties";
 const REMOVED = undefined;
 
-/** The keyword at `pointer` becomes `value`, or goes. */
+/** The keyword at `pointer` is set to `value`, or removed. */
 type Edit = readonly [pointer: string, value: unknown];
 
 /** The manifest of ArchiveNode with edits that no type would allow. */

@@ -79,7 +79,7 @@ function schemaChanges(
 function fieldChanges(before: JsonSchema, after: JsonSchema): readonly string[] {
   // An enum was replaced by a string with a pattern.
   if (before.enum !== undefined && after.enum === undefined)
-    return before.enum.filter((value) => !isTaken(after, value)).map((value) => `enum value ${value} removed`);
+    return before.enum.filter((value) => !acceptsValue(after, value)).map((value) => `enum value ${value} removed`);
   return [
     ...FIXED.filter((keyword) => JSON.stringify(before[keyword]) !== JSON.stringify(after[keyword])).map(
       (keyword) => `${keyword} changed`,
@@ -119,7 +119,7 @@ function rulesOf(schema: JsonSchema): readonly string[] {
   return ((schema["x-kubernetes-validations"] ?? []) as readonly { rule: string }[]).map(({ rule }) => rule);
 }
 
-function isTaken(schema: JsonSchema, value: string): boolean {
+function acceptsValue(schema: JsonSchema, value: string): boolean {
   const { type, pattern } = schema;
   const fits = typeof pattern !== "string" || new RegExp(pattern).test(value);
   return type === "string" && fits && value.length <= bound(schema, "maxLength", Infinity);

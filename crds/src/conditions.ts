@@ -20,11 +20,11 @@ export { ARCHIVE_NODE_CONDITIONS };
 
 export const FEDERATION_PEER_CONDITIONS = {
   Accepted: {
-    meaning: "The spec was understood and conflicts with no other peer.",
+    meaning: "The spec is valid and conflicts with no other peer.",
     reasons: {
       ...accepted,
       NodeIDRequired:
-        "The peer is known by address only and is never trusted on first use. Set `spec.nodeID` to the id in the message, after comparing it with what the other archive's operator tells you.",
+        "The peer is known by address only and is never trusted on first use. Set `spec.nodeID` to the id in the message, after comparing it with the id that the other archive's administrator gives you.",
       NodeNotFound: "`spec.nodeRef` names no ArchiveNode of this namespace. Create it or correct the name.",
     },
   },
@@ -34,10 +34,11 @@ export const FEDERATION_PEER_CONDITIONS = {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",
       DuplicateNodeID: "Another FederationPeer has the same node id; the message names it. Delete one of the two.",
-      AdmissionPending: "Nobody has decided yet. Set `spec.admission` to Approved or Blocked.",
+      AdmissionPending: "The peer awaits a decision. Set `spec.admission` to Approved or Blocked.",
       Blocked: "`spec.admission` is Blocked. Nothing to do.",
       NotAccepted: "See the Accepted condition.",
-      Suspended: "`spec.suspend` is true: trust stays, nobody connects. Set it to false to go on.",
+      Suspended:
+        "`spec.suspend` is true: the peer stays trusted, but no node connects to it. Set it to false to resume.",
       NotTrusted: "See the Trusted condition.",
       NotReachable: "See the Reachable condition.",
     },
@@ -50,29 +51,29 @@ export const FEDERATION_PEER_CONDITIONS = {
       NotAccepted: "See the Accepted condition.",
       NoMatchingNode: "`spec.nodeSelector` matches no ArchiveNode. Correct it.",
       NoRoom:
-        "A matched node trusts nobody by key (`spec.trust.require`), denies this id, or its trust document is full. See that node.",
-      Propagating: "Some nodes have not taken the document yet. Wait.",
+        "A matched node does not trust peers by key (`spec.trust.require`), denies this id, or its trust document is full. See that node.",
+      Propagating: "Some nodes have not loaded the document yet. Wait.",
       AdmissionPending: "Set `spec.admission` to Approved.",
       Blocked: "`spec.admission` is Blocked.",
-      Expired: "`spec.trust.expires` has passed. Move or remove it.",
+      Expired: "`spec.trust.expires` has passed. Extend or remove it.",
       PinMismatch:
-        "The peer showed a key that none of `spec.trust.pins` covers. Ask its operator, then add the new pin.",
+        "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
     },
   },
   Reachable: {
-    meaning: "At least one matched node speaks with the peer.",
+    meaning: "At least one matched node is connected to the peer.",
     reasons: {
       Connected: "Nothing to do.",
       Pending: READY_PENDING,
-      Suspended: "`spec.suspend` is true: nobody connects. Set it to false to go on.",
+      Suspended: "`spec.suspend` is true: no node connects to the peer. Set it to false to resume.",
       NoMatchingNode: "`spec.nodeSelector` matches no ArchiveNode. Correct it.",
-      DialFailed: "No endpoint answered; the message holds the last error. Check `spec.endpoints`.",
+      DialFailed: "No endpoint responded; the message has the last error. Check `spec.endpoints`.",
       TLSFailed: "The TLS 1.3 handshake failed; the message says why.",
-      IdentityMismatch: "The address belongs to another node id than `spec.nodeID`. Correct one of them.",
+      IdentityMismatch: "The address belongs to a node id other than `spec.nodeID`. Correct one of them.",
       PinMismatch:
-        "The peer showed a key that none of `spec.trust.pins` covers. Ask its operator, then add the new pin.",
-      AddressForbidden: "The address is one that nodes do not call. Give the peer another in `spec.endpoints`.",
-      NotAdmitted: "The peer does not let this node in yet. Give its operator this node's id, `status.nodeID`.",
+        "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
+      AddressForbidden: "Nodes are not allowed to connect to this address. Set another one in `spec.endpoints`.",
+      NotAdmitted: "The peer does not trust this node yet. Give its administrator this node's id, `status.nodeID`.",
       ProtocolTooOld: "See the Compatible condition.",
       ProtocolTooNew: "See the Compatible condition.",
     },
@@ -82,41 +83,42 @@ export const FEDERATION_PEER_CONDITIONS = {
     reasons: {
       Compatible: "Nothing to do.",
       Pending: READY_PENDING,
-      ProtocolTooOld: "The peer speaks less than `spec.trust.minVersion`. Ask its operator to upgrade.",
+      ProtocolTooOld: "The peer's protocol version is below `spec.trust.minVersion`. Ask its administrator to upgrade.",
       ProtocolTooNew: "This node is too old for the peer. Upgrade it.",
     },
   },
-  Reconciling: { meaning: "Present and True only while work is under way.", reasons: reconciling },
+  Reconciling: { meaning: "Present and True only while reconciliation is in progress.", reasons: reconciling },
   Stalled: {
-    meaning: "Present and True only when the operator has stopped trying without outside help.",
+    meaning: "Present and True only when the operator cannot make progress without intervention.",
     reasons: stalled,
   },
   Shadowed: {
-    meaning: "Present and True only when another object with the same node id wins: authored, then older, then name.",
+    meaning:
+      "Present and True only when another object with the same node id takes precedence: authored before discovered, then the older, then by name.",
     reasons: { DuplicateNodeID: "The message names the winner. Delete one of the two." },
   },
   Moved: {
     meaning:
       "Present and True only when the archive has moved to a new identity. Nodes that know it by the old one follow it.",
     reasons: {
-      NewIdentity: "Nothing breaks. If there is a `status.successor.manifest`, commit it, then delete this object.",
+      NewIdentity: "Peering continues. If there is a `status.successor.manifest`, commit it, then delete this object.",
       SeveralIdentities:
-        "Nodes follow it to different identities, so somebody else may have its old key. Ask its operator which one is right, and block the other.",
+        "Nodes follow it to different identities, so its old key may have been stolen. Ask its administrator which one is right, and block the other.",
     },
   },
   Banned: {
     meaning:
-      "Present and True only while some node fetches no files from the peer, because the peer was wrong about two files within a day. It is still searched and told of.",
+      "Present and True only while some node fetches no files from the peer, because the peer sent bad data for two files within a day. It is still included in searches and gossip.",
     reasons: {
       WrongFiles:
-        "It ends by itself a day later. Until then, ask the peer's operator to check its volume; the message names the files.",
+        "The ban expires after a day. Ask the peer's administrator to check its volume; the message names the files.",
     },
   },
   Suspended: { meaning: "Present and True only while `spec.suspend` is true.", reasons: suspended },
 } as const satisfies Readonly<Record<string, ConditionDefinition>>;
 
 export const SYNC_POLICY_CONDITIONS = {
-  Accepted: { meaning: "The spec was understood.", reasons: accepted },
+  Accepted: { meaning: "The spec is valid.", reasons: accepted },
   ResolvedRefs: {
     meaning: "Both selectors match something, and matched ArchiveNodes have the collections that the policy names.",
     reasons: {
@@ -128,16 +130,16 @@ export const SYNC_POLICY_CONDITIONS = {
     },
   },
   Programmed: {
-    meaning: "Every matched node has taken the federation document with this policy.",
+    meaning: "Every matched node has loaded the federation document with this policy.",
     reasons: {
       Programmed: "Nothing to do.",
       Propagating: "See `status.targets` for the nodes that lag. Wait.",
       Pending: READY_PENDING,
       NotAccepted: "See the Accepted condition.",
       NoPairs: "No matched node trusts a matched peer. See the FederationPeers.",
-      Suspended: "`spec.suspend` is true: no node has the policy. Set it to false to go on.",
+      Suspended: "`spec.suspend` is true: no node has the policy. Set it to false to resume.",
       DryRun:
-        "`spec.mode` is DryRun: nothing is copied, and the message says what would be. Set it to Enforce to begin.",
+        "`spec.mode` is DryRun: nothing is copied, and the message says what would be. Set it to Enforce to start copying.",
     },
   },
   Conflicted: {
@@ -155,7 +157,7 @@ export const SYNC_POLICY_CONDITIONS = {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",
       NotAccepted: "See the Accepted condition.",
-      Suspended: "`spec.suspend` is true: no run begins. Set it to false to go on.",
+      Suspended: "`spec.suspend` is true: no runs start. Set it to false to resume.",
       NotResolved: "See the ResolvedRefs condition.",
       NoMatchingCollection: "See the ResolvedRefs condition.",
       NotProgrammed: "See the Programmed condition.",
@@ -163,9 +165,9 @@ export const SYNC_POLICY_CONDITIONS = {
         "No node could copy anything in its last run. The message names nodes and causes; a misspelt collection is one.",
     },
   },
-  Reconciling: { meaning: "Present and True only while work is under way.", reasons: reconciling },
+  Reconciling: { meaning: "Present and True only while reconciliation is in progress.", reasons: reconciling },
   Stalled: {
-    meaning: "Present and True only when the operator has stopped trying without outside help.",
+    meaning: "Present and True only when the operator cannot make progress without intervention.",
     reasons: stalled,
   },
   Suspended: { meaning: "Present and True only while `spec.suspend` is true.", reasons: suspended },

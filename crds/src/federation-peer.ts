@@ -27,7 +27,8 @@ const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "peer-id-or-ref",
     rule: "!(has(self.nodeID) && has(self.nodeRef))",
-    message: "a peer is named once: remove nodeRef (remote node) or nodeID (ArchiveNode of this namespace)",
+    message:
+      "a peer must not have two identities: remove nodeRef (remote node) or nodeID (ArchiveNode of this namespace)",
     reason: "FieldValueInvalid",
   }),
   cel({
@@ -40,14 +41,14 @@ const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "peer-node-id-immutable",
     rule: "!has(oldSelf.nodeID) || (has(self.nodeID) && self.nodeID == oldSelf.nodeID)",
-    message: "nodeID is immutable once set: restore it, or make a new FederationPeer",
+    message: "nodeID is immutable once set: restore it, or create a new FederationPeer",
     fieldPath: ".nodeID",
     reason: "FieldValueForbidden",
   }),
   cel({
     id: "peer-origin-immutable",
     rule: `${originOf("self")} == ${originOf("oldSelf")}`,
-    message: "origin is immutable: restore it, or make a new FederationPeer",
+    message: "origin is immutable: restore it, or create a new FederationPeer",
     fieldPath: ".origin",
     reason: "FieldValueForbidden",
   }),
@@ -76,7 +77,7 @@ const SPEC_RULES: readonly CelRule[] = [
 ];
 
 const endpoints = mapList(
-  { description: "Where the peer answers.", absent: "Where gossip says, once the peer is trusted." },
+  { description: "The peer's endpoints.", absent: "The addresses from gossip, once the peer is trusted." },
   "name",
   object(
     { description: "One address." },
@@ -90,7 +91,7 @@ const endpoints = mapList(
         region: string(
           {
             description:
-              "Where it is. An ArchiveNode tells its own region by the label `topology.kubernetes.io/region`. Nodes of the same region call this address first among those of its priority, and copies are spread over regions.",
+              "Region of the endpoint. An ArchiveNode declares its own region with the label `topology.kubernetes.io/region`. Nodes in the same region try this address first among those of equal priority, and copies are spread over regions.",
           },
           { maxLength: 63 },
         ),
@@ -101,11 +102,14 @@ const endpoints = mapList(
 );
 
 const trust = object(
-  { description: "Narrows down what the peer must show." },
+  { description: "Additional requirements for the peer's credentials." },
   {
     optional: {
       pins: set(
-        { description: "Digests of accepted public keys (SPKI).", absent: "Every key that the identity vouches for." },
+        {
+          description: "Digests of accepted public keys (SPKI).",
+          absent: "Every key that the peer's identity has authorised.",
+        },
         string(
           {
             description: "One digest.",
@@ -127,10 +131,10 @@ const trust = object(
         absent: "As the ArchiveNode's `trust.require` says.",
       }),
       minVersion: string(
-        { description: "Lowest protocol version accepted.", absent: "Every version the node speaks." },
+        { description: "Lowest protocol version accepted.", absent: "Every version that the node supports." },
         { maxLength: 16, pattern: "^[0-9]{1,4}\\.[0-9]{1,4}$" },
       ),
-      expires: time({ description: "Trust ends then.", absent: "Never." }),
+      expires: time({ description: "When trust in the peer expires.", absent: "Never." }),
     },
   },
 );
@@ -145,17 +149,20 @@ export const FederationPeerSpecSchema = object(
       }),
       nodeRef: reference({
         description:
-          "Instead of `nodeID` and `endpoints`: an ArchiveNode of this namespace, so that nodes and their peering can be applied in one go.",
-        absent: "`nodeID` says who it is.",
+          "Instead of `nodeID` and `endpoints`: an ArchiveNode of this namespace, so that nodes and their peering can be applied together.",
+        absent: "`nodeID` identifies the peer.",
       }),
-      origin: enumOf({ description: "Who wrote the object. Immutable.", absent: "`Authored`." }, [
-        "Authored",
-        "Discovered",
-      ]),
+      origin: enumOf(
+        { description: "Whether a user or discovery created the object. Immutable.", absent: "`Authored`." },
+        ["Authored", "Discovered"],
+      ),
       endpoints,
       trust,
       admission: enumOf(
-        { description: "Whether the peer is let in.", absent: "`Approved` when authored, `Pending` when discovered." },
+        {
+          description: "Whether the peer is admitted.",
+          absent: "`Approved` when authored, `Pending` when discovered.",
+        },
         ["Approved", "Pending", "Blocked"],
       ),
       nodeSelector: labelSelector({
@@ -164,14 +171,14 @@ export const FederationPeerSpecSchema = object(
         cel: [selectorRule("peer-node-selector-expressions", "nodeSelector")],
       }),
       weight: integer(
-        { description: "Share of work it gets beside other peers.", absent: "100." },
+        { description: "Its share of the work, relative to other peers.", absent: "100." },
         { minimum: 0, maximum: 1000 },
       ),
       roles: set(
         {
           description:
-            "What the peer is used for: `search` sends it questions, `store` lets policies copy files from it, `crawl` shares crawls with it.",
-          absent: "Everything it announces.",
+            "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it.",
+          absent: "All capabilities that it advertises.",
         },
         enumOf({ description: "One capability." }, ["crawl", "store", "search", "index"]),
         { maxItems: 8 },
@@ -187,7 +194,7 @@ const advertised = object(
     optional: {
       version: string({ description: "Its program's version." }, { maxLength: 64 }),
       protocol: object(
-        { description: "Protocol versions it speaks." },
+        { description: "Protocol versions it supports." },
         {
           optional: {
             min: string({ description: "Lowest." }, { maxLength: 16 }),
@@ -198,7 +205,7 @@ const advertised = object(
       collections: set({ description: "Collections it offers." }, string({ description: "Name." }, { maxLength: 63 }), {
         maxItems: 64,
       }),
-      endpoints: set({ description: "Addresses it gives." }, address({ description: "URL." }), { maxItems: 8 }),
+      endpoints: set({ description: "Addresses it advertises." }, address({ description: "URL." }), { maxItems: 8 }),
       digest: string({ description: "Digest of the record it signed." }, { maxLength: 71 }),
     },
   },
@@ -209,11 +216,7 @@ export const FederationPeerStatusSchema = object(
   {
     optional: {
       observedGeneration: observedGeneration(),
-      admission: enumOf({ description: "`spec.admission`, or what its absence means." }, [
-        "Approved",
-        "Pending",
-        "Blocked",
-      ]),
+      admission: enumOf({ description: "`spec.admission`, or its default." }, ["Approved", "Pending", "Blocked"]),
       address: address({ description: "The server that nodes connect to first." }),
       advertised,
       nodes: object(
@@ -221,20 +224,20 @@ export const FederationPeerStatusSchema = object(
         {
           optional: {
             matched: count({ description: "Those that `nodeSelector` matches." }),
-            connected: count({ description: "Those that speak with the peer." }),
+            connected: count({ description: "Those that are connected to the peer." }),
           },
         },
       ),
       successor: object(
         {
           description:
-            "The identity to which the archive moved, as its former identity key or its recovery key has signed.",
+            "The identity to which the archive moved, as signed by its former identity key or its recovery key.",
         },
         {
-          required: { nodeID: nodeID({ description: "Its present node id." }) },
+          required: { nodeID: nodeID({ description: "Its current node id." }) },
           optional: {
             manifest: string(
-              { description: "FederationPeer to commit in the place of this one, whose `nodeID` cannot change." },
+              { description: "FederationPeer to commit in place of this one, whose `nodeID` cannot change." },
               { maxLength: 32_768 },
             ),
           },
@@ -244,7 +247,7 @@ export const FederationPeerStatusSchema = object(
       sources: set({ description: "ArchiveNodes that saw it." }, objectName({ description: "Name." }), { maxItems: 8 }),
       trust: object(
         { description: "Trust documents." },
-        { optional: { sequence: sequence({ description: "Sequence of the last document that took this peer in." }) } },
+        { optional: { sequence: sequence({ description: "Sequence of the last document that added this peer." }) } },
       ),
       conditions: conditions(CONDITION_TYPES),
     },
@@ -258,7 +261,7 @@ export const FederationPeerDefinition = {
   plural: "federationpeers",
   singular: "federationpeer",
   shortNames: ["fpeer"],
-  description: "A remote archive: who it is, where it answers, whether it is let in.",
+  description: "A remote archive: its identity, its endpoints, and whether it is admitted.",
   spec: FederationPeerSpecSchema,
   status: FederationPeerStatusSchema,
   columns: [
@@ -271,9 +274,14 @@ export const FederationPeerDefinition = {
       name: "Connected",
       type: "integer",
       jsonPath: ".status.nodes.connected",
-      description: "Nodes that speak with it.",
+      description: "Nodes that are connected to it.",
     },
-    { name: "Matched", type: "integer", jsonPath: ".status.nodes.matched", description: "Nodes that should." },
+    {
+      name: "Matched",
+      type: "integer",
+      jsonPath: ".status.nodes.matched",
+      description: "Nodes that should be connected.",
+    },
     { name: "Version", type: "string", jsonPath: ".status.advertised.version" },
     {
       name: "Since",

@@ -31,10 +31,10 @@ it("names one value of a field whose others work", () => {
   expect(notImplementedFields("FederationPeer", { roles: ["store", "index"] })).toEqual(["spec.roles[1]=index"]);
 });
 
-it("does not name what asks for nothing", () => {
+it("does not name empty fields", () => {
   expect(fieldsSet({ crawl: [], trust: {}, search: null }, ["spec.crawl", "spec.trust", "spec.search"])).toEqual([]);
 });
 
-it.each([undefined, null, "text", 3, []])("takes %s for a spec that sets nothing", (spec) => {
+it.each([undefined, null, "text", 3, []])("treats %s as a spec that sets nothing", (spec) => {
   expect(notImplementedFields("FederationPeer", spec)).toEqual([]);
 });

@@ -34,7 +34,7 @@ function setPaths(value: unknown, segments: readonly string[], path: string, onl
   const [segment, ...rest] = segments;
   if (segment === undefined) {
     if (only !== undefined) return value === only ? [`${path}=${only}`] : [];
-    return asksForNothing(value) ? [] : [path];
+    return isEmpty(value) ? [] : [path];
   }
   if (!isRecord(value)) return [];
   const field = segment.replace(/\[\]$/, "");
@@ -45,7 +45,7 @@ function setPaths(value: unknown, segments: readonly string[], path: string, onl
   return child.flatMap((item: unknown, position) => setPaths(item, rest, `${path}.${field}[${position}]`, only));
 }
 
-function asksForNothing(value: unknown): boolean {
+function isEmpty(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   if (Array.isArray(value)) return value.length === 0;
   return isRecord(value) && Object.keys(value).length === 0;

@@ -10,7 +10,7 @@ import { walk } from "./schema/json-schema.ts";
 
 const root = join(import.meta.dirname, "../..");
 
-it.each(Object.keys(generatedFiles({ release: false })))("%s is what the schemas give", (path) => {
+it.each(Object.keys(generatedFiles({ release: false })))("%s matches what the schemas generate", (path) => {
   expect(readFileSync(join(root, path), "utf8")).toBe(generatedFiles({ release: false })[path]);
 });
 
@@ -35,7 +35,7 @@ function mergeKeys(kind: KindName): string[] {
 }
 
 describe.each(Object.keys(KINDS) as KindName[])("%s", (kind) => {
-  it("has a status subresource and scope and names of its own", () => {
+  it("has a status subresource and the expected scope and names", () => {
     const { spec, metadata } = manifest(kind);
     expect(metadata.name).toBe(`${KINDS[kind].plural}.archivestream.io`);
     expect(spec.scope).toBe("Namespaced");
@@ -80,7 +80,7 @@ it.each([
     ["Ready", "Nodes", "Peers", "Direction", "Schedule", "Interval", "LastRun", "Suspended", "Age"],
     ["Reason"],
   ],
-] as const)("%s: kubectl get shows the columns promised", (kind, shortNames, always, wide) => {
+] as const)("%s: kubectl get shows the documented columns", (kind, shortNames, always, wide) => {
   const columns = (versionOf(kind)?.additionalPrinterColumns ?? []) as { name: string; priority?: number }[];
   expect(manifest(kind).spec.names.shortNames).toEqual(shortNames);
   expect(columns.filter(({ priority }) => priority === undefined).map(({ name }) => name)).toEqual(always);

@@ -28,7 +28,7 @@ describe("valid objects", () => {
     expect(parseArchiveNode(stored("ArchiveNode", spec)).spec).toEqual(spec);
   });
 
-  it("take quantities as numbers and as text", () => {
+  it("accept quantities as numbers and as strings", () => {
     for (const size of [1024, "1024", "1.5Gi", "1e3"]) parseArchiveNode(stored("ArchiveNode", { storage: { size } }));
   });
 });

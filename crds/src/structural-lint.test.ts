@@ -49,7 +49,7 @@ const PLANTED: readonly (readonly [string, JsonSchema])[] = [
   ["additionalProperties: false is not structural", { type: "object", description: "O.", additionalProperties: false }],
   ["properties beside additionalProperties", { ...object({}), additionalProperties: good, maxProperties: 1 }],
   ["uniqueItems: true is not structural", list({ uniqueItems: true, "x-kubernetes-list-type": "atomic" })],
-  ["x-absent is no keyword of the API server", { ...good, "x-absent": "y" }],
+  ["x-absent is not a keyword of the API server", { ...good, "x-absent": "y" }],
   ["type inside anyOf", { ...good, anyOf: [{ type: "string" }] }],
   ["default inside allOf", { ...good, allOf: [{ default: "a" }] }],
   ["description inside oneOf", { ...good, oneOf: [{ description: "a" }] }],
@@ -64,7 +64,7 @@ const PLANTED: readonly (readonly [string, JsonSchema])[] = [
   ["floats are not used", { type: "number", description: "A number." }],
   ["no x-kubernetes-list-type", list({})],
   ["no items", { type: "array", maxItems: 2, description: "A list.", "x-kubernetes-list-type": "atomic" }],
-  ["a set of things that are not scalar", list({ "x-kubernetes-list-type": "set", items: object({}) })],
+  ["a set of non-scalar items", list({ "x-kubernetes-list-type": "set", items: object({}) })],
   ["no x-kubernetes-list-map-keys", list({ "x-kubernetes-list-type": "map", items: object({ name: good }) })],
   [
     "map key name is not required",

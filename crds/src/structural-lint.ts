@@ -57,7 +57,7 @@ const usesNoForbiddenKeyword: Check = ({ schema }) => [
   ...(schema["uniqueItems"] === true ? ["uniqueItems: true is not structural"] : []),
   ...Object.keys(schema)
     .filter((keyword) => keyword.startsWith("x-") && !keyword.startsWith("x-kubernetes-"))
-    .map((keyword) => `${keyword} is no keyword of the API server`),
+    .map((keyword) => `${keyword} is not a keyword of the API server`),
 ];
 
 const keepsLogicalPartsBare: Check = ({ schema }) =>
@@ -89,7 +89,7 @@ const declaresListType: Check = ({ schema }) => {
     case "atomic":
       return [];
     case "set":
-      return item.type === "object" || item.type === "array" ? ["a set of things that are not scalar"] : [];
+      return item.type === "object" || item.type === "array" ? ["a set of non-scalar items"] : [];
     case "map":
       return mapKeyProblems(schema, item);
     default:

@@ -25,7 +25,7 @@ const SPEC_RULES: readonly CelRule[] = [
   cel({
     id: "policy-schedule-or-interval",
     rule: "has(self.schedule) != has(self.interval)",
-    message: "a policy has one rhythm: set either schedule or interval",
+    message: "exactly one of schedule and interval must be set",
     reason: "FieldValueInvalid",
   }),
 ];
@@ -45,19 +45,19 @@ export const SyncPolicySpecSchema = object(
     optional: {
       nodeSelector: labelSelector({
         description: "ArchiveNodes of this namespace; `{}` matches all.",
-        absent: "Refused.",
+        absent: "The object is rejected.",
         cel: [selectorRule("policy-node-selector-expressions", "nodeSelector")],
       }),
       peerSelector: labelSelector({
         description:
           "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`.",
-        absent: "Refused.",
+        absent: "The object is rejected.",
         cel: [selectorRule("policy-peer-selector-expressions", "peerSelector")],
       }),
       direction: enumOf(
         {
           description:
-            "`Pull` fetches what is missing. `Announce` tells the peer within seconds what is new here; the peer fetches it at once if a policy of its own with an `interval` wants it. `Both` does both.",
+            "`Pull` fetches what is missing. `Announce` notifies the peer of new files within seconds; the peer fetches them immediately if one of its own policies with an `interval` covers them. `Both` does both.",
           absent: "`Pull`.",
         },
         ["Pull", "Announce", "Both"],
@@ -75,11 +75,11 @@ export const SyncPolicySpecSchema = object(
         },
       ),
       schedule: cron(cronRule("policy-schedule-form", "schedule"), {
-        description: "When to begin, in `timeZone`.",
+        description: "When runs start, in `timeZone`.",
         absent: "`interval` must be set.",
       }),
       interval: duration({
-        description: "Time between begins, `10s` to `8760h`. Shorter and longer ones count as these.",
+        description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped.",
         absent: "`schedule` must be set.",
       }),
       timeZone: string(
@@ -92,8 +92,8 @@ export const SyncPolicySpecSchema = object(
       ),
       jitter: duration({
         description:
-          "Each begin but the first of an `interval` is put off by up to this, so that nodes do not move in step.",
-        absent: "A tenth of the interval, at most `5m`; nothing for a `schedule`.",
+          "Maximum random delay of each run, except the first of an `interval`, so that nodes do not all start at the same time.",
+        absent: "A tenth of the interval, at most `5m`; none for a `schedule`.",
       }),
       windows,
       limits,
@@ -109,7 +109,7 @@ export const SyncPolicySpecSchema = object(
         },
         ["Enforce", "DryRun"],
       ),
-      suspend: boolean({ description: "Begin no run; running transfers end.", absent: "false." }),
+      suspend: boolean({ description: "Starts no runs, and stops running transfers.", absent: "false." }),
     },
   },
 );

@@ -31,13 +31,13 @@ const collectionName = string(
         id: "collection-name-form",
         rule: "self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')",
         message:
-          "collections[].name takes lower-case letters, digits, - and _, and begins and ends with a letter or digit",
+          "collections[].name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit",
         reason: "FieldValueInvalid",
       }),
       cel({
         id: "collection-name-reserved",
         rule: `!(self in [${reserved}])`,
-        message: `collections[].name must be none of ${RESERVED_COLLECTION_NAMES.join(" ")}: the node serves those paths itself`,
+        message: `collections[].name must not be one of ${RESERVED_COLLECTION_NAMES.join(" ")}: the node serves those paths itself`,
         reason: "FieldValueInvalid",
       }),
     ],
@@ -53,7 +53,8 @@ const intoCollection = string(
 
 export const collections = mapList(
   {
-    description: "Named sets of WARC files: the unit of sync and of access. The first takes uploads that name none.",
+    description:
+      "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection.",
     absent: "One collection `default` with `Public` access.",
   },
   "name",
@@ -78,7 +79,7 @@ export const collections = mapList(
         networks: set(
           {
             description:
-              "Networks from which everybody may read the collection, such as those of reading rooms. The pods must see the addresses of readers.",
+              "Networks from which anyone may read the collection, such as those of reading rooms. The pods must see the real client addresses.",
             absent: "None.",
           },
           string(
@@ -93,7 +94,7 @@ export const collections = mapList(
         exclude: atomicList(
           {
             description:
-              "What no read path shows: URLs or their beginnings (`https://example.org/private`), hosts (`example.org`, `*.example.org` with all below it), SURT prefixes (`org,example)/private`). In a query the arguments count in alphabetical order. Anything else is refused by the condition Accepted. Whole files then need the access token.",
+              "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token.",
           },
           string({ description: "URL, host or SURT prefix." }, { minLength: 1, maxLength: 2048 }),
           { maxItems: 1000 },
@@ -105,7 +106,7 @@ export const collections = mapList(
 );
 
 export const ingest = mapList(
-  { description: "Where the node takes WARC and ARC files from by itself.", absent: "Uploads only." },
+  { description: "Sources that the node polls for WARC and ARC files.", absent: "Uploads only." },
   "name",
   object(
     {
@@ -114,17 +115,17 @@ export const ingest = mapList(
         cel({
           id: "ingest-one-source",
           rule: "[has(self.s3), has(self.volume), has(self.wasapi), has(self.http)].exists_one(one, one)",
-          message: "ingest[] takes one source each: set exactly one of s3, volume, wasapi, http",
+          message: "each item of ingest must have one source: set exactly one of s3, volume, wasapi, http",
           reason: "FieldValueInvalid",
         }),
       ],
     },
     {
-      required: { name: labelName({ description: "Name of the source, as metrics and conditions call it." }) },
+      required: { name: labelName({ description: "Name of the source, used in metrics and conditions." }) },
       optional: {
         collection: intoCollection,
         schedule: cron(cronRule("ingest-schedule", "ingest[].schedule"), {
-          description: "When to look for new files, in UTC.",
+          description: "When to poll for new files, in UTC.",
           absent: "Every five minutes.",
         }),
         s3: object({ description: "A bucket." }, bucketFields("the files")),
@@ -143,18 +144,18 @@ export const ingest = mapList(
             required: { url: url({ description: "URL of its `webdata` endpoint." }) },
             optional: {
               sourceCollection: string(
-                { description: "Collection there.", absent: "All that the credentials reach." },
+                { description: "Collection at that service.", absent: "All that the credentials give access to." },
                 { maxLength: 253 },
               ),
               credentialsRef: reference({
                 description:
-                  "Secret with `username` and `password`, or `token`. Its key `host` must hold the host of `url`: a Secret that does not name it is not sent there.",
+                  "Secret with `username` and `password`, or `token`. Its key `host` must contain the host of `url`; otherwise the credentials are not sent.",
               }),
             },
           },
         ),
         http: object(
-          { description: "Files behind URLs." },
+          { description: "Files to download from URLs." },
           {
             required: {
               urls: set({ description: "URLs of the files." }, url({ description: "URL." }), {
@@ -171,7 +172,7 @@ export const ingest = mapList(
 );
 
 const crawlLimits = object(
-  { description: "A crawl ends at the first of these.", absent: "10,000 pages, 10 GiB, 24 hours." },
+  { description: "A crawl ends when it reaches any of these limits.", absent: "10,000 pages, 10 GiB, 24 hours." },
   {
     optional: {
       pages: integer({ description: "Pages fetched." }, { minimum: 1, maximum: 100_000_000 }),
@@ -182,11 +183,11 @@ const crawlLimits = object(
 );
 
 const politeness = object(
-  { description: "How gently hosts are treated.", absent: "1s, one at a time." },
+  { description: "Rate limits per host.", absent: "A delay of 1s, one request at a time." },
   {
     optional: {
       delay: duration({ description: "Pause between two requests to a host." }),
-      perHost: integer({ description: "Requests at once to a host." }, { minimum: 1, maximum: 16 }),
+      perHost: integer({ description: "Concurrent requests to a host." }, { minimum: 1, maximum: 16 }),
     },
   },
 );
@@ -195,7 +196,7 @@ const hostLimits = object(
   { description: "Nothing more is fetched from a host that reached one of these.", absent: "None." },
   {
     optional: {
-      pages: integer({ description: "Pages of a host." }, { minimum: 1, maximum: 100_000_000 }),
+      pages: integer({ description: "Pages fetched from a host." }, { minimum: 1, maximum: 100_000_000 }),
       bytes: quantity({ description: "Bytes received from a host." }),
     },
   },
@@ -204,7 +205,7 @@ const hostLimits = object(
 const excludedUrls = set(
   {
     description:
-      "Regular expressions (RE2). URLs in which one of them is found are not fetched. One that is none is refused by the condition Accepted.",
+      "Regular expressions (RE2). Matching URLs are not fetched. The Accepted condition reports invalid expressions.",
     absent: "None.",
   },
   string({ description: "Regular expression, such as `[.]zip$`." }, { minLength: 1, maxLength: 512 }),
@@ -220,7 +221,7 @@ const step = object(
       cel({
         id: "crawl-one-step",
         rule: "[has(self.click), has(self.type), has(self.wait)].exists_one(one, one) && has(self.type) == has(self.into)",
-        message: "crawl[].steps[].do[] takes one step each: set click, or type with into, or wait",
+        message: "each item of crawl[].steps[].do must have one action: set click, or type with into, or wait",
         reason: "FieldValueInvalid",
       }),
     ],
@@ -237,15 +238,15 @@ const step = object(
 
 const steps = atomicList(
   {
-    description: "What to do in pages that the browser opened. Elements that a page lacks are skipped.",
-    absent: "What is done in every page.",
+    description: "Actions to perform in pages that the browser opens. Steps whose element is missing are skipped.",
+    absent: "Only the default behaviour for all pages.",
   },
   object(
     { description: "Steps for some pages." },
     {
       required: {
-        url: string({ description: "Pages whose URL begins like this." }, { minLength: 1, maxLength: 2048 }),
-        do: atomicList({ description: "Steps, one after another." }, step, { minItems: 1, maxItems: 50 }),
+        url: string({ description: "URL prefix of the pages." }, { minLength: 1, maxLength: 2048 }),
+        do: atomicList({ description: "Steps, in order." }, step, { minItems: 1, maxItems: 50 }),
       },
     },
   ),
@@ -253,14 +254,14 @@ const steps = atomicList(
 );
 
 export const crawl = mapList(
-  { description: "Crawls that the node runs. Where `capabilities` is set, it has to name `crawl`.", absent: "None." },
+  { description: "Crawls that the node runs. If `capabilities` is set, it must include `crawl`.", absent: "None." },
   "name",
   object(
     { description: "One crawl." },
     {
       required: {
         name: labelName({ description: "Name of the crawl." }),
-        seeds: set({ description: "URLs to begin with." }, url({ description: "URL." }), {
+        seeds: set({ description: "Seed URLs." }, url({ description: "URL." }), {
           minItems: 1,
           maxItems: 1000,
         }),
@@ -270,12 +271,15 @@ export const crawl = mapList(
         scope: enumOf(
           {
             description:
-              "Which links are followed: none, those below the folder of a seed, on its host, or on its registered domain. What belongs to a page, such as pictures, is fetched from anywhere.",
+              "Which links are followed: none, those below the folder of a seed, on its host, or on its registered domain. Embedded resources, such as images, are fetched from any host.",
             absent: "`Prefix`.",
           },
           ["Page", "Prefix", "Host", "Domain"],
         ),
-        depth: integer({ description: "Links away from a seed.", absent: "No limit." }, { minimum: 0, maximum: 1000 }),
+        depth: integer(
+          { description: "Maximum number of links followed from a seed.", absent: "No limit." },
+          { minimum: 0, maximum: 1000 },
+        ),
         limits: crawlLimits,
         hostLimits,
         politeness,
@@ -286,7 +290,7 @@ export const crawl = mapList(
             absent: "None: it is obeyed everywhere.",
           },
           string(
-            { description: "`example.org`, `*.example.org` with all names below it, or `*` for all hosts." },
+            { description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts." },
             { minLength: 1, maxLength: 260 },
           ),
           { maxItems: 1000 },
@@ -307,14 +311,14 @@ export const crawl = mapList(
         ),
         userAgent: string(
           {
-            description: "What the crawler calls itself. robots.txt is then obeyed for the first word of it.",
+            description: "User agent of the crawler. Its first word selects the rules in robots.txt.",
             absent: "`archive-node/1.0 (web archive)`.",
           },
           { pattern: "^[ -~]{1,500}$", maxLength: 500 },
         ),
         contact: string(
           {
-            description: "URL or e-mail address for the owners of sites. It is added to the user agent.",
+            description: "URL or e-mail address for site owners. It is added to the user agent.",
             absent: "None.",
           },
           { pattern: "^[!-~]{1,200}$", maxLength: 200 },
@@ -326,20 +330,20 @@ export const crawl = mapList(
         }),
         browser: boolean({
           description:
-            "Open pages in Chromium, for sites that scripts build. It runs in a pod of its own: see `browser`.",
+            "Open pages in Chromium, for sites that are rendered by JavaScript. Chromium runs in a separate pod: see `browser`.",
           absent: "Scripts are not run.",
         }),
         steps,
         session: labelName({
           description:
             "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it.",
-          absent: "Nobody is logged in.",
+          absent: "The crawl is not logged in.",
         }),
         share: enumOf(
           {
             description:
-              "`Federation`: trusted peers that have the same crawl take a part of its sites each. It is the same when collection, seeds, scope, depth and schedule are.",
-            absent: "`Local`: the node crawls all of them.",
+              "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth and schedule.",
+            absent: "`Local`: the node crawls all sites.",
           },
           ["Local", "Federation"],
         ),

@@ -6,13 +6,13 @@ import { cel, enumOf, integer, mapList, object, string } from "../schema/structu
 const mtls = object(
   {
     description:
-      "A port of its own (8445) where peers show their certificate when they connect, so that their calls need no session and no signature. Peers that do not reach it go on as without it.",
-    absent: "There is none.",
+      "A separate port (8445) on which peers authenticate with a client certificate, so that their requests need no session or signature. Peers that cannot reach it use the federation port.",
+    absent: "The port is closed.",
     cel: [
       cel({
         id: "endpoint-mtls-advertised-enabled",
         rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')",
-        message: "endpoint.mtls.advertised leads to a closed port: set endpoint.mtls.mode to Enabled, or remove it",
+        message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it",
         fieldPath: ".advertised",
         reason: "FieldValueInvalid",
       }),
@@ -26,8 +26,8 @@ const mtls = object(
       ]),
       advertised: address({
         description:
-          "URL of this port that peers are told; https. What is in between must pass TLS on to the node. Peers call ports other than 443, 8443 and 8445 only where their NetworkPolicy allows it.",
-        absent: "The host of `endpoint.advertised`, or what that stands for, with port 8445.",
+          "The https URL of this port that is advertised to peers. Proxies in front of it must use TLS passthrough. Peers connect to ports other than 443, 8443 and 8445 only if their NetworkPolicy allows it.",
+        absent: "The host of `endpoint.advertised`, or of its default, with port 8445.",
         cel: peerAddressRules("endpoint-mtls-advertised", "endpoint.mtls.advertised"),
       }),
     },
@@ -43,7 +43,7 @@ export const endpoint = object(
         id: "endpoint-mtls-own-address",
         rule: "!has(self.advertised) || !has(self.mtls) || !has(self.mtls.advertised) || self.mtls.advertised != self.advertised",
         message:
-          "endpoint.mtls.advertised must lead to port 8445 of the node, and endpoint.advertised to 8443: write two addresses",
+          "endpoint.mtls.advertised must point to port 8445 of the node, and endpoint.advertised to 8443: use two different addresses",
         fieldPath: ".mtls.advertised",
         reason: "FieldValueInvalid",
       }),
@@ -52,7 +52,7 @@ export const endpoint = object(
   {
     optional: {
       advertised: address({
-        description: "URL that peers are told; https.",
+        description: "The https URL that is advertised to peers.",
         absent: "The address of its load balancer, if it has one, else the Service's name in the cluster.",
         cel: peerAddressRules("endpoint-advertised", "endpoint.advertised"),
       }),
@@ -60,8 +60,8 @@ export const endpoint = object(
       termination: enumOf(
         {
           description:
-            "Where TLS of the federation port ends for peers. `Proxy`: at an Ingress or load balancer that shows the certificate of `spec.tls`, connects to port 8443 by TLS again, leaves `Host` as it is and adds `X-Forwarded-For`, which counts only with a Service of type ClusterIP, since others let clients past the proxy. A change restarts the pods.",
-          absent: "`Node`: what is in between passes TLS on.",
+            "Where TLS connections of peers are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods.",
+          absent: "`Node`: proxies use TLS passthrough.",
         },
         ["Node", "Proxy"],
       ),
@@ -72,19 +72,19 @@ export const endpoint = object(
             type: enumOf(
               {
                 description:
-                  "Its type. A change from `ClusterIP` to another type, or back, restarts the pods: they read at their start whether all clients come through a proxy.",
+                  "Its type. A change from `ClusterIP` to another type, or back, restarts the pods: they read at startup whether all clients come through a proxy.",
                 absent: "`ClusterIP`.",
               },
               ["ClusterIP", "NodePort", "LoadBalancer"],
             ),
-            annotations: annotationMap({ description: "Its annotations, as load balancers want them." }),
+            annotations: annotationMap({ description: "Its annotations, for example to configure a load balancer." }),
           },
         },
       ),
       archivedSites: object(
         {
           description:
-            "Names for archived sites, which browsers see on a host of its own each. A change restarts the pods.",
+            "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods.",
           absent: "Readers see pages with rewritten addresses, except through `kubectl port-forward`.",
         },
         {
@@ -92,14 +92,14 @@ export const endpoint = object(
             url: string(
               {
                 description:
-                  "`https://*.DOMAIN`. An Ingress or Gateway with a certificate for all these names leads to port 8080 and leaves `Host` as it is.",
+                  "`https://*.DOMAIN`. An Ingress or Gateway with a wildcard certificate must route these names to port 8080 and preserve `Host`.",
               },
               { maxLength: 260, pattern: "^https://\\*\\.[a-z0-9-]+(\\.[a-z0-9-]+)*(:[0-9]{1,5})?$" },
             ),
             archive: string(
               {
                 description:
-                  "Where readers find the pages of the archive itself: `https://HOST`. Its registered domain must be another one, or archived scripts could set cookies for the archive.",
+                  "URL of the archive's own pages: `https://HOST`. It must have a different registered domain, or archived scripts could set cookies for the archive.",
               },
               { maxLength: 260, pattern: "^https://[^/?#@\\s]+$" },
             ),
@@ -109,7 +109,7 @@ export const endpoint = object(
       gateway: object(
         {
           description:
-            "Routes of the Gateway API, for the host of `endpoint.advertised`: a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough, and an HTTPRoute to `web`, also for the names in `endpoint.archivedSites`. Made where the cluster has these kinds (Gateway API 1.5) and `endpoint.advertised` names a host.",
+            "Routes of the Gateway API, for the host of `endpoint.advertised`: a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough, and an HTTPRoute to `web`, also for the names in `endpoint.archivedSites`. They are created if the cluster has these kinds (Gateway API 1.5) and `endpoint.advertised` names a host.",
         },
         {
           required: {
@@ -122,15 +122,15 @@ export const endpoint = object(
                   required: { name: objectName({ description: "Gateway." }) },
                   optional: {
                     namespace: labelName({
-                      description: "Where the Gateway is. Its listeners must allow routes from this namespace.",
+                      description: "Namespace of the Gateway. Its listeners must allow routes from this namespace.",
                       absent: "This namespace.",
                     }),
                     sectionName: labelName({
-                      description: "Listener of it. Only one of the two routes fits one listener.",
+                      description: "Listener of the Gateway. A listener matches only one of the two routes.",
                       absent: "All listeners.",
                     }),
                     port: integer(
-                      { description: "Port of it.", absent: "All ports." },
+                      { description: "Port of the Gateway.", absent: "All ports." },
                       { minimum: 1, maximum: 65_535 },
                     ),
                   },

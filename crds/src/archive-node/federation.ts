@@ -5,20 +5,20 @@ import { cel, enumOf, integer, mapList, object, set, string } from "../schema/st
 
 export const identity = object(
   {
-    description: "The key that the node is known by.",
-    absent: "The operator makes one and keeps it.",
+    description: "The key that identifies the node.",
+    absent: "The operator generates and stores one.",
   },
   {
     optional: {
       secretRef: reference({
         description: "Secret with `identity.key` (Ed25519, PKCS#8 PEM). Whether it is set is fixed at creation.",
-        absent: "The operator makes the key in Secret `<name>-identity`.",
+        absent: "The operator generates the key in Secret `<name>-identity`.",
       }),
       rotation: string(
         {
           description:
-            "Any text. When it changes, the node moves to a new identity key, which the old one signs for; peers that trust the old node id trust the new one. Without effect on a key from `secretRef`.",
-          absent: "The key stays.",
+            "Any text. A change rotates the identity key. The old key signs the new one, so peers that trust the old node id also trust the new one. Has no effect on a key from `secretRef`.",
+          absent: "The key is not rotated.",
         },
         { maxLength: 64 },
       ),
@@ -35,7 +35,7 @@ export const tls = object(
       cel({
         id: "tls-one-source",
         rule: "!(has(self.secretRef) && has(self.certManager))",
-        message: "tls takes one source: remove tls.secretRef or tls.certManager",
+        message: "tls must have only one source: remove tls.secretRef or tls.certManager",
         reason: "FieldValueInvalid",
       }),
     ],
@@ -43,8 +43,7 @@ export const tls = object(
   {
     optional: {
       secretRef: reference({
-        description:
-          "Secret of type kubernetes.io/tls. Pods serve what it holds, and what it is changed to, without a restart.",
+        description: "Secret of type kubernetes.io/tls. Pods pick up changes to it without a restart.",
       }),
       certManager: object(
         {
@@ -60,8 +59,7 @@ export const tls = object(
                 optional: {
                   kind: string(
                     {
-                      description:
-                        "Its kind: `Issuer`, `ClusterIssuer`, or one that an external issuer of `group` brings.",
+                      description: "Its kind: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in `group`.",
                       absent: "`Issuer`.",
                     },
                     { maxLength: 63, pattern: "^[A-Z][A-Za-z0-9]*$" },
@@ -82,7 +80,7 @@ const caBundle = object(
   {
     required: { name: objectName({ description: "Secret or ConfigMap, in this namespace." }) },
     optional: {
-      kind: enumOf({ description: "What it is.", absent: "`Secret`." }, ["Secret", "ConfigMap"]),
+      kind: enumOf({ description: "Kind of the object.", absent: "`Secret`." }, ["Secret", "ConfigMap"]),
       key: dataKey({
         description:
           "Key inside it, with PEM certificates or a SPIFFE bundle, as cert-manager, trust-manager and SPIRE write them. SPIRE's own default is `bundle.crt`.",
@@ -93,17 +91,21 @@ const caBundle = object(
 );
 
 export const trust = object(
-  { description: "Who may peer.", absent: "`Private` with `KeyOrCA`: nobody, until a FederationPeer is approved." },
+  {
+    description: "Which peers are trusted.",
+    absent: "`Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved.",
+  },
   {
     optional: {
       mode: enumOf(
         {
-          description: "`Public`: anyone who proves a key, under the lowest quotas. `Private`: only those named.",
+          description:
+            "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers.",
           absent: "`Private`.",
         },
         ["Public", "Private"],
       ),
-      require: enumOf({ description: "What a peer must show in Private mode.", absent: "`KeyOrCA`." }, [
+      require: enumOf({ description: "What a peer must present in Private mode.", absent: "`KeyOrCA`." }, [
         "Key",
         "CA",
         "KeyOrCA",
@@ -123,12 +125,13 @@ export const trust = object(
       ),
       caBundleRefs: mapList({ description: "CAs whose certificates are accepted." }, "name", caBundle, { maxItems: 8 }),
       revocation: object(
-        { description: "How fast a removed peer is shut out." },
+        { description: "How quickly a removed peer loses access." },
         {
           optional: {
             push: enumOf(
               {
-                description: "`Auto` also sends the document to each pod; `Disabled` waits for the volume.",
+                description:
+                  "`Auto` also pushes the trust document to each pod; `Disabled` waits until the kubelet updates the mounted Secret.",
                 absent: "`Auto`.",
               },
               ["Auto", "Disabled"],
@@ -138,7 +141,7 @@ export const trust = object(
       ),
       grace: duration({
         description:
-          "How long a pin that was replaced in a FederationPeer stays valid beside the new one, so that the peer can change its key in that time; `0s` ends it at once.",
+          "How long a pin that was replaced in a FederationPeer stays valid alongside the new one, so that the peer can change its key in that time; `0s` ends it at once.",
         absent: "`24h`.",
       }),
     },
@@ -147,7 +150,7 @@ export const trust = object(
 
 export const discovery = object(
   {
-    description: "What happens with peers learnt by gossip.",
+    description: "How peers that are discovered by gossip are handled.",
     absent: "`Disabled`.",
     cel: [
       cel({
@@ -164,29 +167,34 @@ export const discovery = object(
       mode: enumOf(
         {
           description:
-            "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` makes Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that show a certificate of a CA in `trust.caBundleRefs`.",
+            "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`.",
           absent: "`Disabled`.",
         },
         ["Disabled", "Observe", "Propose", "AutoAdmit"],
       ),
       seeds: set(
-        { description: "Addresses to ask first.", absent: "The approved peers." },
+        { description: "Addresses to contact first.", absent: "The approved peers." },
         address({ description: "https URL.", cel: peerAddressRules("discovery-seed", "discovery.seeds[]") }),
         { maxItems: 16 },
       ),
-      maxPeers: integer({ description: "Discovered peers kept.", absent: "200." }, { minimum: 1, maximum: 2000 }),
+      maxPeers: integer(
+        { description: "Maximum number of discovered peers.", absent: "200." },
+        { minimum: 1, maximum: 2000 },
+      ),
       ttl: duration({
-        description: "A discovered peer that nobody vouches for is forgotten after this; at least `1h`.",
+        description: "A discovered peer that no node reports any more is removed after this time; at least `1h`.",
         absent: "`72h`.",
         cel: [durationRangeRule("discovery-ttl-minimum", "discovery.ttl", { min: "1h" })],
       }),
       admitSelector: labelSelector({
         description:
-          "Labels of the discovered FederationPeers that `AutoAdmit` may approve; `{}` matches all. They are let in for as long as they show such a certificate, and for as long as this rule covers them. What a person decides in `admission` always counts more.",
+          "Labels of the discovered FederationPeers that `AutoAdmit` may approve; `{}` matches all. The approval lasts while they present such a certificate and this rule matches them. A user's decision in `admission` always takes precedence.",
         absent: "None.",
         cel: [selectorRule("admit-selector-expressions", "discovery.admitSelector")],
       }),
-      deny: set({ description: "Node ids never admitted." }, nodeID({ description: "Node id." }), { maxItems: 256 }),
+      deny: set({ description: "Node ids that are never admitted." }, nodeID({ description: "Node id." }), {
+        maxItems: 256,
+      }),
     },
   },
 );
@@ -197,19 +205,22 @@ export const search = object(
     optional: {
       maxPeers: integer(
         {
-          description: "Peers asked per query, of those that may have something to answer.",
-          absent: "16, and further trusted ones that answer, up to 64.",
+          description: "Maximum number of peers per query, among those that may have results.",
+          absent: "16, plus further trusted peers that respond, up to 64.",
         },
         { minimum: 1, maximum: 64 },
       ),
-      maxConcurrent: integer({ description: "Queries at once per pod.", absent: "64." }, { minimum: 1, maximum: 4096 }),
+      maxConcurrent: integer(
+        { description: "Concurrent queries per pod.", absent: "64." },
+        { minimum: 1, maximum: 4096 },
+      ),
       timeout: duration({
-        description: "Time after which an answer is given with what is there, `50ms` to `10s`.",
+        description: "Time after which partial results are returned, `50ms` to `10s`.",
         absent: "`2s`.",
       }),
       cacheTtl: duration({
-        description: "How long a complete answer is given again to the same question.",
-        absent: "Answers are not kept.",
+        description: "How long complete results are cached.",
+        absent: "Results are not cached.",
       }),
     },
   },

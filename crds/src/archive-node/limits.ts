@@ -14,10 +14,10 @@ function speed(work: string, description: string) {
           absent: "No limit.",
         }),
         windows: windowList(
-          { description: "When another limit holds, in `limits.timeZone`.", absent: "Never." },
+          { description: "Time windows with a different limit, in `limits.timeZone`.", absent: "Never." },
           bandwidth(`${work}-window-bandwidth-whole`, `${path}.windows[].bandwidth`, {
-            description: "Bytes per second and pod while it is open; of several open windows the lowest counts.",
-            absent: "As outside.",
+            description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies.",
+            absent: "The limit outside of the windows.",
           }),
         ),
       },
@@ -26,7 +26,10 @@ function speed(work: string, description: string) {
 }
 
 export const limits = object(
-  { description: "How fast files go to and from peers. A change applies at once, also to running transfers." },
+  {
+    description:
+      "Bandwidth limits for transfers to and from peers. A change applies immediately, also to running transfers.",
+  },
   {
     optional: {
       timeZone: string(
@@ -41,10 +44,10 @@ export const limits = object(
         "replication",
         "Files that are copied here from peers, by all SyncPolicies and `restoreFrom.peerRef` together. Each policy can have a lower limit.",
       ),
-      repair: speed("repair", "What is fetched from peers to mend files that were damaged on the volume."),
+      repair: speed("repair", "Downloads from peers that repair damaged files on the volume."),
       serve: speed(
         "serve",
-        "Files that peers copy from here, all peers together. Readers of the archive are not slowed.",
+        "Files that peers copy from here, all peers together. Does not apply to users of the archive.",
       ),
     },
   },

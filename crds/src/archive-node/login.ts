@@ -6,11 +6,11 @@ const roleRule = object(
   { description: "A role, and who gets it." },
   {
     required: {
-      role: enumOf({ description: "What these people may do." }, ["reader", "contributor", "administrator"]),
+      role: enumOf({ description: "The role to grant." }, ["reader", "contributor", "administrator"]),
     },
     optional: {
       group: string(
-        { description: "Group as the provider names it.", absent: "Everybody who has an account there." },
+        { description: "Name of a group at the provider.", absent: "All users of the provider." },
         { minLength: 1, maxLength: 256 },
       ),
       collection: string(
@@ -24,7 +24,7 @@ const roleRule = object(
 export const login = object(
   {
     description: "Logins with accounts of an OpenID Connect provider.",
-    absent: "People log in with access tokens.",
+    absent: "Users log in with access tokens.",
   },
   {
     required: {
@@ -32,8 +32,8 @@ export const login = object(
         { description: "Issuer URL of the provider." },
         { minLength: 10, maxLength: 2048, pattern: "^https://[^\\s]+$" },
       ),
-      clientID: string({ description: "Id that the provider gave to this archive." }, { minLength: 1, maxLength: 256 }),
-      roles: atomicList({ description: "Who gets which role. Whoever gets none cannot log in." }, roleRule, {
+      clientID: string({ description: "Client id of this archive at the provider." }, { minLength: 1, maxLength: 256 }),
+      roles: atomicList({ description: "Role assignments. Users without a role cannot log in." }, roleRule, {
         minItems: 1,
         maxItems: 256,
       }),
@@ -41,19 +41,19 @@ export const login = object(
     optional: {
       secretRef: reference({
         description:
-          "Secret with `client-secret`, and maybe `ca.crt` where no public authority vouches for the provider. Read at the first login.",
-        absent: "The provider takes the archive for a public client.",
+          "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. Read at the first login.",
+        absent: "The archive is a public client.",
       }),
       label: string(
-        { description: "What the login page calls the provider.", absent: "Its host." },
+        { description: "Name of the provider on the login page.", absent: "Its host." },
         { minLength: 1, maxLength: 64 },
       ),
       scope: string(
-        { description: "What the provider is asked for.", absent: "`openid profile email`." },
+        { description: "Scopes to request.", absent: "`openid profile email`." },
         { maxLength: 512, pattern: "^openid( .*)?$" },
       ),
       groupsClaim: string(
-        { description: "Claim that names the groups of a person.", absent: "`groups`." },
+        { description: "Claim that lists a user's groups.", absent: "`groups`." },
         { minLength: 1, maxLength: 128 },
       ),
     },

@@ -15,7 +15,7 @@ const policyPeer = object(
         {
           required: { cidr: string({ description: "Range." }, { minLength: 1, maxLength: 64 }) },
           optional: {
-            except: set({ description: "Ranges left out." }, string({ description: "Range." }, { maxLength: 64 }), {
+            except: set({ description: "Excluded ranges." }, string({ description: "Range." }, { maxLength: 64 }), {
               maxItems: 16,
             }),
           },
@@ -42,13 +42,13 @@ const portsOf = (description: string) => atomicList({ description }, policyPort,
 export const networkPolicy = object(
   {
     description:
-      "The pods' NetworkPolicy. Managed lets in ports 8443, 8080, 8081 and 9090 from anywhere, so 8445 when `endpoint.mtls` opens it, and 8444 from the operator; lets out DNS, the declared engines, 80, 443, 8443, 8445 and the ports of named peers. Where the spec names a server by `SERVICE.NAMESPACE.svc`, all pods of that namespace may be called.",
+      "The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed.",
   },
   {
     optional: {
-      mode: enumOf({ description: "Whether the operator makes one.", absent: "`Managed`." }, ["Managed", "Disabled"]),
+      mode: enumOf({ description: "Whether the operator creates one.", absent: "`Managed`." }, ["Managed", "Disabled"]),
       extraIngress: atomicList(
-        { description: "Further rules." },
+        { description: "Additional rules." },
         object(
           { description: "One rule." },
           { optional: { from: peersOf("Sources; none means all."), ports: portsOf("Ports; none means all.") } },
@@ -56,7 +56,7 @@ export const networkPolicy = object(
         { maxItems: 8 },
       ),
       extraEgress: atomicList(
-        { description: "Further rules." },
+        { description: "Additional rules." },
         object(
           { description: "One rule." },
           { optional: { to: peersOf("Destinations; none means all."), ports: portsOf("Ports; none means all.") } },
@@ -74,14 +74,14 @@ export const monitoring = object(
   { description: "Scraping by the Prometheus operator." },
   {
     optional: {
-      mode: enumOf({ description: "`Auto` makes a ServiceMonitor when that kind is installed.", absent: "`Auto`." }, [
+      mode: enumOf({ description: "`Auto` creates a ServiceMonitor when that kind is installed.", absent: "`Auto`." }, [
         "Auto",
         "Disabled",
       ]),
       interval: duration({ description: "How often to scrape.", absent: "Prometheus decides." }),
       labels: labels({
         description:
-          "Labels of the ServiceMonitor, beside those that the operator gives all of them. A Prometheus may select ServiceMonitors by label, as that of kube-prometheus-stack does.",
+          "Labels of the ServiceMonitor, in addition to those that the operator sets. Prometheus may select ServiceMonitors by label, as it does in kube-prometheus-stack.",
         absent: "Only those of the operator.",
         cel: [notOursRule("monitoring-labels-not-ours", "monitoring.labels", OUR_LABELS)],
       }),

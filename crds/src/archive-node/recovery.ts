@@ -40,7 +40,7 @@ export const failover = object(
       mode: enumOf(
         {
           description:
-            "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary went away. `Manual`: never.",
+            "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary became unavailable. `Manual`: never.",
           absent: "`Automatic`.",
         },
         ["Automatic", "Manual"],
@@ -97,7 +97,7 @@ export const backupResults = {
 };
 
 export const primary = object(
-  { description: "The pod that takes files. Present with read replicas, and after a promotion." },
+  { description: "The primary: the pod that accepts writes. Present with read replicas, and after a promotion." },
   {
     required: {
       pod: objectName({ description: "Its name." }),

@@ -21,23 +21,23 @@ const CONDITION_TYPES = Object.keys(ARCHIVE_NODE_CONDITIONS) as ArchiveNodeCondi
 const release = (description: string) => string({ description }, { maxLength: 64 });
 
 const effective = object(
-  { description: "Values in force, also where the spec leaves them open." },
+  { description: "Effective values, including defaults." },
   {
     optional: {
       version: release("Release of the node program."),
       image: string({ description: "Image as the pods run it." }, { maxLength: 1024 }),
-      replicas: count({ description: "Pods wanted." }),
+      replicas: count({ description: "Desired number of pods." }),
       updateStrategy: enumOf({ description: "How pods are replaced." }, ["RollingUpdate", "OnDelete"]),
     },
   },
 );
 
 const version = object(
-  { description: "Progress of a roll-out." },
+  { description: "Progress of a rollout." },
   {
     optional: {
       current: release("Release, tag or short digest that every pod ran last."),
-      target: release("What is being rolled out, in the same words."),
+      target: release("Release, tag or short digest that is being rolled out."),
       updatedReplicas: count({ description: "Pods that run the target." }),
     },
   },
@@ -47,7 +47,7 @@ const certificate = object(
   { description: "The federation port's certificate as served now." },
   {
     optional: {
-      notAfter: time({ description: "When it ends." }),
+      notAfter: time({ description: "When it expires." }),
       renewAfter: time({ description: "When the operator renews it." }),
       serial: string({ description: "Serial number, hexadecimal." }, { maxLength: 64 }),
     },
@@ -55,13 +55,13 @@ const certificate = object(
 );
 
 const trust = object(
-  { description: "The trust document: who may peer." },
+  { description: "The trust document: which peers are trusted." },
   {
     optional: {
       sequence: sequence({ description: "Sequence of the current document." }),
       observedSequence: sequence({ description: "Lowest sequence that any pod enforces." }),
       entries: count({ description: "Peers in it." }),
-      lastPropagatedTime: time({ description: "When every pod had taken the current document." }),
+      lastPropagatedTime: time({ description: "When every pod had loaded the current document." }),
     },
   },
 );
@@ -78,8 +78,8 @@ const federation = object(
           optional: {
             total: count({ description: "All of them." }),
             ready: count({ description: "Trusted and reachable." }),
-            blocked: count({ description: "Blocked by a person." }),
-            discovered: count({ description: "Learnt by gossip." }),
+            blocked: count({ description: "Blocked by a user." }),
+            discovered: count({ description: "Discovered by gossip." }),
           },
         },
       ),
@@ -91,7 +91,7 @@ const storage = object(
   { description: "Volumes of the pods." },
   {
     optional: {
-      requested: quantity({ description: "Size asked for." }),
+      requested: quantity({ description: "Requested size." }),
       capacity: quantity({ description: "Smallest capacity of any volume." }),
       resizing: boolean({ description: "Whether a volume is growing." }),
     },
@@ -103,7 +103,7 @@ const backup = object(
   {
     optional: {
       lastSuccessTime: time({ description: "When the last backup that succeeded began." }),
-      lastResult: enumOf({ description: "How the last one ended." }, ["Succeeded", "Failed"]),
+      lastResult: enumOf({ description: "Result of the last backup." }, ["Succeeded", "Failed"]),
       ...backupResults,
     },
   },
@@ -121,7 +121,7 @@ export const ArchiveNodeStatusSchema = object(
       version,
       nodeID: nodeID({ description: "The identity that peers know: SHA-256 of the identity key." }),
       endpoints: mapList(
-        { description: "Where the node answers." },
+        { description: "The node's endpoints." },
         "name",
         object(
           { description: "One address." },
@@ -129,7 +129,7 @@ export const ArchiveNodeStatusSchema = object(
             required: {
               name: objectName({
                 description:
-                  "What is there: `federation`, `web`, `replay`, `mtls` when `spec.endpoint.mtls` opens it; `advertised` for whoever is outside the cluster.",
+                  "Name of the endpoint: `federation`, `web`, `replay`, `mtls` when `spec.endpoint.mtls` opens it; `advertised` for clients outside the cluster.",
               }),
               url: address({ description: "URL." }),
             },

@@ -1,8 +1,7 @@
 /** Spec of an ArchiveNode, part 1: where WARC files, captures and full text are kept. */
 import { cron, dataKey, duration, objectName, quantity, reference, url } from "../schema/formats.ts";
 import { cronRule } from "../schema/meaning.ts";
-import { cel, enumOf, integer, object, set, string } from "../schema/structure.ts";
-import { openSearchFields } from "./opensearch.ts";
+import { boolean, cel, enumOf, integer, object, set, string } from "../schema/structure.ts";
 import { backupName, requestName, restore } from "./recovery.ts";
 
 /** Bucket of an S3 service, also used by `ingest`. */
@@ -28,7 +27,7 @@ export function bucketFields(whose: string) {
       ),
       credentialsRef: reference({
         description:
-          "Secret with `access-key-id` and `secret-access-key`, and maybe `session-token`, and `ca.crt` where no public authority vouches for the service. A change of it needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used.",
+          "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used.",
         absent: "The role of `podTemplate.webIdentity`; without a role, requests are not signed.",
       }),
     },
@@ -46,18 +45,18 @@ export const storage = object(
       autoGrow: object(
         {
           description:
-            "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` stays as you wrote it; `status.storage.capacity` has the size that was reached.",
+            "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size.",
           absent: "Volumes grow only when `size` is raised.",
         },
         { required: { limit: quantity({ description: "Largest size to grow to." }) } },
       ),
       className: objectName({
-        description: "StorageClass of the volumes. Immutable once set; volumes that exist keep the class they have.",
+        description: "StorageClass of the volumes. Immutable once set; existing volumes keep their class.",
         absent: "The cluster's default class.",
       }),
       accessMode: enumOf(
         {
-          description: "Access mode of the volumes. Immutable once set; volumes that exist keep the one they have.",
+          description: "Access mode of the volumes. Immutable once set; existing volumes keep their access mode.",
           absent: "`ReadWriteOnce`.",
         },
         ["ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany"],
@@ -65,19 +64,36 @@ export const storage = object(
       retention: enumOf(
         {
           description:
-            "What happens to volumes and identity when the ArchiveNode is deleted; what it says last counts. The operator carries `Delete` out, so they stay when no operator sees the deletion.",
-          absent: "`Retain`: an ArchiveNode of the same name takes both up again.",
+            "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time.",
+          absent: "`Retain`: an ArchiveNode of the same name reuses both.",
         },
         ["Retain", "Delete"],
       ),
       objectStore: object(
         {
           description:
-            "Bucket of an S3 service that holds the WARC files. The volume then keeps the indexes, new files, and those that were read lately: the others leave it when less than a fifth is free. It can be set later, but not removed, and `bucket` and `prefix` cannot change. The access key needs the rights to list, read, write and delete.",
+            "Bucket of an S3 service that holds the WARC files. The volume then keeps the indexes, new files, and recently read files; other files are evicted when less than a fifth is free. It can be set later, but not removed, and `bucket` and `prefix` cannot change. The access key needs permission to list, read, write and delete.",
           absent: "WARC files on the pod's volume.",
         },
         bucketFields("the WARC files"),
       ),
+    },
+  },
+);
+
+export const readers = object(
+  {
+    description:
+      "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect.",
+    absent: "Cache volumes of `storage.size`.",
+  },
+  {
+    optional: {
+      cacheSize: quantity({
+        description:
+          "Size of each reader's volume, of the class `storage.className`; less than `512Mi` counts as `512Mi`. Four fifths of it hold the indexes and recently read files. A larger size expands existing volumes, a smaller one applies to new volumes.",
+        absent: "`storage.size`.",
+      }),
     },
   },
 );
@@ -89,6 +105,35 @@ const caRef = object(
     optional: { key: dataKey({ description: "Key inside it.", absent: "`ca.crt`." }) },
   },
 );
+
+/** The fields of `spec.index.openSearch` that control the migration. */
+const openSearchFields = {
+  enabled: boolean({
+    description:
+      "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index.",
+    absent: "`false`: objects that named a cluster before this field existed do not migrate by themselves.",
+  }),
+  embeddedIndex: enumOf(
+    {
+      description:
+        "`Keep`: the index on each volume stays up to date, for failures of OpenSearch and for a rollback. `Delete`: it is deleted once OpenSearch serves searches. Setting `Keep` again rebuilds it.",
+      absent: "`Keep`.",
+    },
+    ["Keep", "Delete"],
+  ),
+  indexName: string(
+    {
+      description:
+        "Name for this archive, unique in the OpenSearch cluster. The archive uses only indexes and aliases named `INDEXNAME.*`. A change fills a new index.",
+      absent: "`archive_NAMESPACE_NAME`.",
+    },
+    { maxLength: 200, pattern: "^[a-z0-9][-_a-z0-9]*$" },
+  ),
+  shards: integer(
+    { description: "Primary shards. Applies when the index is created.", absent: "1." },
+    { minimum: 1, maximum: 1024 },
+  ),
+};
 
 export const index = object(
   {
@@ -119,7 +164,7 @@ export const index = object(
 
 export const coordination = object(
   {
-    description: "What several pods of one node need to agree on, and what should outlive a restart.",
+    description: "Where state is kept that the pods of a node share, or that should survive a restart.",
     absent: "The memory of the pod.",
   },
   {
@@ -127,14 +172,14 @@ export const coordination = object(
       redis: object(
         {
           description:
-            "Redis that remembers which signed requests of peers were used, and keeps answers of searches for `search.cacheTtl`. While it cannot be used, signed requests are refused with 503 and no answers are kept; the archive goes on. Its user needs `+get +set ~archivestream:*`, and `+incr` to share rate limits between pods, and its `maxmemory-policy` must be `noeviction`, or used requests could be used again.",
+            "Redis for replay protection of signed peer requests, and for caching search results for `search.cacheTtl`. While it is unavailable, signed requests are refused with 503 and results are not cached; everything else keeps working. Its user needs `+get +set ~archivestream:*`, and `+incr` to share rate limits between pods. Its `maxmemory-policy` must be `noeviction`, or requests could be replayed.",
         },
         {
           required: {
             urlRef: object(
               {
                 description:
-                  "Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change of it reaches the pods without a restart.",
+                  "Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.",
                 atomic: true,
               },
               {
@@ -158,7 +203,7 @@ export const backup = object(
       cel({
         id: "backup-schedule-needs-destination",
         rule: "!has(self.schedule) || has(self.destinationRef)",
-        message: "backup.schedule needs somewhere to write to: set backup.destinationRef too",
+        message: "backup.schedule needs a destination: set backup.destinationRef too",
         fieldPath: ".destinationRef",
         reason: "FieldValueRequired",
       }),
@@ -175,23 +220,23 @@ export const backup = object(
     optional: {
       schedule: cron(cronRule("backup-schedule", "backup.schedule"), {
         description: "When to back up, in UTC.",
-        absent: "A day after the one before.",
+        absent: "A day after the previous backup.",
       }),
       destinationRef: reference({
         description:
-          "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and maybe `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used.",
+          "Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used.",
       }),
       request: requestName({
         description:
           "Any name, such as `before-upgrade`. Each new value starts one backup, and restarts no pod. `status.backup.requested` has the result.",
-        absent: "Backups by the schedule only.",
+        absent: "Scheduled backups only.",
       }),
       restore,
       retention: object(
         { description: "Which backups are kept, besides the newest.", absent: "All of them." },
         {
           optional: {
-            copies: integer({ description: "Newest backups kept." }, { minimum: 1, maximum: 1000 }),
+            copies: integer({ description: "Number of most recent backups to keep." }, { minimum: 1, maximum: 1000 }),
             age: duration({ description: "Backups older than this are deleted." }),
           },
         },
@@ -202,13 +247,13 @@ export const backup = object(
 
 export const restoreFrom = object(
   {
-    description: "Fill a new node from elsewhere. Only at creation.",
+    description: "Restores a new node from a backup or a peer. Can be set only at creation.",
     absent: "The node starts empty.",
     cel: [
       cel({
         id: "restore-one-source",
         rule: "has(self.backupRef) != has(self.peerRef)",
-        message: "restoreFrom takes one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both",
+        message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both",
         reason: "FieldValueInvalid",
       }),
       cel({
@@ -224,7 +269,7 @@ export const restoreFrom = object(
     optional: {
       backupRef: reference({
         description:
-          "Secret as in `backup.destinationRef`. Where several archives have backups, its key `archive` is the node id of the one to take.",
+          "Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.",
       }),
       backup: backupName({
         description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn.",
@@ -232,7 +277,7 @@ export const restoreFrom = object(
       }),
       peerRef: reference({
         description:
-          "FederationPeer to copy all files from that it offers in the collections of this archive. The condition `Restored` says whether they are here.",
+          "FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.",
       }),
     },
   },

@@ -10,7 +10,7 @@ export const image = object(
       cel({
         id: "image-digest-or-tag",
         rule: "!(has(self.digest) && has(self.tag))",
-        message: "image takes one of both: remove image.tag (or image.digest)",
+        message: "image must not have both a tag and a digest: remove image.tag (or image.digest)",
         reason: "FieldValueInvalid",
       }),
     ],
@@ -22,14 +22,14 @@ export const image = object(
         { minLength: 1, maxLength: 255, pattern: "^[a-zA-Z0-9][-a-zA-Z0-9._:/]*[a-zA-Z0-9]$" },
       ),
       digest: string(
-        { description: "Preferred over a tag: what runs can never change." },
+        { description: "Image digest. Preferred over a tag, because it is immutable." },
         { maxLength: 71, pattern: "^sha256:[0-9a-f]{64}$" },
       ),
       tag: string(
         { description: "Tag.", absent: "`version`." },
         { maxLength: 128, pattern: "^[a-zA-Z0-9_][-a-zA-Z0-9_.]{0,127}$" },
       ),
-      pullPolicy: enumOf({ description: "When the kubelet pulls.", absent: "`IfNotPresent`." }, [
+      pullPolicy: enumOf({ description: "Image pull policy.", absent: "`IfNotPresent`." }, [
         "Always",
         "IfNotPresent",
         "Never",
@@ -52,13 +52,13 @@ const amounts = (description: string) =>
 
 export const resources = object(
   {
-    description: "Resources of the node's container. While it indexes it takes some 500 MB of memory.",
+    description: "Resources of the node's container. While indexing, it uses about 500 MB of memory.",
     absent: "100m CPU and 512Mi of memory requested, no limit.",
   },
   {
     optional: {
-      requests: amounts("What the scheduler reserves."),
-      limits: amounts("What may not be exceeded."),
+      requests: amounts("Resource requests."),
+      limits: amounts("Resource limits."),
     },
   },
 );
@@ -66,27 +66,27 @@ export const resources = object(
 export const browser = object(
   {
     description:
-      "The pod in which Chromium opens pages for the archive. It has no secrets, and no network but the connection that the archive makes to it.",
+      "The pod in which Chromium opens pages for the archive. It has no secrets, and no network access except the connection from the archive.",
   },
   {
     optional: {
       mode: enumOf(
         {
           description:
-            "`Auto`: there is one while an entry of `crawl` has `browser`. `Always`: people can also archive single pages with a browser.",
+            "`Auto`: the pod runs while an entry of `crawl` sets `browser`. `Always`: users can also archive single pages with a browser.",
           absent: "`Auto`.",
         },
         ["Auto", "Always"],
       ),
       resources: object(
         {
-          description: "Resources of its container. Each crawl takes some 500 MB of memory while it has a browser.",
+          description: "Resources of its container. Each crawl uses about 500 MB of memory while its browser runs.",
           absent: "100m CPU and 256Mi of memory requested, at most 2Gi of memory.",
         },
         {
           optional: {
-            requests: amounts("What the scheduler reserves."),
-            limits: amounts("What may not be exceeded."),
+            requests: amounts("Resource requests."),
+            limits: amounts("Resource limits."),
           },
         },
       ),
@@ -103,13 +103,16 @@ const constraint = object(
         { minLength: 1, maxLength: 317 },
       ),
       maxSkew: integer({ description: "Largest difference in pods." }, { minimum: 1, maximum: 32 }),
-      whenUnsatisfiable: enumOf({ description: "What then." }, ["DoNotSchedule", "ScheduleAnyway"]),
+      whenUnsatisfiable: enumOf({ description: "What happens if the constraint cannot be met." }, [
+        "DoNotSchedule",
+        "ScheduleAnyway",
+      ]),
     },
   },
 );
 
 export const scheduling = object(
-  { description: "Where pods go." },
+  { description: "Pod scheduling." },
   {
     optional: {
       topologySpread: object(
@@ -121,7 +124,7 @@ export const scheduling = object(
               id: "topology-spread-custom",
               rule: "(has(self.mode) && self.mode == 'Custom') == has(self.constraints)",
               message:
-                "scheduling.topologySpread.constraints go with mode Custom: set both, or remove the constraints and use Auto or Disabled",
+                "scheduling.topologySpread.constraints and mode Custom require each other: set both, or remove the constraints and use Auto or Disabled",
               fieldPath: ".constraints",
               reason: "FieldValueInvalid",
             }),
@@ -131,12 +134,12 @@ export const scheduling = object(
           optional: {
             mode: enumOf(
               {
-                description: "`Auto`: by zone, then by host, soft. `Custom`: the constraints below.",
+                description: "`Auto`: by zone, then by host, best effort. `Custom`: the constraints below.",
                 absent: "`Auto`.",
               },
               ["Auto", "Disabled", "Custom"],
             ),
-            constraints: mapList({ description: "Own constraints." }, "topologyKey", constraint, {
+            constraints: mapList({ description: "Custom constraints." }, "topologyKey", constraint, {
               minItems: 1,
               maxItems: 4,
             }),
@@ -150,20 +153,20 @@ export const scheduling = object(
 export const updateStrategy = object(
   {
     description:
-      "How pods are replaced: one after the other, the one that takes files last. A roll-out stops by itself when a new pod does not become ready.",
+      "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready.",
   },
   {
     optional: {
-      type: enumOf({ description: "`OnDelete` waits for a person.", absent: "`RollingUpdate`." }, [
+      type: enumOf({ description: "`OnDelete` replaces a pod only when you delete it.", absent: "`RollingUpdate`." }, [
         "RollingUpdate",
         "OnDelete",
       ]),
       maxUnavailable: integer(
-        { description: "Without effect: pods are always replaced one after the other." },
+        { description: "Has no effect: pods are always replaced one at a time." },
         { minimum: 1, maximum: 32 },
       ),
       minReadySeconds: integer(
-        { description: "How long a new pod must stay ready to count.", absent: "0." },
+        { description: "How long a new pod must stay ready to count as available.", absent: "0." },
         { minimum: 0, maximum: 3600 },
       ),
     },
@@ -188,7 +191,7 @@ const environmentVariable = object(
       cel({
         id: "env-value-or-source",
         rule: "!(has(self.value) && has(self.valueFrom))",
-        message: "podTemplate.env[] takes one of both: remove value or valueFrom",
+        message: "podTemplate.env[] must not have two values: remove value or valueFrom",
         reason: "FieldValueInvalid",
       }),
     ],
@@ -204,12 +207,12 @@ const environmentVariable = object(
       value: string({ description: "Its value.", absent: "Empty, unless `valueFrom` is set." }, { maxLength: 8192 }),
       valueFrom: object(
         {
-          description: "Where the value is.",
+          description: "Source of the value.",
           cel: [
             cel({
               id: "env-one-source",
               rule: "has(self.secretKeyRef) != has(self.configMapKeyRef)",
-              message: "podTemplate.env[].valueFrom takes one source: set secretKeyRef or configMapKeyRef",
+              message: "podTemplate.env[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef",
               reason: "FieldValueInvalid",
             }),
           ],
@@ -233,7 +236,7 @@ const toleration = object(
         "NoExecute",
       ]),
       tolerationSeconds: integer(
-        { description: "How long NoExecute is tolerated.", absent: "For ever." },
+        { description: "How long NoExecute is tolerated.", absent: "Forever." },
         { minimum: 0, maximum: 2_147_483_647 },
       ),
     },
@@ -256,14 +259,14 @@ const webIdentity = object(
       ),
       endpoint: url({
         description: "URL of the STS service, which is often that of the S3 service too.",
-        absent: "That of AWS in the region of the bucket.",
+        absent: "AWS STS in the region of the bucket.",
       }),
     },
   },
 );
 
 export const podTemplate = object(
-  { description: "What may be set on the pods; deliberately not a whole pod template." },
+  { description: "Settings for the pods; deliberately not a whole pod template." },
   {
     optional: {
       metadata: object(
@@ -285,17 +288,17 @@ export const podTemplate = object(
       user: enumOf(
         {
           description:
-            "Who the pods run as. `Image`: user and group 65532, as in the image. `Platform`: the pod names none, and the cluster gives it one that can write to the volume, as OpenShift does.",
+            "The user that the pods run as. `Image`: user and group 65532, as in the image. `Platform`: the pod specifies none, and the cluster assigns one that can write to the volume, as OpenShift does.",
           absent: "As the operator was installed: `Image`, unless its chart says otherwise.",
         },
         ["Image", "Platform"],
       ),
       serviceAccountName: objectName({
         description: "ServiceAccount of the pods; no token is mounted, except for `webIdentity`.",
-        absent: "The operator makes one, named like the ArchiveNode.",
+        absent: "The operator creates one with the name of the ArchiveNode.",
       }),
       webIdentity,
-      env: mapList({ description: "Further environment variables." }, "name", environmentVariable, { maxItems: 32 }),
+      env: mapList({ description: "Additional environment variables." }, "name", environmentVariable, { maxItems: 32 }),
     },
   },
 );

@@ -1,102 +1,101 @@
 /** Conditions of an ArchiveNode: see ../conditions.ts. */
-import { OBJECT_STORE_TROUBLE, RedisHealthy } from "./engines.ts";
-import { OPENSEARCH_CONDITIONS } from "./opensearch.ts";
 import { accepted, type ConditionDefinition, READY_PENDING, reconciling, stalled, suspended } from "./shared.ts";
 
 const DOCUMENT_REFUSED =
-  "A pod refuses the document, which only a program of another release does. Set `spec.version` to the operator's release.";
+  "A pod rejects the document, which happens only if it runs a different release. Set `spec.version` to the operator's release.";
 
 export const ARCHIVE_NODE_CONDITIONS = {
   Accepted: {
-    meaning: "The spec was understood.",
+    meaning: "The spec is valid.",
     reasons: {
       ...accepted,
       GatewayIncomplete:
-        "Every field is acted on, but `spec.endpoint.gateway` does not lead everybody to the node: the cluster lacks a kind of the Gateway API, or `spec.endpoint.advertised` a host name, without which no route is made. The message says which.",
+        "The spec is valid, but routes for `spec.endpoint.gateway` are missing: the cluster lacks a Gateway API kind, or `spec.endpoint.advertised` has no host name. The message says which.",
       OpenSearchNotEnabled: "Set `spec.index.openSearch.enabled`: `true` migrates the full text, `false` leaves it.",
       CrawlsOff:
-        "Every field is acted on, but no crawl of `spec.crawl` runs, because `spec.capabilities` is set and does not name `crawl`. Add it there, or remove the crawls.",
+        "The spec is valid, but the crawls in `spec.crawl` do not run, because `spec.capabilities` is set and does not include `crawl`. Add it there, or remove the crawls.",
       VolumesKept:
-        "Every field is acted on, but volumes that exist keep the class and access mode they were made with. Nothing to do, or make a new ArchiveNode and copy the files.",
+        "The spec is valid, but existing volumes keep their class and access mode. No action is required; to change them, create a new ArchiveNode and copy the files.",
     },
   },
   Ready: {
     meaning:
-      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, every pod is ready, and a load balancer that was asked for has an address.",
+      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, every pod is ready, and the load balancer, if requested, has an address.",
     reasons: {
       Pending: READY_PENDING,
-      Ready: "Everything the spec asks for is running. Nothing to do.",
-      Hibernated: "`spec.replicas` is 0: no pod runs, volumes stay. Raise it to wake the node.",
+      Ready: "The archive is running as specified. Nothing to do.",
+      Hibernated: "`spec.replicas` is 0: no pod runs, and the volumes are kept. Raise it to wake the node.",
       AddressPending:
-        "`spec.endpoint.service.type` is LoadBalancer and the Service has no address yet. Inside the cluster the archive answers. The cluster's load balancer gives it; where there is none, choose another type.",
-      Starting: "Pods are starting, for the first time or anew. Wait; Reconciling says when it takes long.",
+        "`spec.endpoint.service.type` is LoadBalancer and the Service has no address yet. The archive is reachable inside the cluster. If the cluster has no load balancer controller, choose another type.",
+      Starting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsMissing:
-        "Readers are served, and not by as many pods as `spec.replicas` asks for. The message names the missing one and says whether uploads wait for it.",
-      NotAvailable: "Too few pods serve. See the Available condition.",
+        "Reads are served, but by fewer pods than `spec.replicas`. The message names the missing pod and says whether uploads wait for it.",
+      NotAvailable: "Too few pods are ready. See the Available condition.",
       CertificateInvalid: "See the CertificateValid condition.",
       TrustNotSynced: "See the TrustSynced condition.",
       ConfigNotSynced: "See the ConfigSynced condition.",
       StorageNotReady: "See the StorageReady condition.",
-      Stalled: "The operator has stopped trying. See the Stalled condition.",
+      Stalled: "The operator cannot make progress. See the Stalled condition.",
     },
   },
   Reconciling: {
-    meaning: "Present and True only while work is under way.",
+    meaning: "Present and True only while reconciliation is in progress.",
     reasons: {
       ...reconciling,
       HeldBack:
-        "The object is worked on over and over, and the operator slows down. A change of the spec is acted on at once. Look for another program that changes what the operator made, else report it.",
+        "The object is reconciled so often that the operator throttles it. Spec changes are still applied immediately. Look for another controller that changes the operator's objects; if there is none, report a bug.",
       FieldContested:
-        "Another program, which the message names, keeps changing a field that the operator sets. A NetworkPolicy or Secret is set back every ten seconds; anything else is left to that program, and tried again every ten minutes. Stop it, or say in the spec what it wants.",
+        "Another program, which the message names, keeps changing a field that the operator sets. A NetworkPolicy or Secret is reverted every ten seconds; any other object is left unchanged and retried every ten minutes. Stop that program, or set the same value in the spec.",
       WaitsForTurn:
-        "The archive runs, and gets the pods of a new release of the operator when its turn comes. Wait. If it lasts, another archive did not become ready with its new pods: repair that one. A change of this archive's spec is acted on at once.",
-      TakesLong: "Not ready for a minute. The message says what is awaited and how to look into it.",
+        "The archive is running and is queued for the rollout of a new operator release. Wait. If this persists, another archive did not become ready with its new pods: fix that one. A change to this archive's spec is applied immediately.",
+      TakesLong: "Not ready for a minute. The message says what the operator is waiting for and how to investigate.",
     },
   },
   Stalled: {
-    meaning: "Present and True only when the operator has stopped trying without outside help.",
+    meaning: "Present and True only when the operator cannot make progress without intervention.",
     reasons: {
       ...stalled,
       IdentityLost:
-        "Secret `<name>-identity` is gone or holds another key than `status.nodeID`. Restore it from a backup; it is never replaced silently, since peers would meet a stranger.",
+        "Secret `<name>-identity` is gone or holds a key other than that of `status.nodeID`. Restore it from a backup; it is never regenerated, because peers would not recognise the node.",
       SecretInvalid: "The Secret that the message names holds no usable key. Correct or delete it.",
       RotationRefused:
-        "`spec.identity.rotation` asks for a new identity key, and the Secret with the old one is immutable or may not be changed. The node works on with the old key. The message says what to do.",
+        "`spec.identity.rotation` requests a new identity key, but the Secret with the old one is immutable or may not be changed. The node keeps working with the old key. The message says what to do.",
       StorageShrinkRejected:
         "`spec.storage.size` is smaller than the volume. Volumes only grow: set the old size again.",
       StorageNotExpandable:
         "The StorageClass does not allow expansion. Set `allowVolumeExpansion: true` on it, or set the old size again.",
       ChildNotOwned:
-        "An object with a child's name exists and belongs to somebody else. Delete or rename it, or rename the ArchiveNode.",
+        "An object with a child's name exists and has another owner. Delete or rename it, or rename the ArchiveNode.",
     },
   },
   Available: {
-    meaning: "Readers are served: at least one pod is ready.",
+    meaning: "Reads are served: at least one pod is ready.",
     reasons: {
       MinimumReplicasAvailable:
-        "Readers are served, and files are taken. Nothing to do, unless the message names something that waits or fails, such as a crawl, a source of files or Redis.",
+        "Reads and writes are served. Nothing to do, unless the message reports a problem with a crawl, an ingest source, Redis or similar.",
       PrimaryAway:
-        "Read replicas serve readers while the pod that takes files is away. Uploads, crawls, backups and copies from peers wait for it. The message says what keeps it. If it does not return, `kubectl archive promote`.",
-      MinimumReplicasUnavailable: "No pod is ready. `kubectl describe pod` of the pods named in the message.",
+        "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`.",
+      MinimumReplicasUnavailable: "No pod is ready. Run `kubectl describe pod` for the pods named in the message.",
       Hibernated: "`spec.replicas` is 0. Raise it to wake the node.",
-      PodsStarting: "Pods are starting, for the first time or anew. Wait; Reconciling says when it takes long.",
+      PodsStarting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
       PodsNotCreated:
-        "No pod can be made; the message names the cause, such as a quota, a ServiceAccount that is missing, or a pod that does not end.",
-      PodsDegraded: "A pod reads but refuses writes; the message says why (disk full, damaged index).",
+        "No pod can be created; the message names the cause, such as a quota, a missing ServiceAccount, or a pod that is stuck terminating.",
+      PodsDegraded: "A pod serves reads but refuses writes; the message says why (disk full, damaged index).",
       Pending: READY_PENDING,
     },
   },
   ReplicasSynced: {
     meaning:
-      "The read replicas have the files of the pod that takes them. Present only when `spec.replicas` is more than 1. Does not gate Ready.",
+      "The read replicas have the primary's files. Present only when `spec.replicas` is more than 1. Does not gate Ready.",
     reasons: {
       Synced: "Nothing to do.",
       Pending: READY_PENDING,
       CopyingFiles:
-        "A read replica lacks files, so readers who are led to it do not find them yet. Wait; metric `archivestream_replica_lag_files` says how many.",
-      NotFollowing: "A read replica serves what it has and takes no new files. The message says why, and what to do.",
+        "A read replica lacks files, so requests that are routed to it do not find them yet. Wait; metric `archivestream_replica_lag_files` says how many.",
+      NotFollowing:
+        "A read replica still serves its files, but has stopped replicating. The message says why, and what to do.",
       NotSupported:
-        "The program of the pods has no read replicas yet, so each pod is an archive of its own. Set `spec.version` to the operator's release, or `spec.replicas` to 1.",
+        "The pods run a release without read replicas, so each pod is a separate archive. Set `spec.version` to the operator's release, or `spec.replicas` to 1.",
     },
   },
   Promoted: {
@@ -109,7 +108,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ScaleDown: "The role moved to a pod that `spec.replicas` keeps. Nothing to do.",
       Starting: "The promoted pod is starting as the primary. Wait.",
       WaitingForPrimary:
-        "The former primary has neither given up its role nor ended. If its machine does not respond, do what the message says.",
+        "The former primary has neither given up its role nor terminated. If its machine does not respond, do what the message says.",
       WaitingForReplica:
         "The pod to be promoted is not ready or lacks files, or no replica is current enough for an automatic failover. Wait, or promote a replica.",
       Refused: "The annotation `archivestream.io/promote` names no pod of the archive. Correct or remove it.",
@@ -118,12 +117,12 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   CertificateValid: {
     meaning:
-      "The certificate of the federation port and the delegation of the service key are valid and not about to end.",
+      "The certificate of the federation port and the delegation of the service key are valid and not about to expire.",
     reasons: {
       Valid: "Nothing to do.",
       Pending: READY_PENDING,
-      Expired: "The certificate has ended. Renew the Secret that `spec.tls` names.",
-      ExpiringSoon: "Renewal failed so far; the message says why. It is tried again.",
+      Expired: "The certificate has expired. Renew the Secret that `spec.tls` names.",
+      ExpiringSoon: "Renewal has failed so far and is being retried; the message says why.",
       SecretNotFound: "Create the Secret that the message names.",
       SecretInvalid: "The Secret that the message names holds no usable key. Correct its contents.",
       CertManagerNotFound:
@@ -138,14 +137,14 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Pending: READY_PENDING,
       Propagating: "Pods still enforce an older document; the message says which sequence. Takes up to two minutes.",
       DocumentRefused: DOCUMENT_REFUSED,
-      PodsUnreachable: "The admin port of the pods in the message does not answer. Check the pods and NetworkPolicies.",
+      PodsUnreachable:
+        "The admin port of the pods in the message does not respond. Check the pods and NetworkPolicies.",
       SecretNotFound: "An allow list or CA bundle is missing. Create the Secret or ConfigMap that the message names.",
-      SecretInvalid:
-        "The allow list or CA bundle that the message names cannot be used as it is. Correct its contents.",
+      SecretInvalid: "The allow list or CA bundle that the message names is invalid. Correct its contents.",
       TooManyEntries:
-        "A trust document holds 4,000 peers, and more are named; the message says how many were left out. Shorten the allow lists.",
+        "A trust document holds at most 4,000 peers, and more are configured; the message says how many were omitted. Shorten the allow lists.",
       NoAuthority:
-        "`spec.trust.require` asks for certificates, and no authority is named. Name one in `spec.trust.caBundleRefs`.",
+        "`spec.trust.require` requires certificates, but no CA is configured. Add one to `spec.trust.caBundleRefs`.",
       NoPods: "No pod runs, so nothing enforces an old document.",
     },
   },
@@ -159,34 +158,35 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "A Secret of `spec.coordination.redis` is missing. Create the one that the message names. The archive runs without Redis until then.",
       ClaimNotFound:
         "A volume of `spec.ingest` is missing or being deleted. Create the claim that the message names, or correct `claimName`. The archive runs without that source until then.",
-      SecretInvalid: "A Secret of `spec.coordination.redis` cannot be used as it is. Correct what the message names.",
+      SecretInvalid: "A Secret of `spec.coordination.redis` is invalid. Correct what the message names.",
       DocumentRefused: DOCUMENT_REFUSED,
-      PodsUnreachable: "The admin port of the pods in the message does not answer. Check the pods and NetworkPolicies.",
+      PodsUnreachable:
+        "The admin port of the pods in the message does not respond. Check the pods and NetworkPolicies.",
       NoPods: "No pod runs, so nothing uses an old document.",
     },
   },
   StorageReady: {
-    meaning: "Every volume is bound and as large as asked for.",
+    meaning: "Every volume is bound and has the requested size.",
     reasons: {
       Bound: "Nothing to do.",
       LimitReached: "A volume is nearly full and may not grow further. Raise `spec.storage.autoGrow.limit`.",
-      Pending: "A claim is not bound yet. `kubectl describe pvc` of the claims named in the message.",
+      Pending: "A claim is not bound yet. Run `kubectl describe pvc` for the claims named in the message.",
       ClaimTerminating:
-        "A claim was deleted while its pod runs. The files go when that pod ends or restarts. Save them first, as the message says.",
+        "A claim was deleted while its pod runs. Its files are lost when that pod terminates or restarts. Save them first, as the message says.",
       VolumeLost:
-        "The volume behind a claim is gone, and what was in it. Restore it, or delete claim and pod to begin with an empty one.",
+        "The volume of a claim and its data are gone. Restore it, or delete the claim and the pod to start with an empty volume.",
       Resizing: "Volumes are growing. Wait.",
       StorageNotExpandable: "See the Stalled condition.",
       StorageShrinkRejected: "See the Stalled condition.",
     },
   },
   PeersReachable: {
-    meaning: "Approved peers answer. Does not gate Ready: a remote outage is not this node's failure.",
+    meaning: "Approved peers are reachable. Does not gate Ready: a remote outage is not this node's failure.",
     reasons: {
       AllReachable: "Nothing to do.",
       NoPeers: "No approved peer. Create a FederationPeer to join a federation.",
       SomeUnreachable: "See the Reachable condition of the peers named in the message.",
-      NoneReachable: "No peer answers. Check this node's egress first, then the peers.",
+      NoneReachable: "No peer is reachable. Check this node's egress first, then the peers.",
       Pending: READY_PENDING,
     },
   },
@@ -196,63 +196,102 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Storing: "Nothing to do.",
       Pending: READY_PENDING,
       Failed:
-        "The bucket cannot be used. Repair what the message names. Until then new files stay on the volume, and files that are only in the bucket cannot be read.",
-      ...OBJECT_STORE_TROUBLE,
+        "The bucket cannot be used. Fix the problem that the message names. Until then new files stay on the volume, and files that are only in the bucket cannot be read.",
+      Slow: "The S3 service takes more than 3 seconds to respond. Check its load and the network. Uploads continue; reads of files that are only in the bucket are slow or fail with 503.",
+      SnapshotFailed:
+        "The primary cannot write the index snapshot from which new readers start. Fix the problem that the message names. Running pods are not affected.",
     },
   },
-  RedisHealthy,
-  ...OPENSEARCH_CONDITIONS,
+  RedisHealthy: {
+    meaning: "All pods can use the Redis of `spec.coordination.redis`. Present only with it. Does not gate Ready.",
+    reasons: {
+      Connected: "Nothing to do.",
+      Pending: READY_PENDING,
+      Unavailable:
+        "A pod cannot use Redis. Fix the problem that the message names. Until then signed requests of peers are refused, no responses are cached, and rate limits apply to each pod.",
+      DataLost:
+        "Redis lost its data in the last 10 minutes. Signed requests of peers are refused for 30 seconds after that, so that none is accepted twice. Find out why it restarted or was flushed.",
+    },
+  },
+  OpenSearchHealthy: {
+    meaning:
+      "The pods can search and write their index in OpenSearch. While they cannot, uploads are accepted and indexed later. Does not gate Ready.",
+    reasons: {
+      Healthy: "Nothing to do.",
+      Pending: READY_PENDING,
+      Unreachable: "Check `endpoints`, `caRef` and the network.",
+      Unauthorized: "Check the Secret of `credentialsRef` and the role of its user.",
+      Red: "A primary shard is unavailable. Repair the OpenSearch cluster.",
+      ReadOnly: "Free disk space in the OpenSearch cluster, or remove the block from the index.",
+      Overloaded: "OpenSearch rejects requests or responds too slowly. Reduce its load, or add nodes.",
+      Conflict: "Another archive has an index of this name. Set another `indexName`, or delete that index.",
+      Incomplete: "The index differs from what was sent to it. Delete it in OpenSearch; the primary fills a new one.",
+      Rejected: "OpenSearch rejects a request for another reason. See the message and the log of OpenSearch.",
+    },
+  },
+  IndexMigrated: {
+    meaning: "The full text is copied to OpenSearch and verified, and searches use it. Does not gate Ready.",
+    reasons: {
+      Pending: READY_PENDING,
+      Copying: "Wait. The message has the progress.",
+      Verifying: "Wait. If the verification fails, `OpenSearchHealthy` says why.",
+      EmbeddedIndexKept:
+        "A rollback loses nothing. To free the volumes, set `spec.index.openSearch.embeddedIndex` to `Delete`.",
+      EmbeddedIndexRebuilding: "Wait for `EmbeddedIndexKept` before a rollback.",
+      EmbeddedIndexDeleted: "Nothing to do.",
+    },
+  },
   BackupHealthy: {
     meaning: "The last backup succeeded. Does not gate Ready.",
     reasons: {
       Succeeded: "Nothing to do.",
       Pending: READY_PENDING,
       NeverRan: "No backup has run yet. Wait for `spec.backup.schedule`.",
-      Failed: "The message says why. Repair that; the backup is tried again within an hour.",
+      Failed: "The message says why. Fix the cause; the backup is retried within an hour.",
       Incomplete:
-        "Some files are damaged on the volume and not in the backup. Send them again, or copy them from a peer.",
+        "Some files are damaged on the volume and not in the backup. Upload them again, or copy them from a peer.",
       SecretNotFound: "Create the Secret that the message names.",
-      SecretInvalid: "The Secret that the message names lacks something. Correct its contents.",
+      SecretInvalid: "The Secret that the message names is incomplete or invalid. Correct its contents.",
     },
   },
   BackupRestored: {
     meaning: "The restore of `spec.backup.restore` is complete. Present only when that is set. Does not gate Ready.",
     reasons: {
       Succeeded: "Nothing to do. The field may stay or be removed.",
-      Pending: "The primary has not begun. Wait; if it lasts, check that the pod runs the operator's release.",
+      Pending:
+        "The primary has not started it. Wait; if this persists, check that the pod runs the operator's release.",
       Running: "Files are being added. The message says how many.",
-      Incomplete: "Some files could not be added. Repair what the message names, then change `request`.",
-      Failed: "Repair what the message names. The restore is retried, and continues where it stopped.",
+      Incomplete: "Some files could not be added. Fix the problem that the message names, then change `request`.",
+      Failed: "Fix the problem that the message names. The restore is retried, and continues where it stopped.",
     },
   },
   FilesDamaged: {
     meaning:
-      "Present and True only while stored files are damaged and neither the bucket nor a peer could mend them. Does not gate Ready: everything else is served.",
+      "Present and True only while stored files are damaged and neither the bucket nor a peer could repair them. Does not gate Ready: everything else is served.",
     reasons: {
       NotMended:
-        "Send the files again, or restore them from a backup; the message has the command that names them. The archive looks at them again every hour.",
+        "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive rechecks them every hour.",
       Pending: READY_PENDING,
     },
   },
   Restored: {
     meaning:
-      "Everything that the peer in `spec.restoreFrom.peerRef` offered is here. Present only when that is set. Does not gate Ready.",
+      "Everything that the peer in `spec.restoreFrom.peerRef` offered has been copied. Present only when that is set. Does not gate Ready.",
     reasons: {
       Restored: "Nothing to do. From now on, only SyncPolicies copy from the peer.",
       Pending: READY_PENDING,
       Restoring: "Files are being copied. The message has the command that shows how many are missing.",
-      Incomplete: "Some files could not be copied; the message says why. The archive tries again by itself.",
-      NothingOffered:
-        "The peer offers no collection of a name that this archive has. Name its collections in `spec.collections`.",
+      Incomplete: "Some files could not be copied; the message says why. The archive retries automatically.",
+      NothingOffered: "The peer offers none of this archive's collections. Add its collections to `spec.collections`.",
       PeerNotFound: "Create the FederationPeer that the message names.",
       PeerNotUsable: "The archive does not peer with it. `kubectl describe fpeer` with its name says why.",
     },
   },
   DiscoveryLimited: {
     meaning:
-      "Present and True only while other archives offer more peers than there is room for. Does not gate Ready, since strangers could cause it.",
+      "Present and True only while other archives report more peers than the limit allows. Does not gate Ready, because untrusted peers could cause it.",
     reasons: {
-      DiscoveryBudgetExceeded: "Gossip offers more peers than `spec.discovery.maxPeers`. Raise it, or deny some.",
+      DiscoveryBudgetExceeded: "Gossip reports more peers than `spec.discovery.maxPeers`. Raise it, or deny some.",
     },
   },
   Suspended: { meaning: "Present and True only while `spec.suspend` is true.", reasons: suspended },

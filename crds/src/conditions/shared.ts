@@ -8,29 +8,29 @@ export interface ConditionDefinition {
   readonly reasons: Reasons;
 }
 
-export const READY_PENDING = "The operator has seen the object and not finished with it yet. Wait.";
+export const READY_PENDING = "The operator has not finished reconciling the object yet. Wait.";
 
 export const accepted = {
-  Accepted: "The operator understood every field and acts on it. Nothing to do.",
+  Accepted: "The spec is valid, and all fields take effect. Nothing to do.",
   NotImplementedFields:
-    "The object is accepted, but this release does nothing yet for the fields named in the message. Remove them, or leave them for a later release.",
+    "The object is accepted, but this release does not implement the fields named in the message. Remove them, or keep them for a later release.",
   ValuesAdjusted:
-    "Every field is acted on, and some values have another effect than they say. The message says which, and what to write.",
+    "The spec is valid, but some values were adjusted or do not have their apparent effect. The message says which, and what to use instead.",
   NotImplementedValue:
-    "This release cannot do what the message names, and does nothing rather than something weaker. Use another value, or leave it for a later release.",
-  InvalidSpec: "The spec cannot work although the schema allows it; the message names the field. Change that field.",
+    "This release does not implement the value that the message names, and does not fall back to a weaker one. Use another value, or keep it for a later release.",
+  InvalidSpec: "The spec passes the schema but is invalid; the message names the field. Change that field.",
 } as const;
 
 export const reconciling = {
-  Progressing: "Work is under way; the message says what is awaited.",
+  Progressing: "Reconciliation is in progress; the message says what the operator is waiting for.",
 } as const;
 
 export const stalled = {
   InvalidSpec: "Retrying cannot help. Change the field that the message names.",
   Forbidden:
-    "The API server refused the operator: RBAC, quota or an admission policy. Grant what the message names; it is tried again after at most 30 minutes.",
+    "The API server denied a request of the operator: RBAC, quota or an admission policy. Grant what the message names; the request is retried after at most 30 minutes.",
 } as const;
 
 export const suspended = {
-  SuspendedByUser: "`spec.suspend` is true: everything stays as it is. Set it to false to go on.",
+  SuspendedByUser: "`spec.suspend` is true: the object is not reconciled. Set it to false to resume.",
 } as const;

@@ -108,7 +108,7 @@ export function labelSelector(docs: Docs) {
     { ...docs, atomic: true },
     {
       optional: {
-        matchLabels: labels({ description: "Labels that must all be there with these values." }),
+        matchLabels: labels({ description: "Labels that must all be present with these values." }),
         matchExpressions: atomicList(
           { description: "Requirements that must all hold." },
           object(
@@ -151,11 +151,11 @@ export function conditions<const T extends string>(types: readonly T[]) {
           type: enumTyped<T>({ description: `One of ${types.join(", ")}.` }),
           status: enumOf({ description: "Whether it holds." }, ["True", "False", "Unknown"]),
           reason: string(
-            { description: "Why, as one word." },
+            { description: "Machine-readable reason, as one word." },
             { minLength: 1, maxLength: 1024, pattern: "^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$" },
           ),
           message: string(
-            { description: "Why, for people; of a negative condition also what to do." },
+            { description: "Human-readable explanation; for a problem, also the remedy." },
             { maxLength: 32_768 },
           ),
           lastTransitionTime: time({ description: "When `status` changed last." }),

@@ -33,7 +33,7 @@ export function cronRule(id: string, field: string): CelRule {
   return cel({
     id,
     rule: `self.matches('${CRON}')`,
-    message: `${field} takes minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly`,
+    message: `${field} must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly`,
     reason: "FieldValueInvalid",
   });
 }
@@ -43,7 +43,7 @@ export function timeZoneRule(id: string, field: string): CelRule {
   return cel({
     id,
     rule: "self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0",
-    message: `${field} takes a name of the IANA time zone database, as Europe/Berlin or UTC`,
+    message: `${field} must be an IANA time zone name, such as Europe/Berlin or UTC`,
     reason: "FieldValueInvalid",
   });
 }
@@ -58,13 +58,13 @@ export function peerAddressRules(id: string, field: string): readonly CelRule[] 
     cel({
       id: `${id}-https`,
       rule: "self.startsWith('https://')",
-      message: `${field} must start with https://: nodes speak TLS 1.3 only`,
+      message: `${field} must start with https://: nodes support TLS 1.3 only`,
       reason: "FieldValueInvalid",
     }),
     cel({
       id: `${id}-form`,
       rule: `!self.startsWith('https://') || self.matches('${PEER_ADDRESS}')`,
-      message: `${field} takes https://, a host, and a port if it is not 443: no user, query, fragment or space`,
+      message: `${field} must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space`,
       reason: "FieldValueInvalid",
     }),
   ];
@@ -76,7 +76,7 @@ export function selectorRule(id: string, field: string): CelRule {
   return cel({
     id,
     rule: `!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('${key}') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))`,
-    message: `${field}.matchExpressions[] takes the key of a label; values go with In and NotIn, and must be left out with Exists and DoesNotExist`,
+    message: `${field}.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist`,
     reason: "FieldValueInvalid",
   });
 }
@@ -86,7 +86,7 @@ export function wholeBytesRule(id: string, field: string): CelRule {
   return cel({
     id,
     rule: "!string(self).matches('[num]$')",
-    message: `${field} is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes`,
+    message: `${field} is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes`,
     reason: "FieldValueInvalid",
   });
 }
@@ -96,7 +96,7 @@ export function notOursRule(id: string, field: string, names: readonly string[])
   return cel({
     id,
     rule: names.map((name) => `!('${name}' in self)`).join(" && "),
-    message: `${field} must leave out what the operator sets itself: ${names.join(" ")}`,
+    message: `${field} must not include keys that the operator sets: ${names.join(" ")}`,
     reason: "FieldValueForbidden",
   });
 }

@@ -19,8 +19,8 @@ export function windowList(docs: Docs, speed: ReturnType<typeof bandwidth>) {
       { description: "One window." },
       {
         required: {
-          start: clock("Begin, as `22:00`."),
-          end: clock("End; earlier than the begin means the next day."),
+          start: clock("Start time, such as `22:00`."),
+          end: clock("End time; one that is earlier than the start means the next day."),
         },
         optional: {
           days: set(

@@ -18,12 +18,12 @@ export const SyncPolicyStatusSchema = object(
           optional: {
             nodes: count({ description: "ArchiveNodes." }),
             peers: count({ description: "FederationPeers." }),
-            pairs: count({ description: "Pairs of both." }),
+            pairs: count({ description: "Pairs of node and peer." }),
           },
         },
       ),
       programmed: object(
-        { description: "Nodes that have taken the policy." },
+        { description: "Nodes that have loaded the policy." },
         { optional: { nodes: count({ description: "How many." }) } },
       ),
       conflicts: object(
@@ -38,9 +38,9 @@ export const SyncPolicyStatusSchema = object(
           {
             required: { node: objectName({ description: "ArchiveNode." }) },
             optional: {
-              sequence: sequence({ description: "Sequence of the federation document that brought the policy." }),
+              sequence: sequence({ description: "Sequence of the federation document that introduced the policy." }),
               observed: sequence({ description: "Lowest sequence that any of its pods uses." }),
-              state: enumOf({ description: "The gravest state of its peers and collections." }, [
+              state: enumOf({ description: "The most severe state of its peers and collections." }, [
                 "Failed",
                 "Incomplete",
                 "Syncing",
@@ -48,7 +48,7 @@ export const SyncPolicyStatusSchema = object(
                 "Synced",
               ]),
               reason: string(
-                { description: "Why something wanted is not there, as one word; of the gravest one." },
+                { description: "Why files are missing, as one word; the most severe reason." },
                 { maxLength: 64 },
               ),
             },
@@ -61,8 +61,8 @@ export const SyncPolicyStatusSchema = object(
         { description: "Written when the result changes; the times of runs are metrics." },
         {
           optional: {
-            result: enumOf({ description: "How runs end." }, ["Succeeded", "Partial", "Failed"]),
-            since: time({ description: "Since when they end so." }),
+            result: enumOf({ description: "Result of the runs." }, ["Succeeded", "Partial", "Failed"]),
+            since: time({ description: "Since when runs have had this result." }),
           },
         },
       ),

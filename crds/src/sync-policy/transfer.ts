@@ -7,27 +7,30 @@ import { bandwidth, windowList } from "../schema/windows.ts";
 export const windows = windowList(
   {
     description:
-      "When transfers may begin, in `timeZone`. One that still runs after the end goes on, at `limits.bandwidth`, or without that at the lowest `bandwidth` of the windows.",
+      "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows.",
     absent: "Always.",
   },
   bandwidth("policy-window-bandwidth-whole", "windows[].bandwidth", {
-    description: "Bytes per second and node while it is open, e.g. `10Mi`; of several open windows the lowest counts.",
+    description: "Bytes per second and node while it is open, e.g. `10Mi`; if windows overlap, the lowest applies.",
     absent: "`limits.bandwidth`.",
   }),
 );
 
 export const limits = object(
-  { description: "How much a node may do for this policy." },
+  { description: "Limits for this policy on each node." },
   {
     optional: {
       bandwidth: quantity({ description: "Bytes per second and node, e.g. `10Mi`.", absent: "No limit." }),
       dailyQuota: quantity({
-        description: "Bytes per day of UTC and node; files that are under way when it is reached still come.",
+        description: "Bytes per UTC day and node. Transfers in progress are completed when it is reached.",
         absent: "No limit.",
         cel: [wholeBytesRule("policy-daily-quota-whole", "limits.dailyQuota")],
       }),
-      concurrency: integer({ description: "Transfers at once and node.", absent: "4." }, { minimum: 1, maximum: 64 }),
-      maxItemSize: quantity({ description: "Larger files are left out.", absent: "No limit." }),
+      concurrency: integer(
+        { description: "Concurrent transfers per node.", absent: "4." },
+        { minimum: 1, maximum: 64 },
+      ),
+      maxItemSize: quantity({ description: "Larger files are skipped.", absent: "No limit." }),
     },
   },
 );
@@ -69,7 +72,7 @@ export const failure = object(
     optional: {
       backoff: object(
         {
-          description: "Pauses between attempts, doubling.",
+          description: "Exponential backoff between attempts.",
           cel: [
             cel({
               id: "policy-backoff-order",
@@ -82,13 +85,13 @@ export const failure = object(
         },
         {
           optional: {
-            min: duration({ description: "First pause.", absent: "`2s` for a peer, `5s` for a file." }),
-            max: duration({ description: "Longest pause.", absent: "`5m` for a peer, `1h` for a file." }),
+            min: duration({ description: "Initial delay.", absent: "`2s` for a peer, `5s` for a file." }),
+            max: duration({ description: "Maximum delay.", absent: "`5m` for a peer, `1h` for a file." }),
           },
         },
       ),
       deadline: duration({
-        description: "A run that takes longer is ended and counted as failed; the next one goes on where it was.",
+        description: "A run that takes longer is stopped and counted as failed; the next one resumes from there.",
         absent: "No deadline.",
       }),
     },
@@ -100,13 +103,14 @@ const copies = (description: string, absent: string) => integer({ description, a
 export const replication = object(
   {
     description:
-      "How many nodes are to hold each file. Every node decides by itself, and those with more free room copy more files. Copies are spread over regions, domains and networks.",
+      "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks.",
     absent: "Every matched node copies every file.",
     cel: [
       cel({
         id: "policy-copies-order",
         rule: "(!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)",
-        message: "replication.minCopies, targetCopies and maxCopies must not fall in this order: change one of them",
+        message:
+          "replication.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them",
         reason: "FieldValueInvalid",
       }),
     ],
@@ -114,12 +118,12 @@ export const replication = object(
   {
     optional: {
       minCopies: copies(
-        "Fewer copies within reach are repaired at once. With as many, a node may be away for 6 hours before its copies are made anew.",
+        "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced.",
         "2.",
       ),
-      targetCopies: copies("Copies aimed at.", "3."),
+      targetCopies: copies("Desired number of copies.", "3."),
       maxCopies: copies(
-        "Most copies. Those that policies made beyond it, while nodes were away or before it was lowered, are deleted, each once this many other nodes have promised to keep the file.",
+        "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file.",
         "5.",
       ),
     },
