@@ -5,8 +5,8 @@ import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
 
 /** An error that the user can act on; printed without a stack trace. */
-export class PlainError extends Error {
-  override name = "PlainError";
+export class UserError extends Error {
+  override name = "UserError";
 }
 
 export interface Condition {
@@ -36,15 +36,15 @@ export class Cluster {
     this.#options = options;
   }
 
-  /** Returns the output of a command. @throws {PlainError} with kubectl's error message */
+  /** Returns the output of a command. @throws {UserError} with kubectl's error message */
   async run(...args: readonly string[]): Promise<string> {
     const child = spawn("kubectl", [...this.#options, ...args], { stdio: ["ignore", "pipe", "pipe"] });
     const ended = new Promise<number | null>((resolve, reject) => {
-      child.once("error", () => reject(new PlainError("kubectl cannot be started: it is not on the PATH")));
+      child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
       child.once("close", resolve);
     });
     const [code, out, errors] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
-    if (code !== 0) throw new PlainError(errors.trim() || `kubectl ended with ${code}`);
+    if (code !== 0) throw new UserError(errors.trim() || `kubectl exited with code ${code}`);
     return out;
   }
 
@@ -52,7 +52,7 @@ export class Cluster {
   show(...args: readonly string[]): Promise<number> {
     const child = spawn("kubectl", [...this.#options, ...args], { stdio: "inherit" });
     return new Promise((resolve, reject) => {
-      child.once("error", () => reject(new PlainError("kubectl cannot be started: it is not on the PATH")));
+      child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
       child.once("exit", (code) => resolve(code ?? 1));
     });
   }
@@ -79,8 +79,8 @@ export class Cluster {
     });
     try {
       const url = await new Promise<string>((resolve, reject) => {
-        child.once("error", () => reject(new PlainError("kubectl cannot be started: it is not on the PATH")));
-        child.once("exit", () => reject(new PlainError(errors.trim() || "the port cannot be forwarded")));
+        child.once("error", () => reject(new UserError("kubectl cannot be started: it is not on the PATH")));
+        child.once("exit", () => reject(new UserError(errors.trim() || "the port cannot be forwarded")));
         child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
           const [, address] = /Forwarding from (127\.0\.0\.1:\d+)/.exec(chunk) ?? [];
           if (address !== undefined) resolve(`http://${address}`);

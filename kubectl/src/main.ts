@@ -3,13 +3,13 @@ import { openAsBlob } from "node:fs";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { LABELS } from "@archivestream/crds";
-import { Cluster, type KubeObject, PlainError } from "./cluster.ts";
+import { Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { primaryPod, promote } from "./promote.ts";
 import { linesOf, why } from "./why.ts";
 
 const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kubeconfig FILE]
 
-  status [-A]                        archives, peers and policies, and what each waits for
+  status [-A]                        archives, peers and policies, and why any of them is not ready
   why KIND/NAME                      why an object is not ready, down to the cause, and what to do
   why SHA256                         why a file was not copied
   upload ARCHIVE FILE... [-c NAME]   stores WARC, ARC and WACZ files; -c: the collection, default: the first one
@@ -23,14 +23,14 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
 const KINDS = "archivenodes,federationpeers,syncpolicies";
 const WEB_PORT = 8080;
 
-async function status(cluster: Cluster, everywhere: boolean): Promise<number> {
-  const objects = await cluster.list(KINDS, ...(everywhere ? ["--all-namespaces"] : []));
-  if (objects.length === 0) process.stdout.write("There are no archives, peers or policies here.\n");
+async function status(cluster: Cluster, allNamespaces: boolean): Promise<number> {
+  const objects = await cluster.list(KINDS, ...(allNamespaces ? ["--all-namespaces"] : []));
+  if (objects.length === 0) process.stdout.write("No archives, peers or policies found.\n");
   const rows = objects.map((object) => {
     const name = `${object.kind.toLowerCase()}/${object.metadata.name}`;
     const { status: isReady = "-", reason = "", message = "" } = readyOf(object) ?? {};
     return [
-      everywhere ? `${object.metadata.namespace}/${name}` : name,
+      allNamespaces ? `${object.metadata.namespace}/${name}` : name,
       isReady,
       isReady === "True" ? "" : `${reason} ${message}`,
     ];
@@ -47,10 +47,10 @@ function readyOf({ status: { conditions = [] } = {} }: KubeObject) {
   return conditions.find(({ type }) => type === "Ready");
 }
 
-async function upload(cluster: Cluster, archive: string, files: readonly string[], named?: string): Promise<number> {
+async function upload(cluster: Cluster, archive: string, files: readonly string[], chosen?: string): Promise<number> {
   const { spec } = await cluster.get("archivenode", archive);
   const [first] = (spec?.["collections"] ?? []) as readonly { readonly name: string }[];
-  const collection = named ?? first?.name ?? "default";
+  const collection = chosen ?? first?.name ?? "default";
   const { data } = await cluster.get("secret", `${archive}-access`);
   const token = Buffer.from(data?.["token"] ?? "", "base64").toString();
   await cluster.forwarded(archive, WEB_PORT, async (url) => {
@@ -62,17 +62,17 @@ async function upload(cluster: Cluster, archive: string, files: readonly string[
   return 0;
 }
 
-/** @throws {PlainError} why the file was rejected */
+/** @throws {UserError} why the file was rejected */
 async function store(url: string, token: string, file: string): Promise<string> {
   const body = await openAsBlob(file).catch(() => {
-    throw new PlainError(`${file} cannot be read`);
+    throw new UserError(`${file} cannot be read`);
   });
   const query = new URLSearchParams({ filename: basename(file) }).toString();
   const headers = { authorization: `Bearer ${token}` };
-  const answer = await fetch(`${url}?${query}`, { method: "POST", headers, body });
-  const { captures, title, detail } = (await answer.json()) as Readonly<Record<string, unknown>>;
-  if (!answer.ok) throw new PlainError(`${file}: ${[title, detail].filter(Boolean).join(": ")}`);
-  return `${answer.status === 201 ? "stored" : "was there already"}, ${String(captures)} captures,`;
+  const response = await fetch(`${url}?${query}`, { method: "POST", headers, body });
+  const { captures, title, detail } = (await response.json()) as Readonly<Record<string, unknown>>;
+  if (!response.ok) throw new UserError(`${file}: ${[title, detail].filter(Boolean).join(": ")}`);
+  return `${response.status === 201 ? "stored" : "already stored"}, ${String(captures)} captures,`;
 }
 
 const TEXT = { type: "string" } as const;
@@ -87,7 +87,7 @@ const OPTIONS = {
   "dry-run": { type: "boolean" },
 } as const;
 
-interface Call {
+interface Invocation {
   readonly cluster: Cluster;
   /** An archive, or the subject of `why`. */
   readonly name: string;
@@ -95,38 +95,38 @@ interface Call {
   readonly options: ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 }
 
-async function inPrimary({ cluster, name }: Call, command: string): Promise<number> {
+async function execInPrimary({ cluster, name }: Invocation, command: string): Promise<number> {
   const program = ["node", "/app/node/src/main.ts", command, "--data", "/var/lib/archive-node"];
   return cluster.show("exec", primaryPod(await cluster.get("archivenode", name)), "--", ...program);
 }
 
 /** Each resolves with the exit code. */
-const COMMANDS: Readonly<Record<string, (call: Call) => Promise<number>>> = {
+const COMMANDS: Readonly<Record<string, (invocation: Invocation) => Promise<number>>> = {
   status: ({ cluster, options }) => status(cluster, options["all-namespaces"] === true),
   why: async ({ cluster, name }) => {
     process.stdout.write(`${linesOf(await why(cluster, name)).join("\n")}\n`);
     return 0;
   },
   upload: ({ cluster, name, files, options }) => upload(cluster, name, files, options.collection),
-  backup: (call) => inPrimary(call, "backup"),
-  backups: (call) => inPrimary(call, "backups"),
+  backup: (invocation) => execInPrimary(invocation, "backup"),
+  backups: (invocation) => execInPrimary(invocation, "backups"),
   promote: ({ cluster, name, files: [pod], options }) =>
     promote(cluster, name, { pod, isConfirmed: options.yes === true, isDryRun: options["dry-run"] === true }),
   logs: ({ cluster, name, options }) => {
-    const ofAll = ["--prefix", "--all-containers", "--max-log-requests=64", "--tail=200"];
-    return cluster.show("logs", `--selector=${LABELS.node}=${name}`, ...ofAll, ...(options.follow ? ["-f"] : []));
+    const flags = ["--prefix", "--all-containers", "--max-log-requests=64", "--tail=200"];
+    return cluster.show("logs", `--selector=${LABELS.node}=${name}`, ...flags, ...(options.follow ? ["-f"] : []));
   },
 };
 /** Minimum number of arguments for each command. */
-const WORDS: Readonly<Record<string, number>> = { status: 0, upload: 2 };
+const MIN_ARGUMENTS: Readonly<Record<string, number>> = { status: 0, upload: 2 };
 
 async function run(args: readonly string[]): Promise<number> {
   const { values: options, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
-  const [word = "", name = "", ...files] = positionals;
-  const command = COMMANDS[word];
-  if (command === undefined || positionals.length - 1 < (WORDS[word] ?? 1)) {
+  const [commandName = "", name = "", ...files] = positionals;
+  const command = COMMANDS[commandName];
+  if (command === undefined || positionals.length - 1 < (MIN_ARGUMENTS[commandName] ?? 1)) {
     process.stdout.write(HELP);
-    return word === "" || word === "help" ? 0 : 2;
+    return commandName === "" || commandName === "help" ? 0 : 2;
   }
   const { namespace, context, kubeconfig } = options;
   const shared = Object.entries({ namespace, context, kubeconfig }).flatMap(([option, value]) =>
@@ -138,7 +138,7 @@ async function run(args: readonly string[]): Promise<number> {
 try {
   process.exitCode = await run(process.argv.slice(2));
 } catch (error) {
-  const isPlain = error instanceof PlainError || (error as NodeJS.ErrnoException).code?.startsWith("ERR_PARSE_ARGS");
-  process.stderr.write(`${isPlain ? (error as Error).message : String((error as Error).stack)}\n`);
+  const isUserError = error instanceof UserError || (error as NodeJS.ErrnoException).code?.startsWith("ERR_PARSE_ARGS");
+  process.stderr.write(`${isUserError ? (error as Error).message : String((error as Error).stack)}\n`);
   process.exitCode = 1;
 }

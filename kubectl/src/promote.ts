@@ -5,7 +5,7 @@
 import { createInterface } from "node:readline/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { ACCEPT_LOSS, ANNOTATIONS, type ArchiveNodeStatus, LABELS } from "@archivestream/crds";
-import { type Cluster, type KubeObject, PlainError } from "./cluster.ts";
+import { type Cluster, type KubeObject, UserError } from "./cluster.ts";
 
 type Primary = NonNullable<ArchiveNodeStatus["primary"]>;
 
@@ -19,7 +19,7 @@ interface PromoteOptions {
 const POLL_MS = 1_000;
 const WAIT_MS = 10 * 60_000;
 
-const say = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const primaryOf = ({ status }: KubeObject) => status?.["primary"] as Primary | undefined;
 const conditionOf = ({ status }: KubeObject, type: string) => status?.conditions?.find((one) => one.type === type);
 const isReady = (pod: KubeObject): boolean => conditionOf(pod, "Ready")?.status === "True";
@@ -29,27 +29,27 @@ export function primaryPod(archive: KubeObject): string {
   return primaryOf(archive)?.pod ?? `${archive.metadata.name}-0`;
 }
 
-/** @throws {PlainError} why there is no promotion */
+/** @throws {UserError} why there is no promotion */
 export async function promote(cluster: Cluster, name: string, options: PromoteOptions): Promise<number> {
   const archive = await cluster.get("archivenode", name);
   const { objectStore } = (archive.spec?.["storage"] ?? {}) as { readonly objectStore?: unknown };
   if (objectStore !== undefined) {
-    throw new PlainError(
-      `archive ${name} has spec.storage.objectStore, so it has no promotion: readers keep only a cache. If its primary is not ready, kubectl archive why ${name} shows the cause`,
+    throw new UserError(
+      `archive ${name} has spec.storage.objectStore, so no pod can be promoted: readers keep only a cache. If its primary is not ready, kubectl archive why ${name} shows the cause`,
     );
   }
   const primary = primaryOf(archive);
-  if (primary === undefined) throw new PlainError(`archive ${name} has no read replicas: raise spec.replicas`);
+  if (primary === undefined) throw new UserError(`archive ${name} has no read replicas: raise spec.replicas`);
   const listed = await cluster.list("pods", `--selector=${LABELS.node}=${name}`);
   const pods = listed.filter(({ metadata }) => /^\d+$/.test(metadata.name.slice(name.length + 1)));
   const pod = chosenPod(primary, pods, options.pod);
   if (pod === primary.pod && conditionOf(archive, "Promoted")?.status !== "False") {
-    say(`${pod} is the primary already.`);
+    print(`${pod} is already the primary.`);
     return 0;
   }
   const risk = riskOf(primary, pods, pod);
-  say(`${pod} will replace ${primary.pod} as the primary of ${name}.`);
-  say(
+  print(`${pod} will replace ${primary.pod} as the primary of ${name}.`);
+  print(
     risk === undefined
       ? `Nothing is lost: uploads pause until ${pod} has everything from ${primary.pod}.`
       : `${primary.pod} is not ready, so data could be lost: ${risk}.\nIf ${primary.pod} returns with its volume, it hands over what is missing. Keep its claim until then.`,
@@ -64,11 +64,11 @@ export async function promote(cluster: Cluster, name: string, options: PromoteOp
 function chosenPod(primary: Primary, pods: readonly KubeObject[], named: string | undefined): string {
   const names = pods.map(({ metadata }) => metadata.name);
   if (named !== undefined && !names.includes(named)) {
-    throw new PlainError(`${named} is no pod of this archive, which has ${names.join(", ") || "none"}`);
+    throw new UserError(`${named} is not a pod of this archive; its pods are: ${names.join(", ") || "none"}`);
   }
   const ready = pods.find((one) => isReady(one) && one.metadata.name !== primary.pod);
   const pod = named ?? primary.candidates?.[0]?.pod ?? ready?.metadata.name;
-  if (pod === undefined) throw new PlainError("no read replica is ready; kubectl archive why shows the cause");
+  if (pod === undefined) throw new UserError("no read replica is ready; kubectl archive why shows the cause");
   return pod;
 }
 
@@ -80,10 +80,10 @@ function riskOf(primary: Primary, pods: readonly KubeObject[], pod: string): str
 }
 
 async function confirm(): Promise<void> {
-  if (!process.stdin.isTTY) throw new PlainError("nothing was changed; add --yes to accept this");
+  if (!process.stdin.isTTY) throw new UserError("nothing was changed; add --yes to accept the possible data loss");
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   const answer = await terminal.question("Promote? [y/N] ").finally(() => terminal.close());
-  if (!/^y(es)?$/i.test(answer.trim())) throw new PlainError("nothing was changed");
+  if (!/^y(es)?$/i.test(answer.trim())) throw new UserError("nothing was changed");
 }
 
 async function waitForPromotion(
@@ -91,16 +91,16 @@ async function waitForPromotion(
   name: string,
   { pod, term }: Pick<Primary, "pod" | "term">,
 ): Promise<number> {
-  const archive = await settled(cluster, name, term);
+  const archive = await waitForOutcome(cluster, name, term);
   await cluster.run("annotate", "archivenode", name, `${ANNOTATIONS.promote}-`);
   const { status, message = "" } = conditionOf(archive, "Promoted") ?? {};
-  if (status !== "True" || primaryPod(archive) !== pod) throw new PlainError(`${pod} was not promoted: ${message}`);
-  say(message);
+  if (status !== "True" || primaryPod(archive) !== pod) throw new UserError(`${pod} was not promoted: ${message}`);
+  print(message);
   return 0;
 }
 
 /** Waits until a promotion after this term is complete or refused, and prints what it waits for. */
-async function settled(cluster: Cluster, name: string, term: number): Promise<KubeObject> {
+async function waitForOutcome(cluster: Cluster, name: string, term: number): Promise<KubeObject> {
   let printed = "";
   for (const deadline = Date.now() + WAIT_MS; Date.now() < deadline; ) {
     await delay(POLL_MS);
@@ -108,8 +108,8 @@ async function settled(cluster: Cluster, name: string, term: number): Promise<Ku
     const { status, reason = "", message = "" } = conditionOf(archive, "Promoted") ?? {};
     const isDone = status === "True" && primaryOf(archive)?.term !== term;
     if (isDone || ["Refused", "NotSupported"].includes(reason)) return archive;
-    if (status === "False" && message !== printed) say(message);
+    if (status === "False" && message !== printed) print(message);
     printed = message;
   }
-  throw new PlainError(`the promotion is still pending; the condition Promoted of archivenode/${name} says why`);
+  throw new UserError(`the promotion is still pending; the condition Promoted of archivenode/${name} says why`);
 }

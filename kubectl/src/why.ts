@@ -10,7 +10,7 @@ import {
   SYNC_POLICY_CONDITIONS,
 } from "@archivestream/crds";
 import { MISSING_REASONS, type MissingReason } from "@archivestream/node/contract";
-import { type Cluster, type Condition, type KubeObject, PlainError } from "./cluster.ts";
+import { type Cluster, type Condition, type KubeObject, UserError } from "./cluster.ts";
 import { primaryPod } from "./promote.ts";
 
 /** The findings about one object, and their causes. */
@@ -45,13 +45,13 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
 };
 const HASH = /^[0-9a-f]{64}$/;
 
-/** @param asked - `KIND/NAME`, the name of an ArchiveNode, or the SHA-256 of a file */
-export async function why(cluster: Cluster, asked: string): Promise<readonly Finding[]> {
-  if (HASH.test(asked)) return fileFindings(cluster, asked);
-  const [first = "", second] = asked.split("/");
+/** @param subject - `KIND/NAME`, the name of an ArchiveNode, or the SHA-256 of a file */
+export async function why(cluster: Cluster, subject: string): Promise<readonly Finding[]> {
+  if (HASH.test(subject)) return fileFindings(cluster, subject);
+  const [first = "", second] = subject.split("/");
   const word = second === undefined ? "archivenode" : first.toLowerCase().replace(/s$/, "");
   const kind = KINDS[SHORT_NAMES[word] ?? word];
-  if (kind === undefined) throw new PlainError(`${first}: expected archivenode, federationpeer or syncpolicy`);
+  if (kind === undefined) throw new UserError(`${first}: expected archivenode, federationpeer or syncpolicy`);
   return [await explain(cluster, kind, await cluster.get(kind.resource, second ?? first))];
 }
 
@@ -59,27 +59,29 @@ async function explain(cluster: Cluster, kind: Kind, object: KubeObject): Promis
   const conditions = object.status?.conditions ?? [];
   const name = `${kind.resource}/${object.metadata.name}`;
   if (conditions.length === 0) {
-    const facts = ["has no status: no operator acts on it. See which one should: spec.className"];
+    const facts = [
+      "has no status: no operator manages it. Check that one is running and watches this namespace and spec.className",
+    ];
     return { object: name, facts, causes: [] };
   }
-  const wrong = conditions.filter((condition) => isWrong(kind.conditions, condition));
+  const unhealthy = conditions.filter((condition) => isUnhealthy(kind.conditions, condition));
   // It only summarises the other conditions.
-  const telling = wrong.filter(({ type }) => type !== "Ready");
-  const facts = (telling.length > 0 ? telling : wrong).map((condition) => factOf(kind.conditions, condition));
+  const specific = unhealthy.filter(({ type }) => type !== "Ready");
+  const facts = (specific.length > 0 ? specific : unhealthy).map((condition) => factOf(kind.conditions, condition));
   if (facts.length === 0) return { object: name, facts: ["is ready"], causes: [] };
   return { object: name, facts, causes: await kind.causes(cluster, object) };
 }
 
-/** Some conditions are there only while something is wrong. */
-function isWrong(conditions: Conditions, { type, status }: Condition): boolean {
-  const isAlarm = conditions[type]?.meaning.startsWith("Present and True only") === true;
-  return isAlarm ? status === "True" : status !== "True";
+/** Some conditions are present only while something is wrong. */
+function isUnhealthy(conditions: Conditions, { type, status }: Condition): boolean {
+  const isProblemWhenTrue = conditions[type]?.meaning.startsWith("Present and True only") === true;
+  return isProblemWhenTrue ? status === "True" : status !== "True";
 }
 
 function factOf(conditions: Conditions, { type, reason = "", message = "" }: Condition): string {
   const remedy = conditions[type]?.reasons[reason]?.replaceAll("`", "");
-  const says = `${type}: ${reason}${message === "" ? "" : `, ${message}`}`;
-  return remedy === undefined || remedy.startsWith("Nothing to do") ? says : `${says}\n→ ${remedy}`;
+  const summary = `${type}: ${reason}${message === "" ? "" : `, ${message}`}`;
+  return remedy === undefined || remedy.startsWith("Nothing to do") ? summary : `${summary}\n→ ${remedy}`;
 }
 
 interface ContainerStatus {
@@ -113,7 +115,7 @@ function podFacts({ status = {} }: KubeObject): readonly string[] {
   const scheduled = conditions.find(({ type, status: isTrue }) => type === "PodScheduled" && isTrue === "False");
   const containers = (status["containerStatuses"] ?? []) as readonly ContainerStatus[];
   const facts = containers.filter(({ ready }) => !ready).map(containerFact);
-  if (scheduled !== undefined) facts.unshift(`cannot be placed: ${scheduled.message ?? scheduled.reason}`);
+  if (scheduled !== undefined) facts.unshift(`cannot be scheduled: ${scheduled.message ?? scheduled.reason}`);
   const { phase = "Unknown" } = status as { readonly phase?: string };
   return facts.length > 0 ? facts : [`is ${phase.toLowerCase()}, and not ready`];
 }
@@ -121,8 +123,7 @@ function podFacts({ status = {} }: KubeObject): readonly string[] {
 function containerFact({ name, state, lastState }: ContainerStatus): string {
   const { reason = "not ready", message = "" } = state?.waiting ?? {};
   const ended = state?.terminated ?? lastState?.terminated;
-  const before =
-    ended === undefined ? "" : `; it ended with exit code ${ended.exitCode} (${ended.reason ?? "no reason"})`;
+  const before = ended === undefined ? "" : `; it exited with code ${ended.exitCode} (${ended.reason ?? "no reason"})`;
   return `container ${name}: ${reason}${message === "" ? "" : `, ${message}`}${before}`;
 }
 
@@ -150,7 +151,7 @@ interface Target {
 }
 
 /** Reasons whose cause is at the other archive. */
-const OF_PEER: ReadonlySet<string> = new Set(["holder-offline", "no-holder", "refused", "banned"]);
+const PEER_REASONS: ReadonlySet<string> = new Set(["holder-offline", "no-holder", "refused", "banned"]);
 
 async function targetFindings(cluster: Cluster, policy: KubeObject): Promise<readonly Finding[]> {
   const targets = ((policy.status?.["targets"] ?? []) as readonly Target[]).filter(
@@ -159,7 +160,7 @@ async function targetFindings(cluster: Cluster, policy: KubeObject): Promise<rea
   return Promise.all(
     targets.map(async ({ node, reason }) => {
       const facts = [reason === undefined ? "files are missing" : `files are missing: ${MISSING_REASONS[reason]}`];
-      const causes = reason !== undefined && OF_PEER.has(reason) ? await peerFindings(cluster) : [];
+      const causes = reason !== undefined && PEER_REASONS.has(reason) ? await peerFindings(cluster) : [];
       return { object: `archivenode/${node}`, facts, causes };
     }),
   );
@@ -196,7 +197,9 @@ async function fileFindings(cluster: Cluster, hash: string): Promise<readonly Fi
     }),
   );
   if (findings.flat().length > 0) return findings.flat();
-  return [{ object: `file ${hash.slice(0, 12)}`, facts: ["no policy in this namespace misses it"], causes: [] }];
+  return [
+    { object: `file ${hash.slice(0, 12)}`, facts: ["no policy in this namespace reports it as missing"], causes: [] },
+  ];
 }
 
 /** The findings as an indented list. */

@@ -82,7 +82,7 @@ export class ArchiveNodeObject extends ArchiveObject<ArchiveNodeSpec, ArchiveNod
   }
 }
 
-/** A peer that a person vouches for. */
+/** A peer that is configured by a user. */
 export class FederationPeerObject extends ArchiveObject<FederationPeerSpec, FederationPeerStatus> {
   constructor(
     name: string,

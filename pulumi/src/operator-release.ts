@@ -7,11 +7,11 @@ import * as kubernetes from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 export interface OperatorArgs {
-  /** Namespace the operator runs in; created by this component. Default `archivestream-system`. */
+  /** Folder of the chart, or a chart reference. */
   readonly chart: string;
   /** Version of the chart; needed for references, not for folders. */
   readonly version?: string;
-  /** Namespace the operator runs in; made by this component. Default `archivestream-system`. */
+  /** Namespace the operator runs in; created by this component. Default `archivestream-system`. */
   readonly namespace?: string;
   /** Values of the chart: docs/reference/chart-values.md. */
   readonly values?: Readonly<Record<string, pulumi.Input<unknown>>>;
