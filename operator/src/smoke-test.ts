@@ -22,7 +22,7 @@ type StoredNode = ArchiveNode & KubeObject;
 /** Below the five minutes that `helm test` waits by default, so that the reason is printed before it gives up. */
 const DEADLINE_MS = 270_000;
 const DELETE_DEADLINE_MS = 20_000;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 async function main(): Promise<void> {
   const config = checkConfig(readEnvironment());
@@ -54,10 +54,10 @@ async function testWith(client: KubeClient, namespace: string, className: string
   const key = { namespace, name };
   const signal = AbortSignal.timeout(DEADLINE_MS);
   const created = await client.create<KubeObject>(RESOURCES.ArchiveNode, node, signal);
-  say(`made ArchiveNode ${namespace}/${name}`);
+  print(`created ArchiveNode ${namespace}/${name}`);
   try {
-    await ready(client, key, signal);
-    say("it is Ready");
+    await waitUntilReady(client, key, signal);
+    print("it is Ready");
   } finally {
     const { uid = "" } = created.metadata;
     const outcome = await client.delete(
@@ -65,29 +65,33 @@ async function testWith(client: KubeClient, namespace: string, className: string
       { uid },
       AbortSignal.timeout(DELETE_DEADLINE_MS),
     );
-    say(`deleted it: ${outcome}`);
+    print(`deleted it: ${outcome}`);
   }
 }
 
-async function ready(client: KubeClient, key: { namespace: string; name: string }, signal: AbortSignal): Promise<void> {
-  let said = "";
+async function waitUntilReady(
+  client: KubeClient,
+  key: { namespace: string; name: string },
+  signal: AbortSignal,
+): Promise<void> {
+  let printed = "";
   while (!signal.aborted) {
     const conditions = (await client.get<StoredNode>(RESOURCES.ArchiveNode, key, signal))?.status?.conditions ?? [];
     const summary = conditions.find(({ type }) => type === "Ready");
     const text =
       summary === undefined
-        ? "a first word; if none comes, no operator acts on this namespace and class"
+        ? "no status yet; if none appears, no operator manages this namespace and class"
         : summary.message;
     if (summary?.status === "True") return;
-    if (text !== said) say(`waiting: ${text}`);
-    said = text;
+    if (text !== printed) print(`waiting: ${text}`);
+    printed = text;
     if (summary?.reason === "Stalled") throw new Error(`it will not become Ready: ${text}`);
-    await pause(systemClock, LOOK_MS, signal);
+    await pause(systemClock, POLL_MS, signal);
   }
-  throw new Error(`not Ready after ${DEADLINE_MS / 1_000} s: ${said}`);
+  throw new Error(`not Ready after ${DEADLINE_MS / 1_000} s: ${printed}`);
 }
 
-function say(text: string): void {
+function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 

@@ -1,4 +1,4 @@
-/** Every wrong setting is named at once, empty counts as unset, and each variable arrives where it belongs. */
+/** All invalid settings are reported together, empty counts as unset, and each variable sets its field. */
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { ConfigError, checkConfig } from "./config.ts";
@@ -153,11 +153,14 @@ test.each(RANGES)("%s takes whole numbers from %d to %d, and nothing else", (nam
   );
 });
 
-test.each(["1e999", "0x1F5G", "12 34", "--1", "NaN", "Infinity", "1.5", "٣"])("%s is no number of workers", (text) => {
-  expect(problemsOf({ WORKERS: text })).toHaveLength(1);
-});
+test.each(["1e999", "0x1F5G", "12 34", "--1", "NaN", "Infinity", "1.5", "٣"])(
+  "%s is not a valid number of workers",
+  (text) => {
+    expect(problemsOf({ WORKERS: text })).toHaveLength(1);
+  },
+);
 
-test("whatever the environment holds, it is a configuration or a list of problems", () => {
+test("any environment yields a configuration or a list of problems", () => {
   fc.assert(
     fc.property(
       fc.record({

@@ -54,7 +54,7 @@ export class ConfigError extends Error {
   readonly problems: readonly string[];
 
   constructor(problems: readonly string[]) {
-    super(`bad environment: ${problems.join("; ")}`);
+    super(`invalid environment: ${problems.join("; ")}`);
     this.problems = problems;
   }
 }

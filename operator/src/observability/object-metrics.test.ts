@@ -24,7 +24,7 @@ function node(
     metadata: { ...METADATA, name },
     spec: {},
     ...(ready === undefined ? {} : { status: { conditions, ...(trust === undefined ? {} : { trust }) } }),
-  } as unknown as ArchiveNode; // what a test does not look at is left out
+  } as unknown as ArchiveNode; // fields that the tests do not use are omitted
 }
 
 function peer(spec: object, ready?: string): FederationPeer {
@@ -86,7 +86,7 @@ test.each([
   ]);
 });
 
-test("the sequences of trust documents are shown by node, and go with it", async () => {
+test("the sequences of trust documents are exported by node, and removed with it", async () => {
   const { objects, lines } = setUp({ nodes: [node("x", "True", { sequence: 3, observedSequence: 2, entries: 0 })] });
   expect(await lines()).toEqual(
     expect.arrayContaining([
@@ -100,7 +100,7 @@ test("the sequences of trust documents are shown by node, and go with it", async
   expect(await lines()).toEqual(expect.arrayContaining([readyLine("True", 0), readyLine("False", 1)]));
 });
 
-test("archives in trouble are named by what is wrong, at most a hundred of each", async () => {
+test("unhealthy archives are listed by condition type, at most a hundred per type", async () => {
   const { objects, lines } = setUp({ nodes: [node("x", "True"), node("y", "False"), node("new", undefined)] });
   const named = async () => (await lines()).filter((line) => line.startsWith("archivestream_node_trouble{"));
   expect(await named()).toEqual([
@@ -111,7 +111,7 @@ test("archives in trouble are named by what is wrong, at most a hundred of each"
   expect(await named()).toHaveLength(100);
 });
 
-test("read replicas that take no new files are trouble, and those that copy files are not", async () => {
+test("read replicas that stopped replicating are unhealthy, and those that are catching up are not", async () => {
   const withReplicas = (name: string, reason: string) => {
     const conditions = [
       { type: "Ready", status: "True" },

@@ -21,13 +21,13 @@ export interface CountedObjects {
   readonly syncPolicies: () => readonly SyncPolicy[];
 }
 
-interface Conditioned {
+interface WithConditions {
   readonly status?: {
-    readonly conditions?: readonly ShownCondition[] | undefined;
+    readonly conditions?: readonly ConditionSummary[] | undefined;
   };
 }
 
-interface ShownCondition {
+interface ConditionSummary {
   readonly type: string;
   readonly status: string;
   readonly reason?: string;
@@ -40,8 +40,8 @@ const ADMISSIONS = ["Approved", "Pending", "Blocked"] as const;
 export function createObjectMetrics(registry: Registry, objects: CountedObjects): void {
   countConditions(registry, objects);
   countPeers(registry, objects);
-  followTrust(registry, objects);
-  nameTroubled(registry, objects);
+  exportTrustSequences(registry, objects);
+  listUnhealthyNodes(registry, objects);
 }
 
 function countConditions(registry: Registry, objects: CountedObjects): void {
@@ -49,7 +49,7 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
     ["ArchiveNode", Object.keys(ARCHIVE_NODE_CONDITIONS), objects.archiveNodes],
     ["FederationPeer", Object.keys(FEDERATION_PEER_CONDITIONS), objects.federationPeers],
     ["SyncPolicy", Object.keys(SYNC_POLICY_CONDITIONS), objects.syncPolicies],
-  ] as const satisfies readonly (readonly [string, readonly string[], () => readonly Conditioned[]])[];
+  ] as const satisfies readonly (readonly [string, readonly string[], () => readonly WithConditions[]])[];
   new Gauge({
     name: "archivestream_condition",
     help: "Objects by condition; one that has no Ready yet counts as Unknown",
@@ -59,13 +59,13 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
       this.reset();
       for (const [kind, types, list] of kinds) {
         for (const type of types) for (const status of STATUSES) this.set({ kind, type, status }, 0);
-        for (const { type, status } of list().flatMap(shownConditions)) this.inc({ kind, type, status });
+        for (const { type, status } of list().flatMap(conditionsOf)) this.inc({ kind, type, status });
       }
     },
   });
 }
 
-function shownConditions({ status }: Conditioned): readonly ShownCondition[] {
+function conditionsOf({ status }: WithConditions): readonly ConditionSummary[] {
   const conditions = status?.conditions ?? [];
   const hasReady = conditions.some((condition) => condition.type === "Ready");
   return hasReady ? conditions : [...conditions, { type: "Ready", status: "Unknown" }];
@@ -74,7 +74,7 @@ function shownConditions({ status }: Conditioned): readonly ShownCondition[] {
 function countPeers(registry: Registry, { federationPeers }: CountedObjects): void {
   new Gauge({
     name: "archivestream_peers",
-    help: "FederationPeers by who wrote them, whether they are let in, and whether they are ready",
+    help: "FederationPeers by origin, admission and readiness",
     labelNames: ["origin", "admission", "ready"],
     registers: [registry],
     collect() {
@@ -92,12 +92,12 @@ const PEER_LABELS = ORIGINS.flatMap((origin) =>
 function peerLabels(peer: FederationPeer): { origin: string; admission: string; ready: string } {
   const { origin = "Authored" } = peer.spec;
   const { admission = origin === "Authored" ? "Approved" : "Pending" } = peer.spec;
-  const ready = shownConditions(peer).find((condition) => condition.type === "Ready")?.status ?? "Unknown";
+  const ready = conditionsOf(peer).find((condition) => condition.type === "Ready")?.status ?? "Unknown";
   return { origin, admission, ready };
 }
 
 /** The conditions that alerts use, and what indicates a problem in each. */
-const TROUBLE: Readonly<Partial<Record<string, readonly string[]>>> = {
+const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> = {
   Ready: ["False", "Unknown"],
   Stalled: ["True"],
   CertificateValid: ["False"],
@@ -108,29 +108,29 @@ const TROUBLE: Readonly<Partial<Record<string, readonly string[]>>> = {
   ReplicasSynced: ["False"],
 } satisfies Partial<Record<ArchiveNodeConditionType, readonly string[]>>;
 
-function isTrouble({ type, status, reason }: ShownCondition): boolean {
+function isUnhealthy({ type, status, reason }: ConditionSummary): boolean {
   // Read replicas that are copying files catch up without intervention.
   if (type === "ReplicasSynced" && reason !== "NotFollowing") return false;
-  return TROUBLE[type]?.includes(status) === true;
+  return UNHEALTHY_STATUSES[type]?.includes(status) === true;
 }
 
 /** Beyond this number, names are not useful, and `archivestream_condition` has the count. */
-const MOST_NAMED = 100;
+const MAX_NAMED_NODES = 100;
 
 /** Only unhealthy archives get a series with their name, so that there are normally few series. */
-function nameTroubled(registry: Registry, { archiveNodes }: CountedObjects): void {
+function listUnhealthyNodes(registry: Registry, { archiveNodes }: CountedObjects): void {
   new Gauge({
     name: "archivestream_node_trouble",
-    help: `1 for each ArchiveNode that is in trouble, by the condition that says so; at most ${MOST_NAMED} of each`,
+    help: `1 for each ArchiveNode with an unhealthy condition, by condition type; at most ${MAX_NAMED_NODES} per type`,
     labelNames: ["node", "type"],
     registers: [registry],
     collect() {
       this.reset();
       const named = new Map<string, number>();
       for (const node of archiveNodes()) {
-        for (const { type } of shownConditions(node).filter(isTrouble)) {
+        for (const { type } of conditionsOf(node).filter(isUnhealthy)) {
           const count = named.get(type) ?? 0;
-          if (count === MOST_NAMED) continue;
+          if (count === MAX_NAMED_NODES) continue;
           named.set(type, count + 1);
           this.set({ node: `${node.metadata.namespace}/${node.metadata.name}`, type }, 1);
         }
@@ -140,7 +140,7 @@ function nameTroubled(registry: Registry, { archiveNodes }: CountedObjects): voi
 }
 
 /** One series per node, unlike the other metrics, because a lag has to be traced to a specific node. */
-function followTrust(registry: Registry, { archiveNodes }: CountedObjects): void {
+function exportTrustSequences(registry: Registry, { archiveNodes }: CountedObjects): void {
   const sequence = (name: string, help: string, of: (node: ArchiveNode) => number | undefined) =>
     new Gauge({
       name,

@@ -99,7 +99,7 @@ test("series whose labels are known exist before anything happened", async () =>
   expect(zero.filter((line) => !lines.includes(line))).toEqual([]);
 });
 
-test("the first result of a kind brings the other results at zero", async () => {
+test("the first result of a kind initialises the other results to zero", async () => {
   const { registry, kube } = setUp();
   kube.applied("Service", "noop");
   const lines = (await registry.metrics()).split("\n");

@@ -23,17 +23,17 @@ export function adjustedValues({ spec }: Pick<EffectiveNode, "spec">): readonly 
     ...(spec.crawl ?? []).flatMap(({ name, limits }) =>
       partsOfBytes(`spec.crawl[${name}].limits.bytes`, limits?.bytes),
     ),
-    ...keptKey(spec),
-    ...ownMetadata(spec),
+    ...ignoredRotation(spec),
+    ...reservedMetadata(spec),
   ];
 }
 
-function keptKey({ identity }: EffectiveNode["spec"]): readonly string[] {
+function ignoredRotation({ identity }: EffectiveNode["spec"]): readonly string[] {
   if (identity?.secretRef === undefined || identity.rotation === undefined) return [];
-  return ["spec.identity.rotation does nothing, since the operator replaces only keys that it made; remove it"];
+  return ["spec.identity.rotation has no effect, because the operator rotates only keys that it generated; remove it"];
 }
 
-function ownMetadata({ podTemplate }: EffectiveNode["spec"]): readonly string[] {
+function reservedMetadata({ podTemplate }: EffectiveNode["spec"]): readonly string[] {
   const { labels = {}, annotations = {} } = podTemplate?.metadata ?? {};
   const names = [
     ...OUR_POD_LABELS.filter((name) => name in labels),

@@ -7,7 +7,7 @@ import { DATA_VOLUME } from "../../cluster/names.ts";
 import type { EffectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { answers } from "./pod-reports.ts";
-import { madeSize } from "./volume-growth.ts";
+import { provisionedSize } from "./volume-growth.ts";
 
 const GIB = 1024 ** 3;
 /** Large steps, because some clouds let a volume grow only once in six hours. */
@@ -16,7 +16,7 @@ const FACTOR = 1.5;
  * A file system is somewhat smaller than its volume. A report of a much smaller one is from before the last growth; a
  * much larger one is shared with other claims, and would not grow.
  */
-const OWN_FILE_SYSTEM = { least: 0.8, most: 1.25 } as const;
+const OWN_FILE_SYSTEM = { min: 0.8, max: 1.25 } as const;
 
 /** Claims whose pods report little free space, with their capacity. */
 export function fullClaims(observed: ObservedState): readonly { readonly name: string; readonly bytes: number }[] {
@@ -26,7 +26,7 @@ export function fullClaims(observed: ObservedState): readonly { readonly name: s
     if (status.lowVolumeBytes === undefined || capacity === undefined) return [];
     const bytes = quantityBytes(capacity);
     const share = status.lowVolumeBytes / bytes;
-    return share >= OWN_FILE_SYSTEM.least && share <= OWN_FILE_SYSTEM.most ? { name, bytes } : [];
+    return share >= OWN_FILE_SYSTEM.min && share <= OWN_FILE_SYSTEM.max ? { name, bytes } : [];
   });
 }
 
@@ -39,7 +39,7 @@ export function withGrownVolumes(node: EffectiveNode, observed: ObservedState): 
     ...fullClaims(observed).map(({ bytes }) => `${Math.ceil((FACTOR * bytes) / GIB)}Gi`),
   ].map((size) => (quantityBytes(size) > quantityBytes(limit) ? String(limit) : size));
   // Volumes never shrink, even if the limit is lowered.
-  const size = [...bound.map(madeSize), ...wanted].reduce(
+  const size = [...bound.map(provisionedSize), ...wanted].reduce(
     (largest, other) => (quantityBytes(other) > quantityBytes(largest) ? other : largest),
     node.storage.size,
   );

@@ -1,4 +1,4 @@
-/** A pod that is not there: an ordinary start is waited for, anything else is named. */
+/** Missing pods: an ordinary start is awaited, and any other cause is reported. */
 import { expect, test } from "vitest";
 import {
   condition,
@@ -11,7 +11,8 @@ import {
 import type { LeavingPod } from "./observed.ts";
 import { transitionNotes } from "./transitions.ts";
 
-const [HOUR_AGO, JUST_NOW] = ["2026-11-23T23:00:00Z", "2026-11-24T00:00:00Z"];
+const HOUR_AGO = "2026-11-23T23:00:00Z";
+const JUST_NOW = "2026-11-24T00:00:00Z";
 const AVAILABLE = { ...statusOf(), version: { current: "1.2.3" } };
 const NONE_READY = { ...RUNNING.statefulSet!, readyReplicas: 0 };
 const LEAVING: LeavingPod = { name: "alpha-0", endsBefore: JUST_NOW, finalizers: [], machine: "worker-1" };
@@ -25,7 +26,7 @@ test.each<[string, StatusParts["observed"]]>([
   ["ends", { leavingPods: [LEAVING] }],
   ["is gone", {}],
   ["was made anew and starts", { pods: [{ ...POD, ready: false, createdAt: JUST_NOW }] }],
-])("an ordinary restart is no warning while the pod %s", (_step, observed) => {
+])("an ordinary restart is not a warning while the pod %s", (_step, observed) => {
   const status = without(observed);
   expect(condition(status, "Available")).toMatchObject({ status: "False", reason: "PodsStarting" });
   expect(condition(status, "Ready")).toMatchObject({ status: "False", reason: "Starting" });
@@ -42,7 +43,7 @@ test.each<[string, StatusParts["observed"]]>([
   expect(warnings(status)).toMatchObject([{ reason: "NotAvailable" }]);
 });
 
-test("what comes of a start is a warning once it is known", () => {
+test("a failed start becomes a warning once its cause is known", () => {
   const starting = { ...without({}), version: { current: "1.2.3" } };
   const refused = without({ refusal: 'x is forbidden: serviceaccount "robot" not found' }, starting);
   expect(
@@ -52,18 +53,18 @@ test("what comes of a start is a warning once it is known", () => {
   ).toContain("ServiceAccount robot is missing");
 });
 
-test("a pod that does not end is named with its machine, or with the finalizer that holds it", () => {
+test("a pod that is stuck terminating is reported with its machine, or with the finalizer that holds it", () => {
   const overdue = { ...LEAVING, endsBefore: HOUR_AGO };
   const stuck = condition(without({ leavingPods: [overdue] }), "Available");
   expect(stuck?.reason).toBe("PodsNotCreated");
-  expect(stuck?.message).toMatch(/ended by 2026-11-23T23:00:00Z .*machine worker-1 .*delete pod alpha-0 --force$/);
+  expect(stuck?.message).toMatch(/terminated by 2026-11-23T23:00:00Z .*machine worker-1 .*delete pod alpha-0 --force$/);
   const held = { ...overdue, finalizers: ["example.org/hold"] };
   const { message } = condition(without({ leavingPods: [held] }), "Available") ?? {};
   expect(message).toContain("held by finalizer example.org/hold");
   expect(message).not.toContain("--force");
 });
 
-test("a Secret to restore from that is missing is named beside the pod's trouble, until the archive has begun", () => {
+test("a missing restore Secret is reported with the pod's problem, until the archive has started once", () => {
   const trouble = "was killed for its memory";
   const observed = { statefulSet: NONE_READY, pods: [{ ...POD, ready: false, trouble }], facts: { pods: new Map() } };
   const message = "Secret former, which spec.restoreFrom.backupRef names, is not there; create it";
@@ -75,12 +76,12 @@ test("a Secret to restore from that is missing is named beside the pod's trouble
   expect(saidOf(AVAILABLE)).not.toContain("Secret former");
 });
 
-test("a claim that does not go is named", () => {
+test("a claim that is stuck terminating is reported", () => {
   const status = without({ leavingClaims: [{ name: "data-alpha-0", volume: undefined }] });
   expect(condition(status, "Available")?.message).toContain("while claim data-alpha-0 is being deleted");
 });
 
-test("what a serving pod notes is said, and stays until the pods of a restarted operator have said otherwise", () => {
+test("a serving pod's warning is reported, and kept after an operator restart until the pods report again", () => {
   const message = "Redis cannot be used";
   const noted = statusOf({ observed: { facts: facts({ message }) } });
   expect(condition(noted, "Available")).toMatchObject({

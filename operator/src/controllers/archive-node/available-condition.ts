@@ -4,7 +4,7 @@ import type { BackupFinding } from "./backup-secrets.ts";
 import type { EffectiveNode } from "./effective.ts";
 import type { LeavingPod, ObservedPod, ObservedState } from "./observed.ts";
 import { answers, primaryAnswer, reportOf } from "./pod-reports.ts";
-import { refusalText } from "./refusal.ts";
+import { explainCreateFailure } from "./refusal.ts";
 import { type Decision, unlessStored, verdict } from "./verdict.ts";
 
 /**
@@ -22,11 +22,11 @@ interface AvailableInput {
   readonly now: Date;
   readonly backup?: BackupFinding | undefined;
   /** A pod has responded at least once, so the archive is initialised and does not restore a backup. */
-  readonly hasBegun?: boolean;
+  readonly hasStartedBefore?: boolean;
 }
 
 /** Reported by `Available` and `Ready` for starting pods. */
-const STARTING: ReadonlySet<string> = new Set(["PodsStarting", "Starting"]);
+const STARTING_REASONS: ReadonlySet<string> = new Set(["PodsStarting", "Starting"]);
 
 /** The kubelet needs a few seconds beyond the pod's termination grace period. */
 const OVERDUE_MS = 15_000;
@@ -39,7 +39,7 @@ export function availableCondition(input: AvailableInput, before: ConditionBefor
       "Available",
       "True",
       "Hibernated",
-      "spec.replicas is 0: no pod runs, volumes stay; raise it to wake the node",
+      "spec.replicas is 0: no pod runs, and the volumes are kept; raise it to wake the node",
     );
   if (statefulSet === undefined) return unlessStored("Available", "waiting for the StatefulSet");
   const ready = statefulSet.readyReplicas;
@@ -47,34 +47,42 @@ export function availableCondition(input: AvailableInput, before: ConditionBefor
   const missing = missingPods(input, before);
   const primary = primaryPod(node);
   // Read replicas accept no writes.
-  const told = primaryAnswer(node, observed)?.status;
+  const primaryStatus = primaryAnswer(node, observed)?.status;
   // For example, that it is recovering files from a replica, or needs manual intervention.
-  const note = told?.phase === "Starting" && told.message !== "" ? `; pod ${primary}: ${told.message}` : "";
+  const note =
+    primaryStatus?.phase === "Starting" && primaryStatus.message !== ""
+      ? `; pod ${primary}: ${primaryStatus.message}`
+      : "";
   if (missing !== undefined && ready === 0)
-    return verdict("Available", "False", missing.reason, `${message}; ${missing.why}${lackingBackup(input)}${note}`);
-  if (told?.phase === "Degraded")
-    return verdict("Available", "False", "PodsDegraded", `pod ${primary} refuses writes: ${told.message}`);
+    return verdict(
+      "Available",
+      "False",
+      missing.reason,
+      `${message}; ${missing.why}${restoreProblemText(input)}${note}`,
+    );
+  if (primaryStatus?.phase === "Degraded")
+    return verdict("Available", "False", "PodsDegraded", `pod ${primary} refuses writes: ${primaryStatus.message}`);
   if (node.primary.state !== "Active")
     return verdict("Available", "True", "PrimaryAway", `${message}: uploads wait; see the Promoted condition${note}`);
   if (missing === undefined) return servingCondition(observed, message, before);
   if (observed.pods.some((pod) => pod.name === primary && pod.ready))
     return verdict("Available", "True", "MinimumReplicasAvailable", `${message}; ${missing.why}`);
-  const waiting = `${message}: readers are served, and uploads wait for pod ${primary}; ${missing.why}${note}`;
+  const waiting = `${message}: reads are served, but uploads wait for pod ${primary}; ${missing.why}${note}`;
   return verdict("Available", "True", "PrimaryAway", waiting);
 }
 
 /** A pod that restores from a backup can name only the missing file, not the Secret. */
-function lackingBackup({ backup, hasBegun = false }: AvailableInput): string {
-  const problem = hasBegun ? undefined : backup?.restoreProblem;
+function restoreProblemText({ backup, hasStartedBefore = false }: AvailableInput): string {
+  const problem = hasStartedBefore ? undefined : backup?.restoreProblem;
   return problem === undefined ? "" : `; ${problem.message}`;
 }
 
 /** Includes warnings that do not affect serving, such as an unreachable Redis. */
 function servingCondition(observed: ObservedState, message: string, before: ConditionBefore | undefined): Decision {
   const reason = "MinimumReplicasAvailable";
-  const areHeard = observed.pods.every((pod) => reportOf(observed, pod) !== undefined);
+  const allReported = observed.pods.every((pod) => reportOf(observed, pod) !== undefined);
   // After an operator restart, the pods have not reported it again yet.
-  if (!areHeard && before?.reason === reason) return unlessStored("Available", message);
+  if (!allReported && before?.reason === reason) return unlessStored("Available", message);
   const noted = answers(observed).find(({ report }) => report.status.message !== "");
   const note = noted === undefined ? "" : `; pod ${noted.pod}: ${noted.report.status.message}`;
   return verdict("Available", "True", reason, `${message}${note}${browserText(observed)}`);
@@ -82,8 +90,8 @@ function servingCondition(observed: ObservedState, message: string, before: Cond
 
 /** Without a browser pod some crawls fail, but everything else works. */
 function browserText({ browser }: ObservedState): string {
-  const troubled = browser?.pods.filter(({ ready, trouble }) => !ready && trouble !== "") ?? [];
-  return troubled.length === 0 ? "" : `; ${describePods(troubled)}`;
+  const failing = browser?.pods.filter(({ ready, trouble }) => !ready && trouble !== "") ?? [];
+  return failing.length === 0 ? "" : `; ${describePods(failing)}`;
 }
 
 interface Missing {
@@ -109,15 +117,18 @@ export function missingPods(
   if (stuck !== undefined) return { reason: "PodsNotCreated", why: stuckText(stuck) };
   const [leaving] = leavingPods;
   if (leaving !== undefined)
-    return { reason: "PodsStarting", why: `pod ${leaving.name} is ending, and another is made then` };
+    return { reason: "PodsStarting", why: `pod ${leaving.name} is terminating and will be replaced` };
   const [claim] = leavingClaims;
   if (claim !== undefined) {
-    const why = `no pod is made while claim ${claim.name} is being deleted; kubectl describe pvc ${claim.name} says what still uses it, or which finalizer holds it`;
+    const why = `no pod can be created while claim ${claim.name} is being deleted; kubectl describe pvc ${claim.name} says what still uses it, or which finalizer holds it`;
     return { reason: "PodsNotCreated", why };
   }
   if (observed.refusal !== undefined)
-    return { reason: "PodsNotCreated", why: refusalText(observed.refusal, node.name) };
-  return { reason: "PodsStarting", why: `none is made yet; if it lasts: kubectl describe statefulset ${node.name}` };
+    return { reason: "PodsNotCreated", why: explainCreateFailure(observed.refusal, node.name) };
+  return {
+    reason: "PodsStarting",
+    why: `no pod has been created yet; if this persists: kubectl describe statefulset ${node.name}`,
+  };
 }
 
 /**
@@ -126,7 +137,7 @@ export function missingPods(
  */
 function isStarting({ trouble, restarted, createdAt }: ObservedPod, before: ConditionBefore | undefined): boolean {
   if (trouble !== "" || restarted) return false;
-  return before === undefined || STARTING.has(before.reason) || createdAt >= before.lastTransitionTime;
+  return before === undefined || STARTING_REASONS.has(before.reason) || createdAt >= before.lastTransitionTime;
 }
 
 function describePods(pods: readonly ObservedPod[]): string {
@@ -144,7 +155,7 @@ function haltedText(node: EffectiveNode, { statefulSet: set, pods }: ObservedSta
   const primary = pods.find(({ name }) => name === primaryPod(node));
   if (set === undefined || set.specReplicas < 2 || !set.upToDate || set.updatedReplicas >= set.specReplicas) return "";
   if (primary === undefined || primary.ready || primary.trouble === "") return "";
-  return `; others wait for pod ${primary.name}, which is as the spec was before: kubectl delete pod ${primary.name} has it made anew`;
+  return `; the other pods wait for pod ${primary.name}, which still has the previous spec; to recreate it: kubectl delete pod ${primary.name}`;
 }
 
 /**
@@ -152,9 +163,9 @@ function haltedText(node: EffectiveNode, { statefulSet: set, pods }: ObservedSta
  * destroy the data.
  */
 function stuckText({ name, endsBefore, finalizers, machine }: LeavingPod): string {
-  const text = `pod ${name} should have ended by ${endsBefore} and is still being deleted`;
+  const text = `pod ${name} should have terminated by ${endsBefore} and is still being deleted`;
   if (finalizers.length > 0)
-    return `${text}, held by finalizer ${finalizers.join(", ")}; see to whatever set that finalizer`;
+    return `${text}, held by finalizer ${finalizers.join(", ")}; check the controller that set that finalizer`;
   const where = machine === undefined ? "its machine" : `machine ${machine}`;
-  return `${text}; see whether ${where} answers: kubectl get nodes; only when that machine is off for certain: kubectl delete pod ${name} --force`;
+  return `${text}; check whether ${where} responds: kubectl get nodes; only if that machine is certainly powered off: kubectl delete pod ${name} --force`;
 }

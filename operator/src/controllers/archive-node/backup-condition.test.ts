@@ -9,12 +9,12 @@ test.each([
   [{ begun: lastSuccess, result: "Succeeded", lastSuccess }, "True", "Succeeded"],
   [{ begun: lastSuccess, result: "Succeeded", lastSuccess, message: "2 files are damaged" }, "False", "Incomplete"],
   [{ begun: lastSuccess, result: "Failed", message: "no such bucket" }, "False", "Failed"],
-] as const)("what a pod says of its backups becomes a condition: %j", (backup, status, reason) => {
+] as const)("a pod's backup report becomes a condition: %j", (backup, status, reason) => {
   const found = condition(statusOf({ spec, observed: { facts: facts({ backup }) } }), "BackupHealthy");
   expect(found).toMatchObject({ status, reason });
 });
 
-test("the last success stays known while nobody says anything", () => {
+test("the last success is kept while no pod reports", () => {
   const observed = { facts: facts({ backup: { begun: lastSuccess, result: "Succeeded", lastSuccess } }) };
   const stored = statusOf({ spec, observed });
   expect(stored.backup).toEqual({ lastResult: "Succeeded", lastSuccessTime: lastSuccess });

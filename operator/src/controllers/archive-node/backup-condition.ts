@@ -28,7 +28,7 @@ export function backupCondition(input: BackupInput): Decision | undefined {
       "BackupHealthy",
       "Unknown",
       "NeverRan",
-      "no backup has run yet; the next comes by spec.backup.schedule",
+      "no backup has run yet; the first one starts according to spec.backup.schedule",
     );
   }
   if (result === "Failed") {
@@ -36,7 +36,7 @@ export function backupCondition(input: BackupInput): Decision | undefined {
       "BackupHealthy",
       "False",
       "Failed",
-      `the last backup failed: ${message}; it is tried again within an hour`,
+      `the last backup failed: ${message}; it is retried within an hour`,
     );
   }
   if (message !== undefined) return verdict("BackupHealthy", "False", "Incomplete", message);

@@ -68,13 +68,13 @@ export function backupRestoredCondition(input: RequestsInput, stored: BackupStat
   const { request, state, backup = "", added = 0, missing = 0, withdrawn = 0, failed = 0 } = restore;
   const reported = primaryAnswer(input.node, input.observed)?.status.restore;
   const cause = reported?.request === request ? reported.message : undefined;
-  const say = (status: "True" | "False", text: string) =>
+  const result = (status: "True" | "False", text: string) =>
     verdict("BackupRestored", status, state, `request ${request}: ${text}`);
-  if (state === "Pending") return verdict("BackupRestored", "Unknown", state, `request ${request}: not yet begun`);
-  if (state === "Running") return say("False", `${added} of ${missing} files added`);
+  if (state === "Pending") return verdict("BackupRestored", "Unknown", state, `request ${request}: not started yet`);
+  if (state === "Running") return result("False", `${added} of ${missing} files added`);
   if (state === "Succeeded")
-    return say("True", `${added} files of backup ${backup} added, ${withdrawn} withdrawn ones left out`);
+    return result("True", `${added} files of backup ${backup} added, ${withdrawn} withdrawn files skipped`);
   if (cause === undefined) return unlessStored("BackupRestored", "waiting for the pod to report");
-  if (state === "Failed") return say("False", `${cause}; it is retried within 10 minutes`);
-  return say("False", `${failed} of ${missing} files of backup ${backup} could not be added; the first: ${cause}`);
+  if (state === "Failed") return result("False", `${cause}; it is retried within 10 minutes`);
+  return result("False", `${failed} of ${missing} files of backup ${backup} could not be added; the first: ${cause}`);
 }

@@ -25,7 +25,7 @@ test.each([
   expect(await find(data, podTemplate)).toMatchObject({ servers: [{ port: 9000 }], problem: undefined });
 });
 
-test("a Secret that a new archive is to begin with is named when it is not there", async () => {
+test("a missing Secret of restoreFrom is reported", async () => {
   const watch = { want: () => {}, forget: () => {}, version: () => "", isLive: () => true };
   const secrets = new BackupSecrets({ read: async () => undefined, watch });
   const node = archiveNode({ spec: { restoreFrom: { backupRef: { name: "bucket" } } } });

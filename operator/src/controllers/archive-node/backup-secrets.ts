@@ -24,7 +24,7 @@ export interface BackupSecretsDeps {
   readonly watch: NamedWatch;
 }
 
-const PLACE_KEYS = ["endpoint", "bucket"] as const;
+const LOCATION_KEYS = ["endpoint", "bucket"] as const;
 const ACCESS_KEYS = ["access-key-id", "secret-access-key"] as const;
 
 export class BackupSecrets {
@@ -46,9 +46,9 @@ export class BackupSecrets {
       return undefined;
     }
     const { namespace } = metadata;
-    const look = async (name: string) => (await this.#deps.read({ namespace, name }, signal))?.data;
+    const readData = async (name: string) => (await this.#deps.read({ namespace, name }, signal))?.data;
     return this.#findings.of(metadata, { spec: [names, mayHaveRole(spec)], names }, async () => {
-      const found = await Promise.all([...new Set(names)].map(async (name) => [name, await look(name)] as const));
+      const found = await Promise.all([...new Set(names)].map(async (name) => [name, await readData(name)] as const));
       const servers = found.flatMap(([, data]) => serverOf(textOf(data, "endpoint")) ?? []);
       const problemAt = (field: string, name: string | undefined) => {
         const [, data] = found.find((one) => one[0] === name) ?? [];
@@ -81,13 +81,13 @@ function problemOf(
   hasRole: boolean,
 ): SourceProblem | undefined {
   const named = `Secret ${name}, which ${field} names,`;
-  if (data === undefined) return { reason: "SecretNotFound", message: `${named} is not there; create it` };
+  if (data === undefined) return { reason: "SecretNotFound", message: `${named} does not exist; create it` };
   const lacks = (key: string): boolean => textOf(data, key) === "";
   const accessKeys = hasRole && ACCESS_KEYS.every(lacks) ? [] : ACCESS_KEYS;
-  const missing = [...PLACE_KEYS, ...accessKeys].filter(lacks);
+  const missing = [...LOCATION_KEYS, ...accessKeys].filter(lacks);
   if (missing.length > 0) return { reason: "SecretInvalid", message: `${named} has no ${missing.join(", ")}; add it` };
   if (serverOf(textOf(data, "endpoint")) !== undefined) return undefined;
-  const message = `key endpoint of Secret ${name} is no URL; write that of the S3 service there, such as https://s3.example.org`;
+  const message = `key endpoint of Secret ${name} is not a URL; set it to the URL of the S3 service, such as https://s3.example.org`;
   return { reason: "SecretInvalid", message };
 }
 

@@ -26,24 +26,24 @@ const FIELDS: readonly (readonly [written: RegExp, field: string])[] = [
 
 /** @returns undefined for failures that may be transient */
 export function blockedBy(error: unknown): Blocked | undefined {
-  if (error instanceof ArchiveNodeError) return blockedByOurs(error);
+  if (error instanceof ArchiveNodeError) return blockedByControllerError(error);
   if (!(error instanceof KubeError)) return undefined;
-  const said = error.details.message ?? error.details.reason ?? "";
-  if (error.code === "FORBIDDEN" || (error.code === "INVALID" && isPolicyRefusal(said)))
-    return { reason: "Forbidden", message: forbiddenMessage(said), cause: error };
+  const detail = error.details.message ?? error.details.reason ?? "";
+  if (error.code === "FORBIDDEN" || (error.code === "INVALID" && isPolicyRefusal(detail)))
+    return { reason: "Forbidden", message: forbiddenMessage(detail), cause: error };
   if (error.code !== "INVALID") return undefined;
-  const message = `the API server refused what the spec asks for: ${said}; change that field`;
+  const message = `the API server rejected an object generated from the spec: ${detail}; change that field`;
   return { reason: "InvalidSpec", message, cause: error };
 }
 
-function blockedByOurs(error: ArchiveNodeError): Blocked {
+function blockedByControllerError(error: ArchiveNodeError): Blocked {
   if (error.code === "CHILD_NOT_OWNED") {
     const { kind, name, owner } = error.details;
     const message = `${kind} ${name} exists and belongs to ${owner}; delete or rename it, or rename this ArchiveNode`;
     return { reason: "ChildNotOwned", message, cause: error };
   }
   const { document, path, problem } = error.details;
-  const message = `no archive of this release can be given ${fieldOf(document, path)}: ${problem}; change that field, or upgrade the operator`;
+  const message = `this release does not accept the value of ${fieldOf(document, path)}: ${problem}; change that field, or upgrade the operator`;
   return { reason: "InvalidSpec", message, cause: error };
 }
 

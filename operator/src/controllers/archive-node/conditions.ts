@@ -16,7 +16,6 @@ import type { Contest } from "./contests.ts";
 import { damageCondition } from "./damage-condition.ts";
 import { type EffectiveNode, storageProblem } from "./effective.ts";
 import { objectStoreCondition } from "./object-store-condition.ts";
-import { objectStoreTrouble } from "./object-store-trouble.ts";
 import type { ObservedState } from "./observed.ts";
 import { openSearchConditions } from "./opensearch-conditions.ts";
 import type { Peering } from "./peering.ts";
@@ -50,7 +49,7 @@ export interface ConditionInput {
   /** Absent when the node has no backups. */
   readonly backup?: BackupFinding | undefined;
   /** A pod of the archive has responded at least once. */
-  readonly hasBegun?: boolean;
+  readonly hasStartedBefore?: boolean;
   /** The archive keeps the pods of a previous operator release until its turn in the rollout. */
   readonly waitsForTurn?: boolean;
   readonly promotion?: PromotionStep | undefined;
@@ -64,38 +63,29 @@ const RENEWAL_GRACE_MS = 24 * 3_600_000;
 
 /** All conditions but `Ready` and `Reconciling`, which follow from these. */
 export function decideConditions(input: ConditionInput, before: readonly Condition[]): Decision[] {
-  const stalled = stalledCondition(input);
-  const backup = backupCondition(input);
-  const restored = input.peering?.restored;
-  const discovery = input.peering?.discoveryLimited;
-  const objectStore = objectStoreTrouble(input) ?? objectStoreCondition(input);
-  const damage = damageCondition(input, before);
-  const replicas = replicasCondition(input);
-  return [
+  const availableBefore = before.find(({ type }) => type === "Available");
+  const decisions: (Decision | undefined)[] = [
     acceptedCondition(input),
-    availableCondition(
-      input,
-      before.find(({ type }) => type === "Available"),
-    ),
-    ...(replicas === undefined ? [] : [replicas]),
+    availableCondition(input, availableBefore),
+    replicasCondition(input),
     certificateCondition(input),
     trustCondition(input),
     configCondition(input),
     storageCondition(input),
-    ...(input.peering === undefined ? [] : [input.peering.reachable]),
-    ...(objectStore === undefined ? [] : [objectStore]),
+    input.peering?.reachable,
+    objectStoreCondition(input),
     ...redisConditions(input),
     ...openSearchConditions(input),
-    ...(backup === undefined ? [] : [backup]),
-    ...(damage === undefined ? [] : [damage]),
-    ...[backupRestoredCondition(input, input.storedBackup), promotedCondition(input)].filter(
-      (one) => one !== undefined,
-    ),
-    ...(restored === undefined ? [] : [restored]),
-    ...(discovery === undefined ? [] : [discovery]),
-    ...(stalled === undefined ? [] : [stalled]),
-    ...(input.node.spec.suspend ? [suspendedCondition()] : []),
+    backupCondition(input),
+    damageCondition(input, before),
+    backupRestoredCondition(input, input.storedBackup),
+    promotedCondition(input),
+    input.peering?.restored,
+    input.peering?.discoveryLimited,
+    stalledCondition(input),
+    input.node.spec.suspend ? suspendedCondition() : undefined,
   ];
+  return decisions.filter((decision) => decision !== undefined);
 }
 
 function suspendedCondition(): Verdict<ArchiveNodeConditionType> {
@@ -103,7 +93,7 @@ function suspendedCondition(): Verdict<ArchiveNodeConditionType> {
     "Suspended",
     "True",
     "SuspendedByUser",
-    "children stay as they are; set spec.suspend to false to go on",
+    "child objects are not reconciled; set spec.suspend to false to resume",
   );
 }
 
@@ -121,7 +111,7 @@ function certificateCondition({ node, observed, now }: ConditionInput): Decision
   if (identity.state === "awaited") return verdict("CertificateValid", "False", identity.reason, identity.message);
   const { notAfter, renewAfter, source, trouble } = identity.certificate;
   if (node.spec.tls?.certManager !== undefined && !observed.optionalKinds.has("Certificate")) {
-    const message = `this cluster has no Certificates of cert-manager.io, so the pods serve what they had; install cert-manager, or use spec.tls.secretRef`;
+    const message = `this cluster does not have the kind Certificate of cert-manager.io, so the pods keep their current certificate; install cert-manager, or use spec.tls.secretRef`;
     return verdict("CertificateValid", "False", "CertManagerNotFound", message);
   }
   if (trouble !== undefined)
@@ -129,7 +119,7 @@ function certificateCondition({ node, observed, now }: ConditionInput): Decision
       "CertificateValid",
       "False",
       trouble.reason,
-      `${trouble.message}; until then the pods serve what they had`,
+      `${trouble.message}; until then the pods keep their current certificate`,
     );
   const why = whyNotRenewed(node, source);
   if (now.getTime() >= Date.parse(notAfter))
@@ -137,14 +127,14 @@ function certificateCondition({ node, observed, now }: ConditionInput): Decision
       "CertificateValid",
       "False",
       "Expired",
-      `the certificate ended at ${notAfter} and was not renewed; ${why}`,
+      `the certificate expired at ${notAfter} and was not renewed; ${why}`,
     );
   if (now.getTime() >= Date.parse(renewAfter) + RENEWAL_GRACE_MS)
     return verdict(
       "CertificateValid",
       "True",
       "ExpiringSoon",
-      `renewal is due since ${renewAfter}, the certificate ends at ${notAfter}; ${why}`,
+      `renewal has been due since ${renewAfter}, and the certificate expires at ${notAfter}; ${why}`,
     );
   return verdict("CertificateValid", "True", "Valid", `valid until ${notAfter}${recoveryHint(node, observed)}`);
 }
@@ -152,7 +142,7 @@ function certificateCondition({ node, observed, now }: ConditionInput): Decision
 function whyNotRenewed({ spec }: EffectiveNode, source: string | undefined): string {
   if (spec.suspend === true) return "nothing is renewed while spec.suspend is true";
   if (spec.tls?.certManager !== undefined) return `cert-manager renews it: see kubectl describe certificate ${source}`;
-  return source === undefined ? "see the operator's log" : `put a new one into Secret ${source}`;
+  return source === undefined ? "see the operator's log" : `store a new certificate in Secret ${source}`;
 }
 
 /**
@@ -177,7 +167,7 @@ function configCondition(input: ConditionInput): Decision {
   }
   const [claim] = input.missingClaims ?? [];
   if (claim !== undefined) {
-    const message = `claim ${claim}, which spec.ingest names, is not there; create it, or correct claimName; until then the archive works without that source`;
+    const message = `claim ${claim}, which spec.ingest names, does not exist; create it, or correct claimName; until then the archive works without that source`;
     return verdict("ConfigSynced", "False", "ClaimNotFound", message);
   }
   const synced = documentCondition("ConfigSynced", input, documents?.federation, "federation");
@@ -201,15 +191,15 @@ function documentCondition<T extends "TrustSynced" | "ConfigSynced">(
   if (refusing !== undefined) return verdict(type, "False", "DocumentRefused", refusedMessage(refusing.pod, name));
   const [first] = lagging;
   if (first !== undefined) {
-    const has = first.report.status[name].sequence;
-    const message = `pod ${first.pod} has sequence ${has} of ${document.sequence}; it follows within two minutes`;
+    const current = first.report.status[name].sequence;
+    const message = `pod ${first.pod} has sequence ${current} of ${document.sequence}; the update takes up to two minutes`;
     return verdict(type, "False", "Propagating", message);
   }
-  const [silent] = observed.pods.flatMap((pod) => {
+  const [unreachable] = observed.pods.flatMap((pod) => {
     const report = pod.ready ? reportOf(observed, pod) : undefined;
     return report?.state === "unreachable" ? [`the admin port of pod ${pod.name} ${report.message}`] : [];
   });
-  if (silent !== undefined) return verdict(type, "Unknown", "PodsUnreachable", silent);
+  if (unreachable !== undefined) return verdict(type, "Unknown", "PodsUnreachable", unreachable);
   const known = observed.pods.every((pod) => reportOf(observed, pod)?.state === "answered");
   if (observed.pods.length === 0 || !known) return unlessStored(type, "waiting for the pods to report");
   return verdict(type, "True", "Synced", `all pods have sequence ${document.sequence}`);
@@ -217,7 +207,7 @@ function documentCondition<T extends "TrustSynced" | "ConfigSynced">(
 
 /** The operator and the pod check documents with the same schema, so only different releases can disagree about one. */
 function refusedMessage(pod: string, name: "trust" | "federation"): string {
-  return `pod ${pod} refuses the ${name} document and keeps to the one before, as programs of another release may; set spec.version to the operator's release, and see kubectl logs ${pod}`;
+  return `pod ${pod} refuses the ${name} document and keeps the previous one, probably because it runs a different release; set spec.version to the operator's release, and see kubectl logs ${pod}`;
 }
 
 function stalledCondition({

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { changedBy } from "./changed-by.ts";
-import { CONTEST_RETRY_MS, Contests } from "./contests.ts";
+import { CONTEST_RETRY_MS, Contests, changedBy } from "./contests.ts";
 
 const SIGNAL = new AbortController().signal;
 const OWNER = { namespace: "n", name: "alpha", uid: "u" };
@@ -32,20 +31,20 @@ function contests() {
   return { clock, remove, contests: new Contests({ clock, read: async () => live }) };
 }
 
-test("a field that is changed back again and again is left to whoever does it, who is named; other fields are not", async () => {
+test("a field that another manager keeps reverting is yielded, and that manager is named; other fields are not yielded", async () => {
   const world = contests();
   const rounds = Array.from({ length: 8 }, () => world.contests.isLost(SET, "spec.replicas"));
   expect(rounds).toEqual([false, false, false, false, false, true, true, true]);
   expect(world.contests.isLost(SET, "spec.template")).toBe(false);
   expect(await world.contests.of(OWNER, SIGNAL)).toMatchObject([
-    { what: "scaler keeps changing spec.replicas of StatefulSet alpha", isGuard: false },
+    { what: "scaler keeps changing spec.replicas of StatefulSet alpha", isSecuritySetting: false },
   ]);
   expect(await world.contests.of({ ...OWNER, uid: "another" }, SIGNAL)).toEqual([]);
   world.contests.settled(SET);
   expect(await world.contests.of(OWNER, SIGNAL)).toEqual([]);
 });
 
-test("a child that was removed since is no longer told of", async () => {
+test("a child that was deleted meanwhile is no longer reported", async () => {
   const { contests: lost, remove } = contests();
   for (let round = 0; round < 6; round += 1) lost.isLost(SET, "spec.replicas");
   expect(await lost.of(OWNER, SIGNAL)).toHaveLength(1);
@@ -53,7 +52,7 @@ test("a child that was removed since is no longer told of", async () => {
   expect(await lost.of(OWNER, SIGNAL)).toEqual([]);
 });
 
-test("it is tried again once in ten minutes, and a change now and then is always put right", () => {
+test("a yielded field is retried every ten minutes, and an occasional change is always reverted", () => {
   const { clock, contests: lost } = contests();
   for (let round = 0; round < 6; round += 1) lost.isLost(SET, "spec.replicas");
   clock.advance(CONTEST_RETRY_MS);
@@ -64,7 +63,7 @@ test("it is tried again once in ten minutes, and a change now and then is always
   }
 });
 
-test("a guard is set back every ten seconds, and is told of until it has been left alone for long", async () => {
+test("a security setting is reverted every ten seconds, and reported until it has long been unchanged", async () => {
   const { clock, contests: lost } = contests();
   const policy = { ...SET, kind: "NetworkPolicy" };
   const isLeft = () => lost.isLost(policy, "spec.ingress");
@@ -74,14 +73,14 @@ test("a guard is set back every ten seconds, and is told of until it has been le
     clock.advance(10_000);
     expect(isLeft()).toBe(false);
     lost.settled(policy);
-    expect(await lost.of(OWNER, SIGNAL)).toMatchObject([{ isGuard: true, retryMs: 10_000 }]);
+    expect(await lost.of(OWNER, SIGNAL)).toMatchObject([{ isSecuritySetting: true, retryMs: 10_000 }]);
   }
   clock.advance(CONTEST_RETRY_MS);
   lost.settled(policy);
   expect(await lost.of(OWNER, SIGNAL)).toEqual([]);
 });
 
-test("who changed a field last is read from the API server's notes", () => {
+test("the last manager of a field is read from managedFields", () => {
   expect(changedBy(SET, "spec.replicas", "archivestream-node")).toBe("scaler");
   expect(changedBy(SET, "metadata.annotations.example.org/hash", "archivestream-node")).toBe("labeller");
   expect(changedBy(SET, "spec.template", "archivestream-node")).toBeUndefined();

@@ -3,7 +3,7 @@ import { condition, facts, POD, statusOf } from "../../../../test/testkit/archiv
 
 const damaged = { files: 3, example: "ab".repeat(32) };
 
-test("damaged files are a condition until they are mended, and do not make the archive unready", () => {
+test("damaged files are a condition until they are repaired, and do not make the archive unready", () => {
   const status = statusOf({ observed: { facts: facts({ damaged }) } });
   expect(condition(status, "FilesDamaged")).toMatchObject({
     status: "True",
@@ -11,12 +11,12 @@ test("damaged files are a condition until they are mended, and do not make the a
     message: expect.stringContaining(`3 stored files of pod alpha-0 are damaged, such as ${damaged.example}`) as string,
   });
   expect(condition(status, "Ready")?.status).toBe("True");
-  // An operator that was restarted has not heard of the pods yet.
+  // An operator that was restarted has no reports from the pods yet.
   expect(statusOf({ status, observed: { facts: { pods: new Map() } } })).toEqual(status);
   expect(condition(statusOf({ status }), "FilesDamaged")).toBeUndefined();
 });
 
-test("damage stays known while the pod that takes files is replaced, whatever the read replicas say", () => {
+test("damage stays known while the primary is replaced, whatever the read replicas report", () => {
   const status = statusOf({ observed: { facts: facts({ damaged }) } });
   const report = facts({ member: "replica" }).pods.get("alpha-0")!;
   const observed = { pods: [{ ...POD, name: "alpha-1" }], facts: { ...facts(), pods: new Map([["alpha-1", report]]) } };

@@ -20,13 +20,13 @@ interface DamageInput {
  * @returns undefined when no damage is known
  */
 export function damageCondition({ node, observed }: DamageInput, before: readonly Condition[]): Decision | undefined {
-  const told = primaryAnswer(node, observed);
-  if (told === undefined)
+  const report = primaryAnswer(node, observed);
+  if (report === undefined)
     return before.some(({ type }) => type === TYPE) ? unlessStored(TYPE, "waiting for the pod to report") : undefined;
-  const { damaged } = told.status;
+  const { damaged } = report.status;
   if (damaged === undefined) return undefined;
   const pod = primaryPod(node);
   const list = `kubectl exec ${pod} -- cat ${MOUNTS.data}/damaged-files.txt`;
-  const message = `${damaged.files} stored files of pod ${pod} are damaged, such as ${damaged.example}, and no peer has them whole; send them again, or restore them from a backup; ${list} names them all`;
+  const message = `${damaged.files} stored files of pod ${pod} are damaged, such as ${damaged.example}, and no peer has an intact copy; upload them again, or restore them from a backup; ${list} lists them all`;
   return verdict(TYPE, "True", "NotMended", message);
 }

@@ -1,4 +1,4 @@
-/** Which objects go with an ArchiveNode that is gone, and which stay. */
+/** Which objects are deleted with an ArchiveNode, and which are kept. */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
@@ -69,7 +69,7 @@ test.each<[what: string, before: ArchiveNode["spec"], last: ArchiveNode["spec"],
   expect(dataRetention.isUnderWay(KEY)).toBe(false);
 });
 
-test("a deletion that was missed deletes nothing, for the last spec is not known", async () => {
+test("a deletion that was missed deletes nothing, because the last spec is not known", async () => {
   const { dataRetention, nodes, deleted, gone, stored } = setUp();
   nodes.replace([stored(DELETE, "1")]);
   nodes.replace([]);
@@ -89,7 +89,7 @@ test.each([
   expect(deleted.filter((name) => name.startsWith("data-"))).toEqual(claims);
 });
 
-test("what comes after the deletion stays, and so does everything when nobody led for long", async () => {
+test("objects created after the deletion are kept, and so is everything after a long time without a leader", async () => {
   const { dataRetention, nodes, claims, clock, deleted, stored } = setUp();
   nodes.upsert(stored(DELETE, "1"));
   nodes.remove(stored(DELETE, "2"));

@@ -40,7 +40,7 @@ export const DELETION_RECHECK_MS = 500;
 const FORGOTTEN_AFTER_MS = 600_000;
 
 /** An object as it was when the node was deleted; one of the same name that came later has another UID. */
-interface Left {
+interface Leftover {
   readonly resource: ResourceType;
   readonly key: ObjectKey;
   readonly uid: string;
@@ -49,7 +49,7 @@ interface Left {
 interface Deletion {
   readonly uid: string;
   readonly notedMs: number;
-  readonly left: readonly Left[];
+  readonly leftovers: readonly Leftover[];
 }
 
 export class DataRetention {
@@ -84,7 +84,7 @@ export class DataRetention {
     if (last.spec.storage?.retention !== "Delete") return;
     const { uid } = last.metadata;
     // Objects that are created later with these names, such as a restored identity, are not deleted.
-    const deletion = { uid, notedMs: this.#deps.clock.monotonicMs(), left: this.#leftOf(last.metadata) };
+    const deletion = { uid, notedMs: this.#deps.clock.monotonicMs(), leftovers: this.#leftoversOf(last.metadata) };
     this.#deletions.set(keyText(last.metadata), deletion);
   }
 
@@ -107,7 +107,7 @@ export class DataRetention {
     const deletion = this.#deletions.get(keyText(node));
     if (deletion === undefined || !this.isUnderWay(node)) return;
     if (!(await this.#isInUse(node, deletion.uid, signal)))
-      await together(deletion.left.map((one) => this.#delete(one, signal)));
+      await together(deletion.leftovers.map((one) => this.#delete(one, signal)));
     if (this.#deletions.get(keyText(node)) === deletion) this.#deletions.delete(keyText(node));
   }
 
@@ -121,7 +121,7 @@ export class DataRetention {
     return set !== undefined && !isOwnedBy(set.metadata, uid);
   }
 
-  async #delete({ uid, ...target }: Left, signal: AbortSignal): Promise<void> {
+  async #delete({ uid, ...target }: Leftover, signal: AbortSignal): Promise<void> {
     try {
       await this.#deps.client.delete(target, { uid }, signal);
     } catch (error) {
@@ -130,11 +130,11 @@ export class DataRetention {
     }
   }
 
-  #leftOf({ namespace, name }: ObjectKey): Left[] {
+  #leftoversOf({ namespace, name }: ObjectKey): Leftover[] {
     const { claims, secrets } = this.#deps;
     const { identity, recovery } = childNames(name);
     const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => `${DATA_VOLUME}-${podName(name, ordinal)}`);
-    const cached = (cache: Cached<KubeObject>, resource: ResourceType, names: readonly string[]): Left[] =>
+    const cached = (cache: Cached<KubeObject>, resource: ResourceType, names: readonly string[]): Leftover[] =>
       names.flatMap((one) => {
         const key = { namespace, name: one };
         const metadata = cache.get(key)?.metadata;

@@ -1,4 +1,4 @@
-/** What the operator was installed with counts where an ArchiveNode says nothing. */
+/** The operator's settings apply where an ArchiveNode specifies nothing. */
 import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
 import { SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
@@ -16,7 +16,7 @@ const settings = {
 };
 const nodeOf = (spec: ArchiveNodeParts["spec"] = {}) => effectiveNode(archiveNode({ spec }), settings);
 
-test("the default image has a digest, which no other image or version takes over", () => {
+test("the digest of the default image is not used for another image or version", () => {
   expect(nodeOf()).toMatchObject({
     image: `example.test/archive-node@${DIGEST}`,
     version: "sha256:abababababab",
@@ -28,7 +28,7 @@ test("the default image has a digest, which no other image or version takes over
   expect(nodeOf({ image: { pullSecrets: [{ name: "mine" }] } }).pullSecrets).toEqual(["mine"]);
 });
 
-test("pods name no user where the platform gives them one", () => {
+test("pods specify no user if the platform assigns one", () => {
   const user = { runAsUser: 65_532, runAsGroup: 65_532, fsGroup: 65_532 };
   const contextOf = (spec: ArchiveNodeParts["spec"]) => podTemplate(nodeOf(spec), "").spec.securityContext;
   expect(contextOf({ podTemplate: { user: "Image" } })).toMatchObject(user);

@@ -9,7 +9,7 @@ import { collectionsOf } from "../../model/collections.ts";
 import { type PrimaryRecord, podsNeeded, primaryRecord } from "../../model/primary-record.ts";
 
 type Spec = ArchiveNode["spec"];
-type Given<T> = NonNullable<T>;
+type Defined<T> = NonNullable<T>;
 
 /** Operator settings that apply to every node it manages. */
 export interface OperatorSettings {
@@ -35,7 +35,7 @@ export interface OperatorSettings {
   readonly operatorPodLabels: Readonly<Record<string, string>>;
 }
 
-type PodUser = Given<Given<Spec["podTemplate"]>["user"]>;
+type PodUser = Defined<Defined<Spec["podTemplate"]>["user"]>;
 
 export interface EffectiveNode {
   readonly name: string;
@@ -48,7 +48,7 @@ export interface EffectiveNode {
   /** Number of pods. */
   readonly replicas: number;
   readonly primary: PrimaryRecord;
-  readonly collections: Given<Spec["collections"]>;
+  readonly collections: Defined<Spec["collections"]>;
   readonly capabilities: readonly ("crawl" | "store" | "search" | "index")[];
   readonly storage: {
     readonly size: string;
@@ -56,7 +56,7 @@ export interface EffectiveNode {
     readonly accessMode: string;
     readonly retention: "Retain" | "Delete";
   };
-  readonly resources: Given<Spec["resources"]>;
+  readonly resources: Defined<Spec["resources"]>;
   readonly podUser: PodUser;
   readonly monitorLabels: Readonly<Record<string, string>>;
   readonly updateStrategy: "RollingUpdate" | "OnDelete";

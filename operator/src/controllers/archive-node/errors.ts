@@ -11,7 +11,7 @@ export interface ArchiveNodeErrorDetails {
 type Messages = { readonly [C in keyof ArchiveNodeErrorDetails]: (details: ArchiveNodeErrorDetails[C]) => string };
 
 const MESSAGES: Messages = {
-  CONFIG_INVALID: ({ document, path, problem }) => `the operator rendered a wrong ${document}: ${path} ${problem}`,
+  CONFIG_INVALID: ({ document, path, problem }) => `the operator rendered an invalid ${document}: ${path} ${problem}`,
   CHILD_NOT_OWNED: ({ kind, name, owner }) => `${kind} ${name} exists and belongs to ${owner}`,
 };
 

@@ -44,7 +44,7 @@ test("a pod that is starting stays", () => {
   expect(podToReplace(threePods([{}, {}, { trouble: "", restarted: true }]))?.name).toBe("alpha-2");
 });
 
-test("while a pod is missing or ending, no other is deleted", () => {
+test("while a pod is missing or terminating, no other is deleted", () => {
   expect(podToReplace(threePods([{}, {}]))).toBeUndefined();
   const leaving = { name: "alpha-2", endsBefore: "2026-11-24T00:00:00Z", finalizers: [], machine: undefined };
   expect(podToReplace({ ...threePods([{}, {}, {}]), leavingPods: [leaving] })).toBeUndefined();

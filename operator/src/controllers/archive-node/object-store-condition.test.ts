@@ -7,7 +7,7 @@ test.each([
   [{}, "Unknown", "Pending"],
   [{ isWell: true }, "True", "Storing"],
   [{ isWell: false, message: "create the bucket" }, "False", "Failed"],
-] as const)("what a pod says of its bucket becomes a condition: %j", (objectStore, status, reason) => {
+] as const)("a pod's bucket report becomes a condition: %j", (objectStore, status, reason) => {
   const found = condition(statusOf({ spec, observed: { facts: facts({ objectStore }) } }), "ObjectStoreHealthy");
   expect(found).toMatchObject({ status, reason });
 });

@@ -21,12 +21,13 @@ export function primaryStatus(
 ): Pick<ArchiveNodeStatus, "primary"> {
   const { term, ordinal } = node.primary;
   if (node.replicas <= 1 && term === 0) return {};
-  const isAway = podAt(node, observed, ordinal)?.ready !== true;
-  const candidates = (isAway ? candidatesOf(node, observed) : []).map((member) => {
+  const isUnavailable = podAt(node, observed, ordinal)?.ready !== true;
+  const candidates = (isUnavailable ? candidatesOf(node, observed) : []).map((member) => {
     const { completeUntil } = member.role;
     return { pod: member.pod.name, risk: riskOf(member), ...(completeUntil === undefined ? {} : { completeUntil }) };
   });
-  const since = isAway && node.replicas > 1 ? { unreadySince: unreadySinceOf(node, stored) ?? wholeSeconds(now) } : {};
+  const since =
+    isUnavailable && node.replicas > 1 ? { unreadySince: unreadySinceOf(node, stored) ?? wholeSeconds(now) } : {};
   return { primary: { pod: primaryPod(node), term, ...since, ...(candidates.length === 0 ? {} : { candidates }) } };
 }
 
@@ -36,7 +37,8 @@ export function promotedCondition({ node, promotion }: PromotionStatusInput): De
   const pod = primaryPod(node);
   const { waiting } = promotion ?? {};
   if (waiting !== undefined) return verdict("Promoted", "False", waiting.reason, waiting.message);
-  if (state === "Released") return verdict("Promoted", "False", "WaitingForPrimary", `pod ${pod} gives up its role`);
-  if (state === "Starting") return verdict("Promoted", "False", "Starting", `pod ${pod} starts as the primary`);
+  if (state === "Released")
+    return verdict("Promoted", "False", "WaitingForPrimary", `pod ${pod} is giving up its role`);
+  if (state === "Starting") return verdict("Promoted", "False", "Starting", `pod ${pod} is starting as the primary`);
   return cause && verdict("Promoted", "True", cause, `pod ${pod} is the primary; ${risk}`);
 }

@@ -69,11 +69,12 @@ test("a failover waits for its delay, and takes the most complete replica that h
   expect(stepOf([UNSCHEDULED, {}], { request: "alpha-9@0" }).next?.cause).toBe("Failover");
 });
 
-test("a failover needs a replica that was nearly current when the primary went away", () => {
+test("a failover needs a replica that was nearly current when the primary became unavailable", () => {
   const until = (completeUntil: string, behind = 0): Pod => ({
     says: { behind, role: { term: 0, state: "Active", journalBytes: 9, completeUntil } },
   });
-  const [weeksBefore, justBefore] = ["2026-11-01T00:00:00Z", "2026-11-22T23:58:00Z"];
+  const weeksBefore = "2026-11-01T00:00:00Z";
+  const justBefore = "2026-11-22T23:58:00Z";
   const message = expect.stringContaining("kubectl archive promote alpha") as unknown;
   for (const replica of [until(weeksBefore), until(justBefore, 5_000)]) {
     expect(stepOf([UNSCHEDULED, replica])).toEqual({ waiting: { reason: "WaitingForReplica", message } });
@@ -84,7 +85,7 @@ test("a failover needs a replica that was nearly current when the primary went a
   expect(stepOf([UNSCHEDULED, until(weeksBefore)], { unreadySince }).next?.cause).toBe("Failover");
 });
 
-test("the status keeps the time at which the primary went away until it is ready", () => {
+test("the status keeps the time at which the primary became unavailable until it is ready", () => {
   const node = effectiveNode(archiveNode({ spec: { replicas: 2 } }), SETTINGS);
   const since = (ready: boolean, unreadySince: string, term = 0) => {
     const observed = { ...RUNNING, pods: [{ ...POD, name: "alpha-0", ready }] };

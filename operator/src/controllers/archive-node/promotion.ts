@@ -13,7 +13,7 @@ import { type EffectiveNode, replicasOf } from "./effective.ts";
 import type { ObservedPod, ObservedState } from "./observed.ts";
 import { answers, reportOf } from "./pod-reports.ts";
 import { candidatesOf, type Member, memberAt, podAt, riskOf, unreadySinceOf } from "./promotion-candidates.ts";
-import { FEW_FILES } from "./replicas-condition.ts";
+import { MAX_NORMAL_LAG_FILES } from "./replicas-condition.ts";
 
 export interface PromotionInput {
   readonly node: EffectiveNode;
@@ -35,7 +35,7 @@ export interface PromotionStep {
 
 const DEFAULT_DELAY = "2m";
 /** Covers the time until a failure is seen: about six minutes when the operator ran on the same machine. */
-const MOST_LAG_MS = 15 * 60_000;
+const MAX_LAG_MS = 15 * 60_000;
 const NO_RISK = "nothing was lost";
 
 /** The documents for `node.primary` must have been stored before this is called. */
@@ -53,7 +53,7 @@ export function planPromotion(input: PromotionInput): PromotionStep {
   if (primary.state === "Starting" && hasStarted(input)) return { next: { ...primary, state: "Active" } };
   const step = [requested, failover, scaleDown].map((plan) => plan(input)).reduce(preferred);
   if (step.next === undefined || older[0] === undefined) return step;
-  return waits("NotSupported", `pod ${older[0].pod} runs a version without promotions; upgrade it`);
+  return waitingStep("NotSupported", `pod ${older[0].pod} runs a version without promotions; upgrade it`);
 }
 
 /** A request that has to wait must not hold up a failover. */
@@ -62,7 +62,7 @@ function preferred(one: PromotionStep, other: PromotionStep): PromotionStep {
   return other.next === undefined ? { ...other, ...one } : other;
 }
 
-function waits(reason: ArchiveNodeReason<"Promoted">, message: string): PromotionStep {
+function waitingStep(reason: ArchiveNodeReason<"Promoted">, message: string): PromotionStep {
   return { waiting: { reason, message } };
 }
 
@@ -96,26 +96,29 @@ function requested(input: PromotionInput): PromotionStep {
   const pod = requestedPod(input);
   if (pod === undefined || pod === primaryPod(node)) return {};
   const ordinal = ordinalOf(node, pod);
-  if (ordinal === undefined) return waits("Refused", `${pod} is not among the pods that spec.replicas asks for`);
+  if (ordinal === undefined) return waitingStep("Refused", `${pod} is not among the pods that spec.replicas asks for`);
   const target = memberAt(node, observed, ordinal);
   // When no pod is ready, any that responds is better than none.
   if (target === undefined || (!target.pod.ready && observed.pods.some(({ ready }) => ready))) {
-    return waits("WaitingForReplica", `pod ${pod} is promoted when it is ready and its version supports that`);
+    return waitingStep("WaitingForReplica", `pod ${pod} is promoted when it is ready and its version supports that`);
   }
   if (podAt(node, observed, node.primary.ordinal)?.ready !== true) return release(node.primary, ordinal, "Requested");
   if (!isNearlyCurrent(target)) {
-    return waits("WaitingForReplica", `pod ${pod} is promoted when it has caught up; the primary keeps taking files`);
+    return waitingStep(
+      "WaitingForReplica",
+      `pod ${pod} is promoted when it has caught up; the primary keeps accepting writes`,
+    );
   }
   return planned(release(node.primary, ordinal, "Requested"));
 }
 
 function isNearlyCurrent({ status: { behind } }: Member): boolean {
-  return behind !== undefined && behind <= FEW_FILES;
+  return behind !== undefined && behind <= MAX_NORMAL_LAG_FILES;
 }
 
 /** A replica that was not nearly current may be months behind, so only a user may choose it. */
 function bestCandidate(input: PromotionInput): Member | undefined {
-  const sinceMs = awaySinceMs(input) - MOST_LAG_MS;
+  const sinceMs = unavailableSinceMs(input) - MAX_LAG_MS;
   // `behind` is from the last contact, however long ago. A replica that still follows reports no time.
   const wasFollowing = ({ status, role: { completeUntil } }: Member) =>
     completeUntil === undefined ? status.behind === 0 : Date.parse(completeUntil) >= sinceMs;
@@ -123,7 +126,7 @@ function bestCandidate(input: PromotionInput): Member | undefined {
 }
 
 /** The pod of a machine that failed may be replaced days later, so the age of its replacement is only a bound. */
-function awaySinceMs({ node, observed, stored, now }: PromotionInput): number {
+function unavailableSinceMs({ node, observed, stored, now }: PromotionInput): number {
   const pod = podAt(node, observed, node.primary.ordinal);
   const times = [unreadySinceOf(node, stored), pod?.isUnscheduled && pod.createdAt];
   return Math.min(now.getTime(), ...times.flatMap((time) => (time === undefined ? [] : Date.parse(time))));
@@ -143,8 +146,8 @@ function failover(input: PromotionInput): PromotionStep {
   const best = bestCandidate(input);
   if (best !== undefined) return release(node.primary, best.ordinal, "Failover");
   if (candidatesOf(node, observed).length === 0) return {};
-  const message = `pod ${pod.name} cannot be scheduled, and no replica is known to have been nearly current when it went away, so none is promoted automatically. Bring it back, or run kubectl archive promote ${node.name}, which states what could be lost`;
-  return waits("WaitingForReplica", message);
+  const message = `pod ${pod.name} cannot be scheduled, and no replica is known to have been nearly current when it became unavailable, so none is promoted automatically. Bring it back, or run kubectl archive promote ${node.name}, which states what could be lost`;
+  return waitingStep("WaitingForReplica", message);
 }
 
 function scaleDown({ node, observed }: PromotionInput): PromotionStep {
@@ -155,16 +158,20 @@ function scaleDown({ node, observed }: PromotionInput): PromotionStep {
     return planned(release(node.primary, staying.ordinal, "ScaleDown"));
   }
   const message = `pod ${primaryPod(node)} is the primary, so it stays beyond spec.replicas until it and a pod with a lower number are ready and have the same files`;
-  return waits("WaitingForReplica", message);
+  return waitingStep("WaitingForReplica", message);
 }
 
 function whileReleased(input: PromotionInput): PromotionStep {
   const { node, observed } = input;
   const { primary } = node;
   const { ordinal, successor = ordinal } = primary;
-  const asked = ordinalOf(node, requestedPod(input));
-  if (asked !== undefined && asked !== successor && (asked === ordinal || !isLost(input, asked))) {
-    return { next: { ...primary, successor: asked, cause: "Requested" } };
+  const requestedOrdinal = ordinalOf(node, requestedPod(input));
+  if (
+    requestedOrdinal !== undefined &&
+    requestedOrdinal !== successor &&
+    (requestedOrdinal === ordinal || !isLost(input, requestedOrdinal))
+  ) {
+    return { next: { ...primary, successor: requestedOrdinal, cause: "Requested" } };
   }
   // The same pod cannot be a second primary.
   if (successor === ordinal) return start(primary, ordinal, NO_RISK);
@@ -175,7 +182,7 @@ function whileReleased(input: PromotionInput): PromotionStep {
   return fence(input, successor, former !== undefined);
 }
 
-function fence(input: PromotionInput, successor: number, isAnswering: boolean): PromotionStep {
+function fence(input: PromotionInput, successor: number, isResponding: boolean): PromotionStep {
   const { node, observed } = input;
   const { primary } = node;
   const { ordinal, uninformedPod } = primary;
@@ -185,9 +192,9 @@ function fence(input: PromotionInput, successor: number, isAnswering: boolean): 
   if (uninformedPod === undefined) return { next: { ...primary, uninformedPod: uid ?? "" } };
   if (uid !== uninformedPod) return (primary.isPlanned ? awaitReplacement : withoutFormer)(input, successor);
   const name = primaryPod(node);
-  const message = `uploads wait until pod ${name} has given up its role or ended. If its machine does not respond, make sure that it is off, then taint it node.kubernetes.io/out-of-service or run kubectl delete pod ${name} --force`;
-  const isStuck = pod !== undefined && !pod.ready && !isAnswering;
-  return { ...waits("WaitingForPrimary", message), ...(isStuck ? { replace: pod } : {}) };
+  const message = `uploads wait until pod ${name} has given up its role or terminated. If its machine does not respond, make sure that it is off, then taint it node.kubernetes.io/out-of-service or run kubectl delete pod ${name} --force`;
+  const isStuck = pod !== undefined && !pod.ready && !isResponding;
+  return { ...waitingStep("WaitingForPrimary", message), ...(isStuck ? { replace: pod } : {}) };
 }
 
 /** The volume of the former primary may have changes that the successor lacks, and only its next pod can tell. */
@@ -195,8 +202,8 @@ function awaitReplacement(input: PromotionInput, successor: number): PromotionSt
   const { node, request } = input;
   const pod = podName(node.name, successor);
   if (requestedPod(input) === pod && request?.endsWith(ACCEPT_LOSS)) return withoutFormer(input, successor);
-  const message = `uploads wait until pod ${primaryPod(node)} has started again and pod ${pod} has its last changes. To go on without them, run kubectl archive promote ${node.name} ${pod}`;
-  return preferred(waits("WaitingForPrimary", message), failover(input));
+  const message = `uploads wait until pod ${primaryPod(node)} has started again and pod ${pod} has its last changes. To continue without them, run kubectl archive promote ${node.name} ${pod}`;
+  return preferred(waitingStep("WaitingForPrimary", message), failover(input));
 }
 
 function start({ term, cause }: PrimaryRecord, ordinal: number, risk: string): PromotionStep {
@@ -217,7 +224,7 @@ function afterStepDown(input: PromotionInput, former: Member, successor: number)
   const needs = former.role.journalBytes;
   if (has !== undefined && needs !== undefined && has >= needs) return start(node.primary, successor, NO_RISK);
   const message = `uploads wait until pod ${podName(node.name, successor)} has copied the last files of pod ${former.pod.name}`;
-  return waits("WaitingForReplica", message);
+  return waitingStep("WaitingForReplica", message);
 }
 
 function withoutFormer(input: PromotionInput, successor: number): PromotionStep {
@@ -226,5 +233,5 @@ function withoutFormer(input: PromotionInput, successor: number): PromotionStep 
   const chosen = (isOpen ? bestCandidate(input) : undefined) ?? memberAt(node, observed, successor);
   if (chosen !== undefined) return start(node.primary, chosen.ordinal, riskOf(chosen));
   const message = `uploads wait until pod ${podName(node.name, successor)} responds; or promote another pod`;
-  return waits("WaitingForReplica", message);
+  return waitingStep("WaitingForReplica", message);
 }

@@ -26,7 +26,7 @@ function setUp() {
   return { find, finder, asked, secrets };
 }
 
-test("each Secret is read once until it changes; what it lacks is said, and the last port stays known", async () => {
+test("each Secret is read once until it changes; problems are reported, and the last known port is kept", async () => {
   const { find, asked, secrets } = setUp();
   expect(await find()).toMatchObject({ server: undefined, problem: { reason: "SecretNotFound" } });
   secrets.set("shop", { url: encode("redis://a.example") });
@@ -50,7 +50,7 @@ test("each Secret is read once until it changes; what it lacks is said, and the 
   });
 });
 
-test("a node without Redis has nothing to say", async () => {
+test("a node without Redis has no findings", async () => {
   const { finder, asked } = setUp();
   expect([await finder.of(archiveNode(), SIGNAL), asked]).toEqual([undefined, []]);
 });

@@ -55,8 +55,8 @@ export class RedisSecrets {
     const { url, ca } = redisKeys(redis);
     const names = [url.name, ...(ca === undefined ? [] : [ca.name])];
     return this.#findings.of(metadata, { spec: redis, names }, async (before) => {
-      const address = await this.#look({ namespace, name: url.name }, "urlRef", url.key, signal);
-      const authority = ca && (await this.#look({ namespace, name: ca.name }, "caRef", ca.key, signal));
+      const address = await this.#readKey({ namespace, name: url.name }, "urlRef", url.key, signal);
+      const authority = ca && (await this.#readKey({ namespace, name: ca.name }, "caRef", ca.key, signal));
       return {
         server: ("text" in address ? redisAddress(address.text) : undefined) ?? before?.server,
         problem: problemOf(address, url) ?? (authority && "reason" in authority ? authority : undefined),
@@ -69,7 +69,7 @@ export class RedisSecrets {
     this.#findings.forget(node);
   }
 
-  async #look(
+  async #readKey(
     secret: ObjectKey,
     field: "urlRef" | "caRef",
     key: string,
@@ -77,7 +77,7 @@ export class RedisSecrets {
   ): Promise<SourceProblem | { readonly text: string }> {
     const found = await this.#deps.read(secret, signal);
     const named = `Secret ${secret.name}, which spec.coordination.redis.${field} names,`;
-    if (found === undefined) return { reason: "SecretNotFound", message: `${named} is not there; create it` };
+    if (found === undefined) return { reason: "SecretNotFound", message: `${named} does not exist; create it` };
     const value = found.data?.[key];
     if (value === undefined) return { reason: "SecretInvalid", message: `${named} has no key ${key}; add it` };
     return { text: Buffer.from(value, "base64").toString() };
@@ -90,6 +90,6 @@ function problemOf(
 ): SourceProblem | undefined {
   if ("reason" in address) return address;
   if (redisAddress(address.text) !== undefined) return undefined;
-  const message = `key ${key} of Secret ${name} is no URL of Redis; write rediss://USER:PASSWORD@HOST:PORT there`;
+  const message = `key ${key} of Secret ${name} is not a Redis URL; set it to rediss://USER:PASSWORD@HOST:PORT`;
   return { reason: "SecretInvalid", message };
 }

@@ -1,6 +1,6 @@
-/** What Kubernetes says when it makes no pod, and what a node makes of it. */
+/** Messages of Kubernetes about pods that it cannot create, and how the status explains them. */
 import { expect, test } from "vitest";
-import { refusalText } from "./refusal.ts";
+import { explainCreateFailure } from "./refusal.ts";
 
 const create = (said: string) => `create Pod alpha-0 in StatefulSet alpha failed error: ${said}`;
 
@@ -17,15 +17,15 @@ test.each<[said: string, text: string]>([
   ],
   [
     create('pods "alpha-0" is forbidden: exceeded quota: few, requested: pods=1, used: pods=7, limited: pods=7'),
-    "ResourceQuota few leaves no room for pods=1; raise that quota, free some of it, or lower spec.resources",
+    "ResourceQuota few is exceeded by the request for pods=1; raise that quota, free some of it, or lower spec.resources",
   ],
   [
     'create Claim data-alpha-0 for Pod alpha-0 in StatefulSet alpha failed error: persistentvolumeclaims "data-alpha-0" is forbidden: exceeded quota: disk, requested: requests.storage=10Gi, used: requests.storage=0, limited: requests.storage=1Gi',
-    "ResourceQuota disk leaves no room for requests.storage=10Gi; raise that quota, free some of it, or lower spec.resources",
+    "ResourceQuota disk is exceeded by the request for requests.storage=10Gi; raise that quota, free some of it, or lower spec.resources",
   ],
   [
     create('pods "alpha-0" is forbidden: failed quota: few: must specify limits.memory for: archive-node'),
-    "ResourceQuota few takes only pods that specify limits.memory for: archive-node; set them in spec.resources",
+    "ResourceQuota few admits only pods that specify limits.memory for: archive-node; set them in spec.resources",
   ],
   [
     create('pods "alpha-0" is forbidden: maximum memory usage per Container is 1Gi, but limit is 2Gi'),
@@ -39,7 +39,7 @@ test.each<[said: string, text: string]>([
     create(
       'Internal error occurred: failed calling webhook "team.example.org": failed to call webhook: Post "https://a": refused',
     ),
-    "admission webhook team.example.org does not answer, and no pod is made without it; see to the program behind it: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations",
+    "admission webhook team.example.org does not respond, so no pod can be created; check the service behind it: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations",
   ],
   [
     create(
@@ -53,9 +53,9 @@ test.each<[said: string, text: string]>([
   ],
   [
     create("pvc data-alpha-0 is being deleted"),
-    "no pod is made while claim data-alpha-0 is being deleted; kubectl describe pvc data-alpha-0 says what still uses it",
+    "no pod can be created while claim data-alpha-0 is being deleted; kubectl describe pvc data-alpha-0 says what still uses it",
   ],
-  [create("the moon is full"), "none can be made: the moon is full; kubectl describe statefulset alpha"],
+  [create("the moon is full"), "no pod can be created: the moon is full; kubectl describe statefulset alpha"],
 ])("%s", (said, text) => {
-  expect(refusalText(said, "alpha")).toBe(text);
+  expect(explainCreateFailure(said, "alpha")).toBe(text);
 });

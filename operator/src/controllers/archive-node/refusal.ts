@@ -8,7 +8,7 @@
 
 type Explain = (match: RegExpExecArray) => string;
 
-const EXPLANATIONS: readonly (readonly [said: RegExp, Explain])[] = [
+const EXPLANATIONS: readonly (readonly [message: RegExp, Explain])[] = [
   [
     /serviceaccount "([^"]+)" not found/,
     ([, name]) => `ServiceAccount ${name} is missing; create it, or correct spec.podTemplate.serviceAccountName`,
@@ -20,12 +20,12 @@ const EXPLANATIONS: readonly (readonly [said: RegExp, Explain])[] = [
   [
     /exceeded quota: ([^,]+), requested: (.+?), used: .*$/,
     ([, quota, requested]) =>
-      `ResourceQuota ${quota} leaves no room for ${requested}; raise that quota, free some of it, or lower spec.resources`,
+      `ResourceQuota ${quota} is exceeded by the request for ${requested}; raise that quota, free some of it, or lower spec.resources`,
   ],
   [
     /failed quota: ([^:]+): must specify (.+)$/,
     ([, quota, missing]) =>
-      `ResourceQuota ${quota} takes only pods that specify ${missing}; set them in spec.resources`,
+      `ResourceQuota ${quota} admits only pods that specify ${missing}; set them in spec.resources`,
   ],
   [
     /((?:maximum|minimum) [a-z0-9./-]+ usage per \S+ is .+|[a-z0-9./-]+ max limit to request ratio .+)$/,
@@ -35,12 +35,12 @@ const EXPLANATIONS: readonly (readonly [said: RegExp, Explain])[] = [
   [
     /admission webhook "([^"]+)" denied the request:? ?(.*)$/,
     ([, webhook, why]) =>
-      `admission webhook ${webhook} refuses the pod: ${why === "" ? "it does not say why" : why}; change the spec or that policy`,
+      `admission webhook ${webhook} refuses the pod: ${why === "" ? "no reason given" : why}; change the spec or that policy`,
   ],
   [
     /failed calling webhook "([^"]+)"/,
     ([, webhook]) =>
-      `admission webhook ${webhook} does not answer, and no pod is made without it; see to the program behind it: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`,
+      `admission webhook ${webhook} does not respond, so no pod can be created; check the service behind it: kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`,
   ],
   [
     /(ValidatingAdmissionPolicy '[^']+').*?denied request:? ?(.*)$/,
@@ -53,16 +53,16 @@ const EXPLANATIONS: readonly (readonly [said: RegExp, Explain])[] = [
   [
     /pvc (\S+) is being deleted/,
     ([, claim]) =>
-      `no pod is made while claim ${claim} is being deleted; kubectl describe pvc ${claim} says what still uses it`,
+      `no pod can be created while claim ${claim} is being deleted; kubectl describe pvc ${claim} says what still uses it`,
   ],
 ];
 
-/** @param said - message of an Event FailedCreate of the StatefulSet */
-export function refusalText(said: string, set: string): string {
-  const text = said.replace(/^create (?:Pod|Claim) .*? failed error: /, "");
+/** @param message - message of an Event FailedCreate of the StatefulSet */
+export function explainCreateFailure(message: string, set: string): string {
+  const text = message.replace(/^create (?:Pod|Claim) .*? failed error: /, "");
   for (const [pattern, explain] of EXPLANATIONS) {
     const match = pattern.exec(text);
     if (match !== null) return explain(match);
   }
-  return `none can be made: ${text}; kubectl describe statefulset ${set}`;
+  return `no pod can be created: ${text}; kubectl describe statefulset ${set}`;
 }

@@ -11,7 +11,7 @@ interface ReplicasInput {
 }
 
 /** A replica is always a few files behind during ingest. A lag of this size is brief and is not reported. */
-export const FEW_FILES = 100;
+export const MAX_NORMAL_LAG_FILES = 100;
 
 /** @returns undefined when there are no replicas */
 export function replicasCondition({ node, observed }: ReplicasInput): Decision | undefined {
@@ -20,7 +20,7 @@ export function replicasCondition({ node, observed }: ReplicasInput): Decision |
   const replicas = answers(observed).filter(({ pod }) => pod !== primary);
   const older = replicas.find(({ report }) => report.status.member === undefined);
   if (older !== undefined) {
-    const message = `pod ${older.pod} runs a release without read replicas, so it is an archive of its own; set spec.version to the operator's release, or spec.replicas to 1`;
+    const message = `pod ${older.pod} runs a release without read replicas, so it is a separate archive; set spec.version to the operator's release, or spec.replicas to 1`;
     return verdict("ReplicasSynced", "False", "NotSupported", message);
   }
   const ofPrimary = primaryAnswer(node, observed)?.status;
@@ -30,26 +30,26 @@ export function replicasCondition({ node, observed }: ReplicasInput): Decision |
     ofPrimary.message !== "" &&
     replicas.some(({ report }) => isServing(report.status))
   ) {
-    const message = `the read replicas take no new files, because pod ${primary} is not serving: ${ofPrimary.message}`;
+    const message = `the read replicas receive no new files, because pod ${primary} is not serving: ${ofPrimary.message}`;
     return verdict("ReplicasSynced", "False", "NotFollowing", message);
   }
-  const late = replicas.find(({ report }) => (report.status.behind ?? 0) > FEW_FILES);
-  if (late !== undefined) {
+  const lagging = replicas.find(({ report }) => (report.status.behind ?? 0) > MAX_NORMAL_LAG_FILES);
+  if (lagging !== undefined) {
     // Exact numbers would cause constant status writes for hours while a large archive is copied.
-    const some = Number(late.report.status.behind?.toPrecision(1));
-    const message = `pod ${late.pod} has yet to copy some ${some} files from pod ${primary}; readers who are led to it do not find them until then`;
+    const rounded = Number(lagging.report.status.behind?.toPrecision(1));
+    const message = `pod ${lagging.pod} has yet to copy about ${rounded} files from pod ${primary}; until then, requests that are routed to it do not find them`;
     return verdict("ReplicasSynced", "False", "CopyingFiles", message);
   }
-  const cutOff = replicas.find(
+  const disconnected = replicas.find(
     ({ report: { status } }) => status.behind === undefined && status.message !== "" && isServing(status),
   );
-  if (cutOff !== undefined && isServing(ofPrimary)) {
-    const message = `pod ${cutOff.pod} takes no new files from pod ${primary}: ${cutOff.report.status.message}`;
+  if (disconnected !== undefined && isServing(ofPrimary)) {
+    const message = `pod ${disconnected.pod} receives no new files from pod ${primary}: ${disconnected.report.status.message}`;
     return verdict("ReplicasSynced", "False", "NotFollowing", message);
   }
-  const areHeard =
+  const allReported =
     replicas.length === node.replicas - 1 && replicas.every(({ report }) => report.status.behind !== undefined);
-  if (!areHeard) return unlessStored("ReplicasSynced", "waiting for the read replicas to report");
+  if (!allReported) return unlessStored("ReplicasSynced", "waiting for the read replicas to report");
   return verdict("ReplicasSynced", "True", "Synced", `the read replicas have the files of pod ${primary}`);
 }
 

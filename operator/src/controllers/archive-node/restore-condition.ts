@@ -32,15 +32,15 @@ export function restoreCondition({
   const peer = node.spec.restoreFrom?.peerRef?.name;
   if (peer === undefined) return undefined;
   if (isFilled(node, reports))
-    return verdict("Restored", "True", "Restored", `everything that peer ${peer} offered is here`);
+    return verdict("Restored", "True", "Restored", `all files that peer ${peer} offered have been copied`);
   if (!neighbourhood.peers.some(({ name }) => name === peer))
-    return verdict("Restored", "False", "PeerNotFound", `FederationPeer ${peer} is not there; create it`);
+    return verdict("Restored", "False", "PeerNotFound", `FederationPeer ${peer} does not exist; create it`);
   if (!federation.federation.policies.some(({ uid }) => uid === node.metadata.uid)) {
     const message = `the archive does not peer with ${peer}; kubectl describe fpeer ${peer} says why`;
     return verdict("Restored", "False", "PeerNotUsable", message);
   }
   const targets = fillingTargets(node, reports);
-  if (targets === undefined) return unlessStored("Restored", "waiting for the pod to begin");
+  if (targets === undefined) return unlessStored("Restored", "waiting for the pod to start the restore");
   const primary = primaryPod({ name: node.metadata.name, primary: primaryRecord(node.metadata.annotations) });
   return fromTargets(peer, targets, `kubectl exec ${primary} -- ${LIST_MISSING}`);
 }
@@ -48,7 +48,7 @@ export function restoreCondition({
 /** @param command - the command that lists the missing files */
 function fromTargets(peer: string, targets: readonly SyncTarget[], command: string): Decision<"Restored"> {
   if (targets.length === 0) {
-    const message = `peer ${peer} offers no collection that this archive has; name the peer's collections in spec.collections, and ask its operator who may read them`;
+    const message = `peer ${peer} offers no collection that this archive has; add the peer's collections to spec.collections, and ask its administrator who may read them`;
     return verdict("Restored", "False", "NothingOffered", message);
   }
   const stuck = targets.filter(({ state }) => state === "Incomplete" || state === "Failed");
@@ -57,7 +57,7 @@ function fromTargets(peer: string, targets: readonly SyncTarget[], command: stri
       .slice(0, COLLECTIONS_SHOWN)
       .map(({ collection, reason = "failed" }) => `${collection} (${reason})`);
     const more = stuck.length > COLLECTIONS_SHOWN ? ` and ${stuck.length - COLLECTIONS_SHOWN} more collections` : "";
-    const message = `files of peer ${peer} are missing in ${shown.join(", ")}${more}, and are tried again; ${command} says how many and why`;
+    const message = `files of peer ${peer} are missing in ${shown.join(", ")}${more}, and will be retried; ${command} says how many and why`;
     return verdict("Restored", "False", "Incomplete", message);
   }
   return verdict(

@@ -4,7 +4,7 @@ import type { NamedWatch } from "../../cluster/named-watch.ts";
 
 interface Known<F> {
   /** Fingerprint of the spec and the Secrets' versions. */
-  readonly of: string;
+  readonly fingerprint: string;
   readonly finding: F;
 }
 
@@ -19,21 +19,21 @@ export class SecretFindings<F> {
 
   /**
    * @param about - the part of the spec, and the names of its Secrets
-   * @param look - reads them; receives the previous findings
+   * @param read - reads them; receives the previous findings
    */
   async of(
     node: ObjectKey,
     about: { readonly spec: object; readonly names: readonly string[] },
-    look: (before: F | undefined) => Promise<F>,
+    read: (before: F | undefined) => Promise<F>,
   ): Promise<F> {
     const { namespace } = node;
     const names = [...new Set(about.names)];
     this.#watch.want(node, ...names);
-    const of = JSON.stringify([about.spec, ...names.map((name) => this.#watch.version({ namespace, name }))]);
+    const fingerprint = JSON.stringify([about.spec, ...names.map((name) => this.#watch.version({ namespace, name }))]);
     const before = this.#known.get(keyText(node));
-    if (before?.of === of && this.#watch.isLive(namespace)) return before.finding;
-    const finding = await look(before?.finding);
-    this.#known.set(keyText(node), { of, finding });
+    if (before?.fingerprint === fingerprint && this.#watch.isLive(namespace)) return before.finding;
+    const finding = await read(before?.finding);
+    this.#known.set(keyText(node), { fingerprint, finding });
     return finding;
   }
 

@@ -13,7 +13,7 @@ import {
 } from "../../../../test/testkit/archive-node-status.ts";
 import type { ObservedState } from "./observed.ts";
 
-test("a node whose pods run with everything is ready and not reconciling", () => {
+test("a node whose pods are healthy and up to date is ready and not reconciling", () => {
   const status = statusOf();
   expect(condition(status, "Ready")).toMatchObject({ status: "True", reason: "Ready" });
   expect(condition(status, "Reconciling")).toBeUndefined();
@@ -28,14 +28,14 @@ test("a node whose pods run with everything is ready and not reconciling", () =>
   });
 });
 
-test("a new object is reconciling and waits, and says for what", () => {
+test("a new object is reconciling, and says what it waits for", () => {
   const status = statusOf({ observed: { statefulSet: undefined, pods: [], claims: [], facts: { pods: new Map() } } });
   expect(condition(status, "Reconciling")?.status).toBe("True");
   expect(condition(status, "Available")).toMatchObject({ status: "Unknown", reason: "Pending" });
   expect(condition(status, "StorageReady")?.message).toContain("data-alpha-0");
 });
 
-test("a restarted operator that has not asked anyone yet leaves the status as it was", () => {
+test("a restarted operator that has not polled any pod yet leaves the status as it was", () => {
   const stored = statusOf();
   const status = statusOf({ status: stored, observed: { facts: { pods: new Map() } } });
   expect(status).toEqual(stored);
@@ -151,7 +151,7 @@ test("a node keeps the id that peers know until no pod has it any more", () => {
   expect(statusOf({ observed: unasked }).nodeID).toBe(NODE_ID);
 });
 
-test("a silent pod is told from a pod that was not asked yet", () => {
+test("an unreachable pod is distinguished from one that was not polled yet", () => {
   const pods = new Map([["alpha-0", { state: "unreachable", podUid: "p", message: "is silent; do this" } as const]]);
   const status = statusOf({ observed: { facts: { ...facts(), pods } } });
   const message = "the admin port of pod alpha-0 is silent; do this";
@@ -164,7 +164,7 @@ test("a report of an earlier pod of that name does not count", () => {
   expect(condition(status, "TrustSynced")).toMatchObject({ status: "Unknown", reason: "Pending" });
 });
 
-test("a hibernated node is ready for what it was asked", () => {
+test("a hibernated node is ready", () => {
   const set = { ...RUNNING.statefulSet!, specReplicas: 0, replicas: 0, readyReplicas: 0, updatedReplicas: 0 };
   const status = statusOf({ spec: { replicas: 0 }, observed: { statefulSet: set, pods: [] } });
   expect(condition(status, "Ready")).toMatchObject({ status: "True", reason: "Hibernated" });
@@ -176,7 +176,7 @@ test("fields without effect are named", () => {
   expect(condition(status, "Accepted")?.message).toContain("spec.crawl");
 });
 
-test("a Secret that the user has yet to make is waited for, and named before the pods that wait for it", () => {
+test("a missing user Secret is awaited, and is reported before the pods that wait for it", () => {
   const message = "Secret mine, which spec.identity.secretRef names, does not exist; create it";
   const status = statusOf({
     observed: {
@@ -190,13 +190,13 @@ test("a Secret that the user has yet to make is waited for, and named before the
   expect(condition(status, "Stalled")).toBeUndefined();
 });
 
-test("a node that is not ready and suspended says who has to move", () => {
+test("a node that is not ready and suspended says that the user has to resume it", () => {
   const status = statusOf({ spec: { suspend: true }, observed: { statefulSet: undefined, pods: [], claims: [] } });
-  expect(condition(status, "Ready")?.message).toContain("spec.suspend is true: set it to false to go on");
+  expect(condition(status, "Ready")?.message).toContain("spec.suspend is true: set it to false to resume");
   expect(condition(status, "Reconciling")).toBeUndefined();
 });
 
-test("what is not ready for a minute is said to take long, until it is ready", () => {
+test("a node that is not ready for a minute reports TakesLong, until it is ready", () => {
   const unready = { statefulSet: { ...RUNNING.statefulSet, readyReplicas: 0 } as ObservedState["statefulSet"] };
   const first = statusOf({ observed: unready });
   expect(condition(first, "Reconciling")?.reason).toBe("Progressing");
@@ -214,7 +214,7 @@ test("a recovery key that is still in the cluster is mentioned without making an
   expect(condition(statusOf(), "CertificateValid")?.message).not.toContain("recovery");
 });
 
-test("a load balancer that was asked for and has no address yet keeps the node from Ready; then its address is told", () => {
+test("a node is not Ready until its load balancer has an address, which is then reported", () => {
   const spec = { endpoint: { service: { type: "LoadBalancer" } } } as const;
   const waiting = statusOf({ spec });
   expect(condition(waiting, "Ready")).toMatchObject({ status: "False", reason: "AddressPending" });
@@ -226,7 +226,7 @@ test("a load balancer that was asked for and has no address yet keeps the node f
   expect(statusOf().endpoints?.map(({ name }) => name)).toEqual(["federation", "web", "replay"]);
 });
 
-test.each(["0", "100Mi"])("a volume of %s is not accepted, and the message says what is", (size) => {
+test.each(["0", "100Mi"])("a volume of %s is not accepted, and the message gives the minimum", (size) => {
   const status = statusOf({ spec: { storage: { size } }, observed: { statefulSet: undefined, claims: [], pods: [] } });
   expect(condition(status, "Accepted")).toMatchObject({ status: "False", reason: "InvalidSpec" });
   expect(condition(status, "Accepted")?.message).toContain("set spec.storage.size to 512Mi or more");
@@ -247,7 +247,7 @@ test.each([
   expect(after.version).toMatchObject({ current: version, target: version });
 });
 
-test("a document that a pod refuses is not promised within two minutes", () => {
+test("a document that a pod refuses is not reported as propagating", () => {
   const pod = { state: "answered", podUid: "p", refused: ["trust"] } as const;
   const old = { ...ANSWER, trust: { sequence: 0, digest: "" } };
   const status = statusOf({
@@ -258,8 +258,12 @@ test("a document that a pod refuses is not promised within two minutes", () => {
   expect(condition(status, "ConfigSynced")?.status).toBe("True");
 });
 
-test("who keeps changing a child is named, and the node stays ready", () => {
-  const contest = { what: "scaler keeps changing spec.replicas of StatefulSet alpha", isGuard: false, retryMs: 1 };
+test("a program that keeps changing a child is named, and the node stays ready", () => {
+  const contest = {
+    what: "scaler keeps changing spec.replicas of StatefulSet alpha",
+    isSecuritySetting: false,
+    retryMs: 1,
+  };
   const status = statusOf({ input: { contested: [contest] } });
   expect(condition(status, "Reconciling")).toMatchObject({ reason: "FieldContested" });
   expect(condition(status, "Reconciling")?.message).toMatch(/^scaler keeps changing spec.replicas/);

@@ -31,10 +31,10 @@ type ArchiveNodeCondition = Condition<ArchiveNodeConditionType>;
 export const TAKES_LONG_MS = 60_000;
 
 const HELD_BACK =
-  "this object is worked on over and over, so the operator slows down; a change of its spec is acted on at once. Look for another program that changes what the operator made, else report it";
+  "this object is reconciled so often that the operator throttles it; spec changes are still applied immediately. Look for another controller that changes the operator's objects; if there is none, report a bug";
 
 const WAITS_FOR_TURN =
-  "gets the pods of this release of the operator when its turn comes; if it lasts, kubectl get archivenodes -A shows which other archive did not become ready with them";
+  "queued for the rollout of this operator release; if this persists, kubectl get archivenodes -A shows which other archive did not become ready with its new pods";
 
 /** What makes `Ready` false, in the order in which a reader should look. */
 const GATES = [
@@ -85,8 +85,8 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
 function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCondition[] {
   const context = { generation: object.metadata.generation ?? 0, now: input.now };
   const stored = object.status?.conditions ?? [];
-  const hasBegun = object.status?.version?.current !== undefined;
-  const decided = decideConditions({ ...input, hasBegun, storedBackup: object.status?.backup }, stored);
+  const hasStartedBefore = object.status?.version?.current !== undefined;
+  const decided = decideConditions({ ...input, hasStartedBefore, storedBackup: object.status?.backup }, stored);
   const merged = mergeConditions(stored, decided, context);
   const before = stored.find((condition) => condition.type === "Ready");
   const ready = whileSuspended(input, readyVerdict(input, merged, before));
@@ -137,7 +137,7 @@ function servingVerdict(
     return verdict("Ready", "False", missing === "PodsStarting" ? "Starting" : "PodsMissing", message);
   if (awaitsAddress(input)) return verdict("Ready", "False", "AddressPending", noAddress(input.node));
   if (reason === "Hibernated") return verdict("Ready", "True", "Hibernated", message);
-  return verdict("Ready", "True", "Ready", "everything the spec asks for is running");
+  return verdict("Ready", "True", "Ready", "the archive is running as specified");
 }
 
 function awaitsAddress({ node, observed }: ConditionInput): boolean {
@@ -146,13 +146,13 @@ function awaitsAddress({ node, observed }: ConditionInput): boolean {
 
 function noAddress({ name }: ConditionInput["node"]): string {
   const { service } = childNames(name);
-  return `Service ${service} has no address yet, which the cluster's load balancer gives it; inside the cluster the archive answers. See kubectl describe service ${service}; where there is none, set spec.endpoint.service.type to NodePort or ClusterIP`;
+  return `Service ${service} has no load balancer address yet; the archive is reachable inside the cluster. See kubectl describe service ${service}; if the cluster has no load balancer controller, set spec.endpoint.service.type to NodePort or ClusterIP`;
 }
 
 /** A suspended node that is not ready stays so, because nothing is repaired. The next step is the user's. */
 function whileSuspended({ node }: ConditionInput, ready: Verdict<"Ready">): Verdict<"Ready"> {
   if (node.spec.suspend !== true || ready.status === "True") return ready;
-  const message = `${ready.message}; nothing is done about it while spec.suspend is true: set it to false to go on`;
+  const message = `${ready.message}; this is not fixed while spec.suspend is true: set it to false to resume`;
   return { ...ready, message };
 }
 
@@ -189,11 +189,11 @@ function unreplacedPods({ node, observed }: ConditionInput): string | undefined 
   return `${set.updatedReplicas} of ${node.replicas} pods updated`;
 }
 
-function contestedMessage({ what, isGuard }: Contest): string {
-  const done = isGuard
-    ? "which guards the archive, so the operator sets it back every ten seconds"
-    : "so the operator leaves that to it and tries again every ten minutes";
-  return `${what}, ${done}; stop that program, or say in the spec what it wants`;
+function contestedMessage({ what, isSecuritySetting }: Contest): string {
+  const action = isSecuritySetting
+    ? "which is a security setting, so the operator reverts it every ten seconds"
+    : "so the operator leaves the field unchanged and retries every ten minutes";
+  return `${what}, ${action}; stop that program, or set the same value in the spec`;
 }
 
 function identityStatus({ observed }: ConditionInput, stored: Stored): Partial<ArchiveNodeStatus> {
@@ -250,10 +250,10 @@ function observedSequence(input: ConditionInput, document: "trust" | "federation
 function runningVersion({ node, observed }: ConditionInput, stored: Stored): { current?: string } {
   const known = answers(observed);
   const [only, ...others] = new Set(known.map(({ report }) => report.status.version));
-  const hasAnswered = known.length > 0 && known.length === observed.pods.length;
+  const allReported = known.length > 0 && known.length === observed.pods.length;
   // Until a new spec has reached the StatefulSet, the rolled-out version is the previous one.
   const isTarget = observed.statefulSet?.image === node.image && isRolledOut(node, observed);
-  if (hasAnswered && isTarget) return { current: node.version };
+  if (allReported && isTarget) return { current: node.version };
   return defined("current", stored.version?.current ?? (others.length === 0 ? only : undefined));
 }
 
@@ -278,7 +278,8 @@ function storageStatus({ node, observed, growth }: ConditionInput): NonNullable<
 
 function endpointsOf({ node, observed }: ConditionInput): NonNullable<ArchiveNodeStatus["endpoints"]> {
   const { service, readService } = childNames(node.name);
-  const [host, readers] = [service, readService].map((name) => `${name}.${node.namespace}.svc`);
+  const host = `${service}.${node.namespace}.svc`;
+  const readers = `${readService}.${node.namespace}.svc`;
   const [balancer] = observed.balancerHosts;
   const advertised = node.spec.endpoint?.advertised ?? (balancer === undefined ? undefined : balancerUrl(balancer));
   return [

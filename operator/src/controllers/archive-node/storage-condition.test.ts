@@ -1,4 +1,4 @@
-/** What a user is told of the volumes of an ArchiveNode. */
+/** What the status reports about the volumes of an ArchiveNode. */
 import { expect, test } from "vitest";
 import type { ArchiveNodeParts } from "../../../../test/testkit/archive-node-builder.ts";
 import { condition, statusOf } from "../../../../test/testkit/archive-node-status.ts";
@@ -14,7 +14,7 @@ const UNBOUND = {
   capacity: undefined,
 };
 
-test("a volume with no room for anything is refused before it is made", () => {
+test("a volume that is too small is refused before it is created", () => {
   const status = statusOf({
     spec: { storage: { size: "100Mi" } },
     observed: { statefulSet: undefined, pods: [], claims: [] },
@@ -24,14 +24,14 @@ test("a volume with no room for anything is refused before it is made", () => {
   expect(condition(statusOf({ spec: { storage: { size: "512Mi" } } }), "Stalled")).toBeUndefined();
 });
 
-test("a claim that is not made yet is no question of storage", () => {
+test("a claim that does not exist yet refers to the Available condition", () => {
   const status = statusOf({ observed: { claims: [], pods: [] } });
   expect(condition(status, "StorageReady")?.message).toBe(
-    "data-alpha-0 comes with its pod; see the Available condition",
+    "data-alpha-0 will be created with its pod; see the Available condition",
   );
 });
 
-test("a claim that waits names the class that should make its volume", () => {
+test("a pending claim names the class that should provision its volume", () => {
   const waiting = (spec: ArchiveNodeParts["spec"]) =>
     condition(statusOf({ ...(spec === undefined ? {} : { spec }), observed: { claims: [UNBOUND] } }), "StorageReady")
       ?.message;
@@ -44,7 +44,7 @@ test("a claim that waits names the class that should make its volume", () => {
 test.each([
   ["a running node", 1, /kubectl describe pvc data-alpha-0/],
   ["a hibernated node", 0, /raise spec\.replicas/],
-])("of a volume that grows, %s says what to look at", (_what, replicas, message) => {
+])("while a volume grows, %s says what to check", (_what, replicas, message) => {
   const growth = { step: "await-capacity", claims: ["data-alpha-0"] } as const;
   const status = statusOf({ spec: { replicas, storage: { size: "20Gi" } }, input: { growth } });
   expect(condition(status, "StorageReady")).toMatchObject({ status: "False", reason: "Resizing" });
@@ -55,7 +55,9 @@ test("a claim that was deleted under its pod says what is lost, when, and how to
   const leavingClaims = [{ name: "data-alpha-0", volume: "pvc-1" }];
   const status = statusOf({ observed: { claims: [], leavingClaims } });
   expect(condition(status, "StorageReady")).toMatchObject({ status: "False", reason: "ClaimTerminating" });
-  expect(condition(status, "StorageReady")?.message).toMatch(/go when pod alpha-0 ends.*kubectl patch pv pvc-1 /);
+  expect(condition(status, "StorageReady")?.message).toMatch(
+    /lost when pod alpha-0 terminates.*kubectl patch pv pvc-1 /,
+  );
   expect(condition(status, "Ready")).toMatchObject({ status: "False", reason: "StorageNotReady" });
   const announced = transitionNotes(statusOf({}), status).filter(({ reason }) => reason === "ClaimTerminating");
   expect(announced).toMatchObject([{ type: "Warning" }]);

@@ -17,7 +17,7 @@ interface StorageInput {
 
 export function storageCondition({ node, observed, growth }: StorageInput): Decision {
   const size = node.storage.size;
-  const leaving = leavingVerdict(observed);
+  const leaving = terminatingVerdict(observed);
   if (leaving !== undefined) return leaving;
   switch (growth.step) {
     case "rejected":
@@ -33,7 +33,7 @@ export function storageCondition({ node, observed, growth }: StorageInput): Deci
         "StorageReady",
         "False",
         "Resizing",
-        "making the StatefulSet anew around its pods, for volumes as asked for",
+        "recreating the StatefulSet with the new volume claim template; its pods keep running",
       );
     case "none":
       return claimsCondition(node, observed);
@@ -41,13 +41,13 @@ export function storageCondition({ node, observed, growth }: StorageInput): Deci
 }
 
 /** A deletion cannot be undone, so this comes before all other messages. It says what will be lost, and when. */
-function leavingVerdict({ leavingClaims }: ObservedState): Decision | undefined {
+function terminatingVerdict({ leavingClaims }: ObservedState): Decision | undefined {
   const bound = leavingClaims.filter(({ volume }) => volume !== undefined);
   if (bound.length === 0) return undefined;
   const claims = bound.map(({ name }) => name);
   const pods = claims.map((name) => name.slice(DATA_VOLUME.length + 1)).join(" ");
   const keep = `kubectl patch pv ${bound.map(({ volume }) => volume).join(" ")} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
-  const message = `claim ${claims.join(", ")} was deleted, which cannot be taken back: its files go when pod ${pods} ends or restarts; to keep them, first run ${keep} and download what you need; then kubectl delete pod ${pods} to begin with an empty volume`;
+  const message = `claim ${claims.join(", ")} was deleted, which cannot be undone: its files are lost when pod ${pods} terminates or restarts; to keep them, first run ${keep} and download what you need; then kubectl delete pod ${pods} to start with an empty volume`;
   return verdict("StorageReady", "False", "ClaimTerminating", message);
 }
 
@@ -70,11 +70,11 @@ function claimsCondition(node: EffectiveNode, observed: ObservedState): Decision
   if (missing.length === 0) return boundCondition(node, observed);
   const lost = observed.claims.filter((claim) => claim.lost).map((claim) => claim.name);
   if (lost.length > 0) return verdict("StorageReady", "False", "VolumeLost", lostMessage(lost));
-  const made = observed.claims.filter((claim) => missing.includes(claim.name));
+  const existing = observed.claims.filter((claim) => missing.includes(claim.name));
   const message =
-    made.length === 0
-      ? `${missing.join(", ")} comes with its pod; see the Available condition`
-      : unboundMessage(node, made);
+    existing.length === 0
+      ? `${missing.join(", ")} will be created with its pod; see the Available condition`
+      : unboundMessage(node, existing);
   return verdict("StorageReady", "False", "Pending", message);
 }
 
@@ -93,14 +93,14 @@ function unboundMessage(node: EffectiveNode, claims: readonly ObservedClaim[]): 
   const isOther = (claim: ObservedClaim) =>
     differs(claim, node.storage) || quantityBytes(claim.requested) !== quantityBytes(node.storage.size);
   if (!claims.some(isOther))
-    return `${unbound}; see whether ${storageClassText(node)} exists and makes volumes: kubectl describe pvc ${names.join(" ")}`;
+    return `${unbound}; check that ${storageClassText(node)} exists and provisions volumes: kubectl describe pvc ${names.join(" ")}`;
   const both = names.map((name) => `pvc/${name} pod/${name.slice(DATA_VOLUME.length + 1)}`);
-  return `${unbound}, and made before spec.storage was changed; kubectl delete ${both.join(" ")}: they come back as it says now`;
+  return `${unbound}, and created before spec.storage was changed; kubectl delete ${both.join(" ")} recreates them from the current spec`;
 }
 
 function lostMessage(claims: readonly string[]): string {
   const names = claims.join(" ");
-  return `${names} lost its volume and what was in it: restore the volume from a backup, or kubectl delete pvc ${names} and its pod to begin with an empty one`;
+  return `${names} lost its volume and all data on it: restore the volume from a backup, or kubectl delete pvc ${names} and its pod to start with an empty one`;
 }
 
 function storageClassText({ storage }: EffectiveNode): string {
@@ -112,7 +112,7 @@ export function shrinkMessage(wanted: string, current: string): string {
 }
 
 /** Reports a class or access mode in the spec that differs from a volume's, because these are immutable. */
-export function keptMessage({ storage }: EffectiveNode, { claims }: ObservedState): string | undefined {
+export function immutableSettingsMessage({ storage }: EffectiveNode, { claims }: ObservedState): string | undefined {
   const kept = claims.find((claim) => claim.bound && differs(claim, storage));
   if (kept === undefined) return undefined;
   const { name, className = "no class", accessModes } = kept;
@@ -120,7 +120,7 @@ export function keptMessage({ storage }: EffectiveNode, { claims }: ObservedStat
     storage.className === undefined || storage.className === className
       ? ["spec.storage.accessMode", storage.accessMode, accessModes.join(", ")]
       : ["spec.storage.className", storage.className, className];
-  return `${field} is ${wanted}, but volume ${name} was made with ${actual} and keeps that; for another volume make a new ArchiveNode and copy the files`;
+  return `${field} is ${wanted}, but volume ${name} was created with ${actual}, which cannot change; to change it, create a new ArchiveNode and copy the files`;
 }
 
 function differs(claim: ObservedClaim, { className, accessMode }: EffectiveNode["storage"]): boolean {

@@ -1,4 +1,4 @@
-/** Events are for what changed and matters to a person. */
+/** Events report the changes that matter to users. */
 import type { ArchiveNodeStatus } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { transitionNotes } from "./transitions.ts";
@@ -23,13 +23,13 @@ test.each([
   expect(noted(status(type, from), status(type, to))).toEqual(expected);
 });
 
-test("another reason is news too", () => {
+test("a change of the reason causes an Event", () => {
   expect(noted(status("Ready", "False", "One"), status("Ready", "False", "Two"))).toEqual([
     "Warning Ready: the message",
   ]);
 });
 
-test("a first status tells what is ready or stuck, not what has yet to come", () => {
+test("a first status reports what is ready or stalled, not what is pending", () => {
   expect(noted(undefined, status("Ready", "False"))).toEqual([]);
   expect(noted(undefined, status("Stalled", "True"))).toEqual(["Warning Stalled: the message"]);
   expect(noted(undefined, status("Ready", "True"))).toEqual(["Normal Ready: the message"]);
@@ -39,23 +39,23 @@ test.each([
   ["CertificateValid", undefined],
   ["CertificateValid", status("CertificateValid", "Unknown", "Pending")],
   ["StorageReady", status("StorageReady", "False", "Pending")],
-])("%s on the way to the first Ready is no news", (type, before) => {
+])("%s on the way to the first Ready causes no Event", (type, before) => {
   expect(noted(before, status(type, "True"))).toEqual([]);
 });
 
-test("the end of trouble is news, also on the way to the first Ready", () => {
+test("a recovery causes an Event, also on the way to the first Ready", () => {
   const before = status("CertificateValid", "False", "SecretNotFound");
   expect(noted(before, status("CertificateValid", "True"))).toEqual(["Normal CertificateValid: the message"]);
 });
 
-test("a claim that is bound again after the first Ready is news", () => {
+test("a claim that is bound again after the first Ready causes an Event", () => {
   const before = { ...status("StorageReady", "False", "Pending"), version: { current: "0.1.0" } };
   expect(noted(before as ArchiveNodeStatus, status("StorageReady", "True"))).toEqual([
     "Normal StorageReady: the message",
   ]);
 });
 
-test("pods that start are no news before the first Ready; taking long is, once, with what is awaited", () => {
+test("starting pods cause no Event before the first Ready; taking too long causes one, with the reason", () => {
   const starting = status("Ready", "False", "NotAvailable");
   expect(noted(status("Ready", "Unknown", "Pending"), starting)).toEqual([]);
   const late = status("Reconciling", "True", "TakesLong");
@@ -64,13 +64,13 @@ test("pods that start are no news before the first Ready; taking long is, once, 
   expect(noted(undefined, status("Reconciling", "True", "Progressing"))).toEqual([]);
 });
 
-test("pods that stop to serve after the first Ready are news at once", () => {
+test("pods that stop serving after the first Ready cause an Event immediately", () => {
   const before = { ...status("Ready", "True", "Ready"), version: { current: "0.1.0" } } as ArchiveNodeStatus;
   const after = { ...status("Ready", "False", "NotAvailable"), version: { current: "0.1.0" } } as ArchiveNodeStatus;
   expect(noted(before, after)).toEqual(["Warning Ready: the message"]);
 });
 
-test("buckets, backups and damaged files are told of too", () => {
+test("buckets, backups and damaged files also cause Events", () => {
   const ran = { version: { current: "0.1.0" } };
   const after = (type: string, value: "True" | "False") => ({ ...status(type, value), ...ran }) as ArchiveNodeStatus;
   expect(noted(after("BackupHealthy", "True"), after("BackupHealthy", "False"))).toEqual([

@@ -5,10 +5,22 @@ import { notesOf } from "../../wiring/transitions.ts";
 
 /** Conditions that users wait for or must act on. */
 const ANNOUNCED: readonly ArchiveNodeConditionType[] = [
-  ...(["OpenSearchHealthy", "IndexMigrated"] as const),
-  ...(["Ready", "Stalled", "StorageReady", "CertificateValid", "Suspended", "Reconciling", "RedisHealthy"] as const),
-  ...(["ObjectStoreHealthy", "BackupHealthy", "FilesDamaged", "Restored", "DiscoveryLimited"] as const),
-  ...(["BackupRestored", "Promoted"] as const),
+  "OpenSearchHealthy",
+  "IndexMigrated",
+  "Ready",
+  "Stalled",
+  "StorageReady",
+  "CertificateValid",
+  "Suspended",
+  "Reconciling",
+  "RedisHealthy",
+  "ObjectStoreHealthy",
+  "BackupHealthy",
+  "FilesDamaged",
+  "Restored",
+  "DiscoveryLimited",
+  "BackupRestored",
+  "Promoted",
 ];
 
 const BAD_WHEN_TRUE: ReadonlySet<string> = new Set(["Stalled", "Reconciling", "FilesDamaged", "DiscoveryLimited"]);

@@ -6,13 +6,13 @@ const waiting = (reason: string, message: string, rest: object = {}): PodStatus 
   containerStatuses: [{ image: "example.test/x:1", state: { waiting: { reason, message } }, ...rest }],
 });
 
-test("an image that cannot be pulled says the same at every attempt, and which field to change", () => {
+test("a pull failure has the same message on every attempt, and names the field to change", () => {
   const first = troubleOf(waiting("ErrImagePull", "rpc error: not found"), "a-0");
   expect(troubleOf(waiting("ImagePullBackOff", 'Back-off pulling image "example.test/x:1"'), "a-0")).toBe(first);
   expect(first).toMatch(/^image example\.test\/x:1 cannot be pulled; correct spec\.image .*spec\.image\.pullSecrets$/);
 });
 
-test("a crash says the same however long the next attempt is put off, and where the reason is", () => {
+test("a crash has the same message regardless of the back-off, and says where to find the cause", () => {
   const crash = (seconds: number, terminated?: object) =>
     troubleOf(
       waiting("CrashLoopBackOff", `back-off ${seconds}s restarting failed container`, { lastState: { terminated } }),
@@ -20,17 +20,17 @@ test("a crash says the same however long the next attempt is put off, and where 
     );
   expect(crash(10, { reason: "Error", exitCode: 2 })).toBe(crash(40, { reason: "Error", exitCode: 2 }));
   expect(crash(10, { reason: "Error", exitCode: 2 })).toBe(
-    "the archive ends again and again (Error, exit code 2); kubectl logs a-0 --previous",
+    "the archive keeps crashing (Error, exit code 2); kubectl logs a-0 --previous",
   );
   const message = '{"level":"info"}\narchive-node: bucket backups holds no backup: correct bucket\n';
   expect(crash(10, { reason: "Error", exitCode: 1, message })).toBe(
-    "the archive ends again and again (Error, exit code 1): bucket backups holds no backup: correct bucket; kubectl logs a-0 --previous",
+    "the archive keeps crashing (Error, exit code 1): bucket backups holds no backup: correct bucket; kubectl logs a-0 --previous",
   );
   expect(crash(10, { reason: "OOMKilled", exitCode: 137 })).toContain("raise spec.resources.limits.memory");
   expect(crash(10)).toContain("exit code unknown");
 });
 
-test("a pod without a place says what the scheduler says, without its remarks on preemption", () => {
+test("an unschedulable pod has the scheduler's message, without its remarks on preemption", () => {
   const message =
     "0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling.";
   expect(troubleOf({ conditions: [{ type: "PodScheduled", status: "False", message }] }, "a-0")).toBe(
@@ -51,17 +51,17 @@ test.each<[string, PodStatus, string]>([
   expect(troubleOf(status, "a-0")).toBe(trouble);
 });
 
-test("a pod without its volume points to what is said of the volume", () => {
+test("a pod without its volume refers to the StorageReady condition", () => {
   const message = "0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims. not found";
   expect(troubleOf({ conditions: [{ type: "PodScheduled", status: "False", message }] }, "a-0")).toBe(
     "waits for its volume, which is not bound; see the StorageReady condition",
   );
 });
 
-test("of a browser pod other fields are named", () => {
+test("messages about a browser pod name the browser's fields", () => {
   const image = troubleOf(waiting("ErrImagePull", "not found"), "a-browser-0", BROWSER);
   expect(image).toMatch(/cannot be pulled; correct browserImage in the values of the operator's chart/);
   const lastState = { terminated: { reason: "OOMKilled", exitCode: 137 } };
   const memory = troubleOf(waiting("CrashLoopBackOff", "", { lastState }), "a-browser-0", BROWSER);
-  expect(memory).toMatch(/^the browser ends again and again .*raise spec\.browser\.resources\.limits\.memory/);
+  expect(memory).toMatch(/^the browser keeps crashing .*raise spec\.browser\.resources\.limits\.memory/);
 });

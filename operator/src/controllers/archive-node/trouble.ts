@@ -7,7 +7,7 @@
 import type { ContainerStatus, PodStatus } from "../../cluster/workload-objects.ts";
 
 /** What the program prints when it exits with an error. */
-const LAST_WORDS = /^archive-node: (.+)$/m;
+const EXIT_MESSAGE = /^archive-node: (.+)$/m;
 
 const STARTING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 const PULL_FAILURES: ReadonlySet<string> = new Set([
@@ -42,30 +42,30 @@ export const BROWSER: Program = {
 /** Empty when nothing is wrong: the pod is starting, or it is ready. */
 export function troubleOf({ conditions, containerStatuses = [] }: PodStatus, pod: string, program = ARCHIVE): string {
   const container = containerStatuses.find((one) => one.state?.waiting !== undefined);
-  if (container !== undefined) return waitingTrouble(container, pod, program);
+  if (container !== undefined) return waitingProblem(container, pod, program);
   const unscheduled = conditions?.find((one) => one.type === "PodScheduled" && one.status === "False");
   if (unscheduled === undefined) return "";
   const message = unscheduled.message ?? "";
   if (/unbound immediate PersistentVolumeClaims/.test(message))
     return "waits for its volume, which is not bound; see the StorageReady condition";
-  return `cannot be scheduled: ${withoutTail(message)}`;
+  return `cannot be scheduled: ${withoutPreemption(message)}`;
 }
 
-function waitingTrouble({ image, state, lastState }: ContainerStatus, pod: string, program: Program): string {
+function waitingProblem({ image, state, lastState }: ContainerStatus, pod: string, program: Program): string {
   const { reason = "", message } = state?.waiting ?? {};
   if (STARTING.has(reason)) return "";
   if (PULL_FAILURES.has(reason))
     return `image ${image ?? ""} cannot be pulled; correct ${program.image}, or name the Secret for its registry in spec.image.pullSecrets`;
   if (reason === "CrashLoopBackOff") {
     const { reason: why = "Error", exitCode, message: log = "" } = lastState?.terminated ?? {};
-    const [, said] = LAST_WORDS.exec(log) ?? [];
+    const [, exitMessage] = EXIT_MESSAGE.exec(log) ?? [];
     const memory = why === "OOMKilled" ? `; raise ${program.resources}.limits.memory` : "";
-    return `${program.name} ends again and again (${why}, exit code ${exitCode ?? "unknown"})${said === undefined ? "" : `: ${said}`}${memory}; kubectl logs ${pod} --previous`;
+    return `${program.name} keeps crashing (${why}, exit code ${exitCode ?? "unknown"})${exitMessage === undefined ? "" : `: ${exitMessage}`}${memory}; kubectl logs ${pod} --previous`;
   }
   return [reason, message].filter(Boolean).join(": ");
 }
 
 /** The scheduler repeats itself about preemption after the first sentence. */
-function withoutTail(message: string): string {
+function withoutPreemption(message: string): string {
   return message.replace(/\.? *(preemption:.*)?$/, "");
 }

@@ -42,7 +42,7 @@ function state(parts: Partial<ObservedState> = {}): ObservedState {
   };
 }
 
-test("equal sizes in other words need nothing", () => {
+test("equal sizes in other units need no change", () => {
   expect(planGrowth(wanted("10240Mi"), state())).toEqual({ step: "none" });
 });
 
@@ -71,7 +71,7 @@ test("then capacity is awaited", () => {
   expect(planGrowth(wanted("20Gi"), state({ claims }))).toEqual({ step: "await-capacity", claims: ["data-alpha-0"] });
 });
 
-test("then the StatefulSet is replaced, bound to what was seen", () => {
+test("then the StatefulSet is replaced, conditional on the observed version", () => {
   const claims = [{ ...CLAIM, requested: "20Gi", capacity: "20Gi" }];
   expect(planGrowth(wanted("20Gi"), state({ claims }))).toEqual({
     step: "replace-stateful-set",
@@ -106,20 +106,20 @@ test("kept volumes larger than a new node asks for are a rejected shrink too", (
   expect(claimTemplateFor(wanted("5Gi"), observed, growth)).toEqual(wanted("10Gi"));
 });
 
-test("another class is for volumes to come: the StatefulSet is replaced, the claim left alone", () => {
+test("another class applies to future volumes: the StatefulSet is replaced, the claim left alone", () => {
   const template = { ...SET.claim, className: "fast" };
   expect(planGrowth(template, state())).toMatchObject({ step: "replace-stateful-set" });
   expect(claimTemplateFor(template, state(), { step: "none" })).toEqual(SET.claim);
 });
 
-test("a size that was never made into a volume may shrink", () => {
+test("a size may shrink if no volume was provisioned with it", () => {
   const asked = { ...SET, claim: wanted("100Gi") };
   expect(planGrowth(wanted("10Gi"), state({ statefulSet: asked, claims: [] }))).toMatchObject({
     step: "replace-stateful-set",
   });
   const unbound = { ...CLAIM, bound: false, requested: "100Gi", capacity: undefined };
   expect(planGrowth(wanted("10Gi"), state({ claims: [unbound] }))).toEqual({ step: "none" });
-  // Grown on paper only: the claim asks for less again, as far as the API server lets it.
+  // Only the request grew, so it is lowered again, as far as the API server allows.
   const refused = state({ claims: [{ ...CLAIM, requested: "100Gi" }] });
   expect(planGrowth(wanted("20Gi"), refused)).toEqual({ step: "grow-claims", claims: ["data-alpha-0"] });
   expect(planGrowth(wanted("10Gi"), refused)).toEqual({ step: "none" });

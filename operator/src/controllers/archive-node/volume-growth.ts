@@ -26,10 +26,10 @@ export function planGrowth(template: ClaimTemplate, observed: ObservedState): Vo
   if (statefulSet?.terminating) return { step: "await-removal" };
   // A claim without a volume cannot grow yet. It grows when it has a volume.
   const bound = claims.filter((claim) => claim.bound);
-  const current = largest(bound.map(madeSize));
+  const current = largest(bound.map(provisionedSize));
   if (current !== undefined && wanted < quantityBytes(current)) return { step: "rejected", current };
-  const asking = bound.filter((claim) => asksForOther(claim, wanted)).map((claim) => claim.name);
-  if (asking.length > 0) return { step: "grow-claims", claims: asking };
+  const toResize = bound.filter((claim) => needsResize(claim, wanted)).map((claim) => claim.name);
+  if (toResize.length > 0) return { step: "grow-claims", claims: toResize };
   const isWaiting = ({ isSpare, capacity = "0" }: ObservedClaim) =>
     isSpare !== true && quantityBytes(capacity) < wanted;
   const waiting = bound.filter(isWaiting).map((claim) => claim.name);
@@ -40,12 +40,12 @@ export function planGrowth(template: ClaimTemplate, observed: ObservedState): Vo
 }
 
 /** A growth that never happened can be reverted. */
-export function madeSize({ requested, capacity = requested }: ObservedClaim): string {
+export function provisionedSize({ requested, capacity = requested }: ObservedClaim): string {
   return quantityBytes(capacity) < quantityBytes(requested) ? capacity : requested;
 }
 
 /** The API server lets a claim ask for less than before, as long as that is still more than its volume has. */
-function asksForOther({ requested, capacity = requested }: ObservedClaim, wanted: number): boolean {
+function needsResize({ requested, capacity = requested }: ObservedClaim, wanted: number): boolean {
   return quantityBytes(requested) < wanted || (quantityBytes(requested) > wanted && quantityBytes(capacity) < wanted);
 }
 

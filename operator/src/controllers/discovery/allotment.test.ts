@@ -1,4 +1,4 @@
-/** A node keeps exactly as many discovered peers as it may, whoever offers more. */
+/** A node never keeps more discovered peers than its limit, however many are reported. */
 import { type ArchiveNode, type FederationPeer, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { resolvePeer } from "../../model/resolved-peers.ts";
@@ -60,7 +60,7 @@ function world({
 const keptBy = (given: World) => [...allotmentOf(world(given)).kept].map((one) => Number.parseInt(one, 16));
 const isExceeded = (given: World) => allotmentOf(world(given)).isExceeded;
 
-test("what a rule approved needs room, what a person approved has it", () => {
+test("peers that a rule approved need a free slot; those that a user approved always have one", () => {
   const discovery = { mode: "AutoAdmit", maxPeers: 2 } as const;
   const held = [
     [1, "ByRule", 1],
@@ -70,19 +70,19 @@ test("what a rule approved needs room, what a person approved has it", () => {
   expect(keptBy({ discovery, held })).toEqual([3, 1]);
 });
 
-test("as many as there is room for, the same ones each time, and what was made comes before what is offered", () => {
+test("keeps peers up to the limit, deterministically, and existing objects before newly reported peers", () => {
   const given = { discovery: { mode: "Propose", maxPeers: 3 }, held: [[9]], offered: [7, 2, 9, 5] } as const;
   expect(keptBy(given)).toEqual([9, 2, 5]);
   expect(isExceeded(given)).toBe(true);
   expect(isExceeded({ ...given, offered: [9, 2, 5] })).toBe(false);
 });
 
-test("an object that the cache does not show yet takes its place", () => {
+test("an object that the cache does not show yet counts against the limit", () => {
   const given = { discovery: { mode: "Propose", maxPeers: 1 }, offered: [1], inFlight: [8] } as const;
   expect(keptBy(given)).toEqual([8]);
 });
 
-test("who decided on a peer keeps it, and of the others the oldest stay, when the limit is lowered", () => {
+test("when the limit is lowered, peers that a user decided on are kept, then the oldest", () => {
   const held = [
     [1, undefined, 30],
     [2, "Approved", 40],
@@ -93,13 +93,13 @@ test("who decided on a peer keeps it, and of the others the oldest stay, when th
   expect(keptBy({ discovery: { mode: "Propose", maxPeers: 1 }, held, offered: [] })).toEqual([2, 4]);
 });
 
-test("denied peers and those that somebody wrote down take no room and exceed nothing", () => {
+test("denied and authored peers do not count against the limit", () => {
   const discovery = { mode: "Propose", maxPeers: 1, deny: [id(1)] } as const;
   expect(keptBy({ discovery, offered: [1, 2, 3], authored: [2] })).toEqual([3]);
   expect(isExceeded({ discovery, offered: [1, 2, 3], authored: [2] })).toBe(false);
 });
 
-test("a node that cuts its list short has more than it may; one that has not reported says nothing", () => {
+test("a truncated list exceeds the limit; without a report the result is unknown", () => {
   const discovery = { mode: "Propose" } as const;
   expect(isExceeded({ discovery, offered: [1], overBudget: true })).toBe(true);
   expect(isExceeded({ discovery })).toBeUndefined();

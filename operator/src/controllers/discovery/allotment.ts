@@ -32,25 +32,25 @@ export function allotmentOf(input: AllotmentInput): Allotment {
   const { node, reports } = input;
   if (!proposes(node)) return NO_ALLOTMENT;
   const pages = reports.flatMap(({ discoveries }) => discoveries ?? []);
-  const { decided, pending } = heldBy(input);
+  const { decided, pending } = ownedBy(input);
   const authored = input.peers.filter(({ origin }) => origin === "Authored");
   const refused = new Set([
     node.status?.nodeID,
     ...authored.map(({ nodeID }) => nodeID),
     ...(node.spec.discovery?.deny ?? []),
   ]);
-  const offered = pages.flatMap(({ discoveries }) => discoveries.map(({ nodeID }) => nodeID)).sort();
-  const wanted = [...new Set([...pending, ...offered])].filter((id) => !refused.has(id) && !decided.has(id));
-  const room = Math.max(0, maxDiscoveredPeers(node) - decided.size);
-  const isOver = wanted.length > room || pages.some(({ overBudget }) => overBudget);
+  const reported = pages.flatMap(({ discoveries }) => discoveries.map(({ nodeID }) => nodeID)).sort();
+  const wanted = [...new Set([...pending, ...reported])].filter((id) => !refused.has(id) && !decided.has(id));
+  const freeSlots = Math.max(0, maxDiscoveredPeers(node) - decided.size);
+  const isOver = wanted.length > freeSlots || pages.some(({ overBudget }) => overBudget);
   return {
-    kept: new Set([...decided, ...wanted.slice(0, room)]),
+    kept: new Set([...decided, ...wanted.slice(0, freeSlots)]),
     isExceeded: pages.length === 0 ? undefined : isOver,
   };
 }
 
 /** Objects that the node owns: those that a person decided on, and all others, oldest first. */
-function heldBy({ node, peers, inFlight }: AllotmentInput) {
+function ownedBy({ node, peers, inFlight }: AllotmentInput) {
   const isOwned = ({ metadata }: KubeObject) => isOwnedBy(metadata, node.metadata.uid);
   const held = peers.filter(({ origin, object }) => origin === "Discovered" && isOwned(object as KubeObject));
   const isDecided = ({ admission, object }: ResolvedPeer) => admission !== "Pending" && !isAdmittedByRule(object);

@@ -10,7 +10,7 @@ import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { type Allotment, type AllotmentInput, allotmentOf } from "./allotment.ts";
 import { LAG_MS } from "./reconciler.ts";
-import type { WantedPeer } from "./wanted.ts";
+import type { DesiredPeer } from "./wanted.ts";
 
 export interface AllotmentsDeps {
   readonly neighbourhood: (namespace: string) => Neighbourhood;
@@ -20,51 +20,51 @@ export interface AllotmentsDeps {
 
 export class Allotments {
   readonly #deps: AllotmentsDeps;
-  readonly #made = new WeakMap<ArchiveNode, { readonly input: AllotmentInput; readonly allotment: Allotment }>();
-  readonly #answers: LastAnswers<undefined>;
+  readonly #cache = new WeakMap<ArchiveNode, { readonly input: AllotmentInput; readonly allotment: Allotment }>();
+  readonly #writes: LastAnswers<undefined>;
   /** Objects that are being created, or were just created. */
-  #inFlight: readonly WantedPeer[] = [];
+  #inFlight: readonly DesiredPeer[] = [];
 
   constructor(deps: AllotmentsDeps) {
     this.#deps = deps;
-    this.#answers = new LastAnswers(deps.clock, LAG_MS);
+    this.#writes = new LastAnswers(deps.clock, LAG_MS);
   }
 
   of(node: ArchiveNode): Allotment {
     const { namespace } = node.metadata;
     const { peers } = this.#deps.neighbourhood(namespace);
     const reports = this.#deps.reports(keyText(node.metadata));
-    const known = this.#made.get(node);
-    const inFlight = this.#notShown(namespace, peers);
+    const known = this.#cache.get(node);
+    const inFlight = this.#notYetCached(namespace, peers);
     const input = { node, reports, peers, inFlight };
     if (known !== undefined && isSame(known.input, input)) return known.allotment;
     const allotment = allotmentOf(input);
-    this.#made.set(node, { input, allotment });
+    this.#cache.set(node, { input, allotment });
     return allotment;
   }
 
   /** Call this before creating an object. It then counts against the limit, even before it appears in the cache. */
-  creating(object: WantedPeer): void {
+  creating(object: DesiredPeer): void {
     this.#inFlight = [...this.#inFlight, object];
-    this.#answers.put(keyText(keyOf(object)), { version: UNANSWERED, cached: undefined, note: undefined });
+    this.#writes.put(keyText(keyOf(object)), { version: NO_VERSION, cached: undefined, note: undefined });
   }
 
-  #notShown(namespace: string, peers: AllotmentInput["peers"]): readonly WantedPeer[] {
+  #notYetCached(namespace: string, peers: AllotmentInput["peers"]): readonly DesiredPeer[] {
     if (this.#inFlight.length === 0) return [];
-    const isInside = ({ metadata }: WantedPeer) => metadata.namespace === namespace;
-    const shown = new Map(peers.map(({ name, object }) => [name, object.metadata.resourceVersion]));
-    const isLagging = (object: WantedPeer) =>
-      this.#answers.look(keyText(keyOf(object)), shown.get(object.metadata.name)).shown === "lagging";
-    this.#inFlight = this.#inFlight.filter((object) => !isInside(object) || isLagging(object));
-    return this.#inFlight.filter(isInside);
+    const isInNamespace = ({ metadata }: DesiredPeer) => metadata.namespace === namespace;
+    const cachedVersions = new Map(peers.map(({ name, object }) => [name, object.metadata.resourceVersion]));
+    const isLagging = (object: DesiredPeer) =>
+      this.#writes.look(keyText(keyOf(object)), cachedVersions.get(object.metadata.name)).shown === "lagging";
+    this.#inFlight = this.#inFlight.filter((object) => !isInNamespace(object) || isLagging(object));
+    return this.#inFlight.filter(isInNamespace);
   }
 }
 
 /** Matches no resource version, so any cached version of the object ends the wait. */
-const UNANSWERED = "";
+const NO_VERSION = "";
 
 function isSame(one: AllotmentInput, other: AllotmentInput): boolean {
-  const isEach = (a: readonly unknown[], b: readonly unknown[]) =>
+  const sameItems = (a: readonly unknown[], b: readonly unknown[]) =>
     a.length === b.length && a.every((part, index) => part === b[index]);
-  return one.peers === other.peers && isEach(one.reports, other.reports) && isEach(one.inFlight, other.inFlight);
+  return one.peers === other.peers && sameItems(one.reports, other.reports) && sameItems(one.inFlight, other.inFlight);
 }

@@ -1,10 +1,10 @@
-/** Twenty at once, then one each second, in the order in which they asked. */
+/** A burst of twenty, then one per second, in order of arrival. */
 import { expect, test } from "vitest";
 import { CREATIONS, WriteBudget } from "./budget.ts";
 
 const START_MS = 1_000_000;
 
-test("twenty may go at once, then one per second", () => {
+test("allows a burst of twenty, then one per second", () => {
   const budget = new WriteBudget(CREATIONS);
   const waits = Array.from({ length: 22 }, (_, index) => budget.take(`p${index}`, START_MS));
   expect(new Set(waits.slice(0, 20))).toEqual(new Set([0]));
@@ -13,21 +13,21 @@ test("twenty may go at once, then one per second", () => {
   expect(budget.take("p21", START_MS + 1_000)).toBe(1_000);
 });
 
-test("who came first goes first, and who comes back early gains nothing", () => {
+test("waiting objects are served in order, and retrying early gains nothing", () => {
   const budget = new WriteBudget({ perSecond: 1, burst: 1 });
   expect(["a", "b", "c"].map((id) => budget.take(id, START_MS))).toEqual([0, 1_000, 2_000]);
   expect(budget.take("c", START_MS + 1_000)).toBe(1_000);
   expect(budget.take("b", START_MS + 1_000)).toBe(0);
 });
 
-test("who leaves makes room for those behind", () => {
+test("an object that leaves the queue lets the others move up", () => {
   const budget = new WriteBudget({ perSecond: 1, burst: 1 });
   for (const id of ["a", "b", "c"]) budget.take(id, START_MS);
   budget.leave("b");
   expect(budget.take("c", START_MS + 1_000)).toBe(0);
 });
 
-test("two thousand that ask when they were told to are all served, and nobody asks more than twice", () => {
+test("two thousand objects that retry after the given delay are all served, each within two attempts", () => {
   const budget = new WriteBudget(CREATIONS);
   const due = Array.from({ length: 2_000 }, (_, index) => ({ id: `p${index}`, atMs: START_MS }));
   let asked = 0;

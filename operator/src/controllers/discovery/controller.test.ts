@@ -49,12 +49,12 @@ async function writes(nodes: readonly object[], ours = false): Promise<readonly 
   return written;
 }
 
-test("a peer that an ArchiveNode of another operator discovered stays, and goes when that node is gone", async () => {
+test("a peer that an ArchiveNode of another operator discovered is kept, and deleted when that node is gone", async () => {
   expect(await writes([NODE])).toEqual([]);
   expect(await writes([])).toEqual(["deleted"]);
 });
 
-test("new addresses are written only to the very object that was seen, which a person may approve meanwhile", async () => {
+test("new addresses are written conditionally on the observed version, because a user may approve the peer meanwhile", async () => {
   const proposing = { ...NODE, spec: { discovery: { mode: "Propose" } } };
   expect(await writes([proposing], true)).toEqual(["7"]);
 });

@@ -11,7 +11,7 @@ import type { ControllerContext, WiredController } from "../../wiring/wiring.ts"
 import type { Allotments } from "./allotments.ts";
 import { CREATIONS, DELETIONS, UPDATES, WriteBudget } from "./budget.ts";
 import { createDiscoveryReconciler, type DiscoveryDeps } from "./reconciler.ts";
-import { Silence } from "./silence.ts";
+import { SilenceTracker } from "./silence.ts";
 import { type DiscoveryView, discoveredName, idsByName, isAccepted, type StoredPeer } from "./wanted.ts";
 
 const RESOURCE = RESOURCES.FederationPeer;
@@ -40,15 +40,15 @@ export function discoveryController(context: ControllerContext, allotments: Allo
     if (neighbourhoods.isLeftToOthers(key.namespace)) return undefined;
     const stored = caches.federationPeers.get(key) as StoredPeer | undefined;
     if (stored !== undefined && isOfOtherOperator(context, stored)) return undefined;
-    const nodeID = stored?.spec.nodeID ?? reportedAs(pagesIn(key.namespace), key.name);
+    const nodeID = stored?.spec.nodeID ?? nodeIdForName(pagesIn(key.namespace), key.name);
     if (nodeID === undefined) return undefined;
     const peers = neighbourhoods.sameArchive(key.namespace, nodeID);
-    const witnesses = neighbourhoods.nodes(key.namespace).map((node) => ({
+    const reporters = neighbourhoods.nodes(key.namespace).map((node) => ({
       node,
       reports: reports(node.metadata),
       allotment: allotments.of(node),
     }));
-    return { nodeID, namespace: key.namespace, witnesses, peers, stored };
+    return { nodeID, namespace: key.namespace, reporters, peers, stored };
   };
   return {
     name: "discovery",
@@ -61,12 +61,12 @@ export function discoveryController(context: ControllerContext, allotments: Allo
         update: new WriteBudget(UPDATES),
         delete: new WriteBudget(DELETIONS),
       },
-      silence: new Silence(),
+      silence: new SilenceTracker(),
       clock,
     }),
     sources: [
       ...peerSources(context, keysIn, resyncMs),
-      ...roomSources(context, waitingIn),
+      ...freedSlotSources(context, waitingIn),
       ...settingSources(context, keysIn),
       ...nodeSources(caches, keysIn),
       newsSource(context.facts.changes, (change) => (isAboutDiscoveries(change) ? keysIn(change.node.namespace) : [])),
@@ -92,7 +92,7 @@ function isAboutDiscoveries(change: FactChange): boolean {
 }
 
 /** Node id of the peer whose object has this name. */
-function reportedAs(pages: readonly AdminDiscoveries[], name: string): string | undefined {
+function nodeIdForName(pages: readonly AdminDiscoveries[], name: string): string | undefined {
   for (const page of pages) {
     const nodeID = idsByName(page).get(name);
     if (nodeID !== undefined) return nodeID;
@@ -153,7 +153,7 @@ function peerSources({ caches }: ControllerContext, keysIn: KeysIn, resyncMs: nu
 }
 
 /** An object that a node no longer owns frees room for another one. */
-function roomSources({ caches }: ControllerContext, waitingIn: KeysIn): readonly BoundSource[] {
+function freedSlotSources({ caches }: ControllerContext, waitingIn: KeysIn): readonly BoundSource[] {
   const predicate: Predicate<KubeObject> = (change) =>
     change.type === "deleted" || (change.type === "updated" && ownersOf(change.object) !== ownersOf(change.previous));
   const keysOf = inNamespaceOf(waitingIn);

@@ -9,97 +9,98 @@ import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-ru
 import { lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { WriteBudget } from "./budget.ts";
 import { type RuleAdmission, ruleAdmission } from "./rule-admission.ts";
-import type { Silence } from "./silence.ts";
-import { type DiscoveryView, nextStep, type Step as ObjectStep, type StoredPeer, type WantedPeer } from "./wanted.ts";
+import type { SilenceTracker } from "./silence.ts";
+import { type DesiredPeer, type DiscoveryView, nextStep, type Step as ObjectStep, type StoredPeer } from "./wanted.ts";
 
 export interface DiscoveryDeps {
   /** Undefined if no object or report identifies the peer with this name, or if another operator manages it. */
   readonly view: (key: ObjectKey) => DiscoveryView | undefined;
   /** Both return the object as the API server stored it. */
-  readonly apply: (object: WantedPeer, stored: StoredPeer | undefined, signal: AbortSignal) => Promise<KubeObject>;
+  readonly apply: (object: DesiredPeer, stored: StoredPeer | undefined, signal: AbortSignal) => Promise<KubeObject>;
   readonly admit: (object: RuleAdmission, signal: AbortSignal) => Promise<KubeObject>;
   readonly remove: (stored: StoredPeer, signal: AbortSignal) => Promise<void>;
   readonly budgets: Readonly<Record<"create" | "update" | "delete", WriteBudget>>;
-  readonly silence: Silence;
+  readonly silence: SilenceTracker;
   readonly clock: Pick<Clock, "monotonicMs">;
 }
 
 /** After this time the cache is trusted, even if it does not show the write. */
 export const LAG_MS = 10_000;
 /** Waits longer than a day are split, because timers are limited to 24 days. */
-const LONGEST_WAIT_MS = 86_400_000;
+const MAX_WAIT_MS = 86_400_000;
 
 export function createDiscoveryReconciler(deps: DiscoveryDeps): Reconciler {
-  const answers = new LastAnswers<string>(deps.clock, LAG_MS);
+  const lastWrites = new LastAnswers<string>(deps.clock, LAG_MS);
   return async (key, signal) => {
     const id = keyText(key);
     const view = deps.view(key);
-    const { step, laterMs } = stepNow(deps, id, view);
+    const { step, expiresInMs } = decideStep(deps, id, view);
     const stored = view?.stored;
-    leaveOthers(deps, id, workOf(step, stored));
-    let putOffMs: number | undefined;
-    if (step.do === "apply" || step.do === "admit") putOffMs = await write(deps, { id, step, stored, answers }, signal);
-    else answers.forget(id);
-    if (step.do === "remove" && stored !== undefined) putOffMs = await remove(deps, id, stored, signal);
-    return lookAgainAfter(putOffMs ?? laterMs);
+    leaveOtherQueues(deps, id, writeKindOf(step, stored));
+    let deferredMs: number | undefined;
+    if (step.do === "apply" || step.do === "admit")
+      deferredMs = await write(deps, { id, step, stored, lastWrites }, signal);
+    else lastWrites.forget(id);
+    if (step.do === "remove" && stored !== undefined) deferredMs = await remove(deps, id, stored, signal);
+    return lookAgainAfter(deferredMs ?? expiresInMs);
   };
 }
 
 type Step = ObjectStep | { readonly do: "admit"; readonly object: RuleAdmission };
 
-interface Now {
+interface NextStep {
   readonly step: Step;
   /** Milliseconds until a node has been silent for too long. */
-  readonly laterMs: number | undefined;
+  readonly expiresInMs: number | undefined;
 }
 
-function stepNow({ silence, clock }: DiscoveryDeps, id: string, view: DiscoveryView | undefined): Now {
+function decideStep({ silence, clock }: DiscoveryDeps, id: string, view: DiscoveryView | undefined): NextStep {
   if (view === undefined) {
     silence.forget(id);
-    return { step: { do: "nothing" }, laterMs: undefined };
+    return { step: { do: "nothing" }, expiresInMs: undefined };
   }
   const { expired, leftMs } = silence.look(id, view, clock.monotonicMs());
   const step = nextStep(view, expired);
   const admission = step.do === "remove" ? undefined : ruleAdmission(view);
   return {
     step: admission === undefined ? step : { do: "admit", object: admission },
-    laterMs: leftMs && Math.min(leftMs, LONGEST_WAIT_MS),
+    expiresInMs: leftMs && Math.min(leftMs, MAX_WAIT_MS),
   };
 }
 
-type Work = keyof DiscoveryDeps["budgets"];
+type WriteKind = keyof DiscoveryDeps["budgets"];
 
 /** Takes the object out of the queues for other kinds of writes, so that those behind it move up. */
-function leaveOthers({ budgets }: DiscoveryDeps, id: string, work: Work | undefined): void {
-  for (const other of WORKS) if (other !== work) budgets[other].leave(id);
+function leaveOtherQueues({ budgets }: DiscoveryDeps, id: string, kind: WriteKind | undefined): void {
+  for (const other of WRITE_KINDS) if (other !== kind) budgets[other].leave(id);
 }
 
-const WORKS: readonly Work[] = ["create", "update", "delete"];
+const WRITE_KINDS: readonly WriteKind[] = ["create", "update", "delete"];
 
 interface Write {
   readonly id: string;
   readonly step: Extract<Step, { readonly do: "apply" | "admit" }>;
   readonly stored: StoredPeer | undefined;
   /** With the text of the document that was sent last. */
-  readonly answers: LastAnswers<string>;
+  readonly lastWrites: LastAnswers<string>;
 }
 
 /** @returns milliseconds to wait before retrying; undefined if the object is up to date */
 async function write(
   deps: DiscoveryDeps,
-  { id, step, stored, answers }: Write,
+  { id, step, stored, lastWrites }: Write,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const text = JSON.stringify(step.object);
   const cached = stored?.metadata.resourceVersion;
-  const { shown, note } = answers.look(id, cached);
+  const { shown, note } = lastWrites.look(id, cached);
   if (note === text && shown !== "changed") return shown === "lagging" ? LAG_MS : undefined;
   const waitMs = deps.budgets[stored === undefined ? "create" : "update"].take(id, deps.clock.monotonicMs());
   if (waitMs > 0) return waitMs;
-  const answer = await (step.do === "admit"
+  const written = await (step.do === "admit"
     ? deps.admit(step.object, signal)
     : deps.apply(step.object, stored, signal));
-  answers.put(id, { version: answer.metadata.resourceVersion, cached, note: text });
+  lastWrites.put(id, { version: written.metadata.resourceVersion, cached, note: text });
   return undefined;
 }
 
@@ -116,7 +117,7 @@ async function remove(
   return undefined;
 }
 
-function workOf(step: Step, stored: StoredPeer | undefined): Work | undefined {
+function writeKindOf(step: Step, stored: StoredPeer | undefined): WriteKind | undefined {
   if (step.do === "nothing") return undefined;
   if (step.do === "remove") return "delete";
   return stored === undefined ? "create" : "update";

@@ -1,15 +1,15 @@
-/** When a rule approves a discovered peer, and that it touches no person's decision. */
+/** When a rule approves a discovered peer, and that it never changes a user's decision. */
 import { type ArchiveNode, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { ruleAdmission } from "./rule-admission.ts";
-import type { DiscoveryView, StoredPeer, Witness } from "./wanted.ts";
+import type { DiscoveryView, Reporter, StoredPeer } from "./wanted.ts";
 
 const ID = "a".repeat(64);
 const MARK = { [LABELS.admittedBy]: LABEL_VALUES.admittedByRule };
 type Discovery = ArchiveNode["spec"]["discovery"];
 const RULE: Discovery = { mode: "AutoAdmit", admitSelector: {} };
 
-function witness(discovery: Discovery, certified?: boolean, kept: readonly string[] = [ID]): Witness {
+function reporter(discovery: Discovery, certified?: boolean, kept: readonly string[] = [ID]): Reporter {
   const metadata = { namespace: "archives", name: "alpha", uid: "uid-alpha" };
   const found = { nodeID: ID, endpoints: [], capabilities: [], source: "handshake" as const };
   const discoveries = [{ ...found, ...(certified === undefined ? {} : { certified }) }];
@@ -20,37 +20,37 @@ function witness(discovery: Discovery, certified?: boolean, kept: readonly strin
   };
 }
 
-function after(one: Witness, admission?: "Approved" | "Pending" | "Blocked", labels: Record<string, string> = {}) {
+function after(one: Reporter, admission?: "Approved" | "Pending" | "Blocked", labels: Record<string, string> = {}) {
   const metadata = { namespace: "archives", name: "gp-a", uid: "uid", resourceVersion: "7", labels };
   const spec = { nodeID: ID, origin: "Discovered", ...(admission && { admission }) };
   const stored = { metadata, spec } as unknown as StoredPeer;
-  const view: DiscoveryView = { nodeID: ID, namespace: "archives", witnesses: [one], peers: [], stored };
+  const view: DiscoveryView = { nodeID: ID, namespace: "archives", reporters: [one], peers: [], stored };
   const written = ruleAdmission(view);
   return written && { spec: written.spec, labels: written.metadata.labels };
 }
 
-test("who shows a certificate is approved, marked; everybody else waits", () => {
-  expect(after(witness(RULE, true))).toEqual({ spec: { admission: "Approved" }, labels: MARK });
-  expect(after(witness(RULE))).toBeUndefined();
-  expect(after(witness({ mode: "Propose" }, true))).toBeUndefined();
-  expect(after(witness({ ...RULE, deny: [ID] }, true))).toBeUndefined();
-  expect(after(witness(RULE, true, []))).toBeUndefined();
+test("a peer with a certificate is approved and labelled; all others stay pending", () => {
+  expect(after(reporter(RULE, true))).toEqual({ spec: { admission: "Approved" }, labels: MARK });
+  expect(after(reporter(RULE))).toBeUndefined();
+  expect(after(reporter({ mode: "Propose" }, true))).toBeUndefined();
+  expect(after(reporter({ ...RULE, deny: [ID] }, true))).toBeUndefined();
+  expect(after(reporter(RULE, true, []))).toBeUndefined();
 });
 
-test("the selector reads the labels that people gave", () => {
+test("the selector reads the labels that users set", () => {
   const rule: Discovery = { mode: "AutoAdmit", admitSelector: { matchLabels: { tier: "partner" } } };
-  expect(after(witness(rule, true))).toBeUndefined();
-  expect(after(witness(rule, true), undefined, { tier: "partner" })?.spec).toEqual({ admission: "Approved" });
+  expect(after(reporter(rule, true))).toBeUndefined();
+  expect(after(reporter(rule, true), undefined, { tier: "partner" })?.spec).toEqual({ admission: "Approved" });
 });
 
-test("what a person decided stays, `Pending` too", () => {
+test("a user's decision is kept, including `Pending`", () => {
   for (const admission of ["Approved", "Pending", "Blocked"] as const)
-    expect(after(witness(RULE, true), admission)).toBeUndefined();
+    expect(after(reporter(RULE, true), admission)).toBeUndefined();
 });
 
-test("an approval is kept without another proof, and taken back with the rule or when a person decides otherwise", () => {
-  expect(after(witness(RULE), "Approved", MARK)).toBeUndefined();
+test("an approval is kept without another proof, and revoked when the rule is removed or a user decides otherwise", () => {
+  expect(after(reporter(RULE), "Approved", MARK)).toBeUndefined();
   const takenBack = { spec: {}, labels: undefined };
-  expect(after(witness({ mode: "Propose" }, true), "Approved", MARK)).toEqual(takenBack);
-  expect(after(witness(RULE, true), "Blocked", MARK)).toEqual(takenBack);
+  expect(after(reporter({ mode: "Propose" }, true), "Approved", MARK)).toEqual(takenBack);
+  expect(after(reporter(RULE, true), "Blocked", MARK)).toEqual(takenBack);
 });

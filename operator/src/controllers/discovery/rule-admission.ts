@@ -17,18 +17,18 @@ export interface RuleAdmission extends KubeObject {
  * @returns undefined when the object stays as it is
  */
 export function ruleAdmission(view: DiscoveryView): RuleAdmission | undefined {
-  const { stored, witnesses, peers } = view;
+  const { stored, reporters, peers } = view;
   if (stored === undefined || isForeign(stored)) return undefined;
   // A user-written object for the same archive takes precedence.
   if (peers.some(({ origin }) => origin === "Authored")) return undefined;
-  const covering = witnesses.filter(({ node }) => ruleCovers(node, stored));
+  const covering = reporters.filter(({ node }) => ruleCovers(node, stored));
   if (isMarked(stored)) return isAdmittedByRule(stored) && covering.length > 0 ? undefined : applied(stored, false);
   // An explicit `Pending` is a decision too: to wait.
   if (stored.spec.admission !== undefined) return undefined;
   const isProven = covering.some(
-    (witness) =>
-      stanceOf(witness, view) === "vouches" &&
-      witness.reports.some(
+    (reporter) =>
+      stanceOf(reporter, view) === "vouches" &&
+      reporter.reports.some(
         ({ discoveries }) => discoveries && discoveriesById(discoveries).get(view.nodeID)?.certified === true,
       ),
   );

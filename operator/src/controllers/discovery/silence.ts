@@ -14,14 +14,14 @@ export interface SilentNodes {
   readonly leftMs: number | undefined;
 }
 
-export class Silence {
+export class SilenceTracker {
   /** By object, then by UID of the ArchiveNode. Reset by a restart, which is harmless because it only delays expiry. */
   readonly #since = new Map<string, ReadonlyMap<string, number>>();
 
   /** @param nowMs - monotonic; the first check of a silent node starts its timer */
   look(id: string, view: DiscoveryView, nowMs: number): SilentNodes {
     const before = this.#since.get(id);
-    const silent = view.witnesses.filter((witness) => stanceOf(witness, view) === "silent").map(({ node }) => node);
+    const silent = view.reporters.filter((reporter) => stanceOf(reporter, view) === "silent").map(({ node }) => node);
     const since = new Map(silent.map(({ metadata: { uid } }) => [uid, before?.get(uid) ?? nowMs]));
     if (since.size === 0) this.#since.delete(id);
     else this.#since.set(id, since);

@@ -15,12 +15,12 @@ import type { Allotment } from "./allotment.ts";
 
 export type StoredPeer = FederationPeer & KubeObject;
 
-export interface WantedPeer extends KubeObject {
+export interface DesiredPeer extends KubeObject {
   readonly spec: Pick<FederationPeer["spec"], "nodeID" | "origin" | "endpoints">;
 }
 
 /** An ArchiveNode and what its pods report. */
-export interface Witness {
+export interface Reporter {
   readonly node: ArchiveNode;
   readonly reports: readonly FederationReports[];
   readonly allotment: Allotment;
@@ -29,7 +29,7 @@ export interface Witness {
 export interface DiscoveryView {
   readonly nodeID: string;
   readonly namespace: string;
-  readonly witnesses: readonly Witness[];
+  readonly reporters: readonly Reporter[];
   /** The peers in the namespace that have this node id. */
   readonly peers: readonly ResolvedPeer[];
   readonly stored: StoredPeer | undefined;
@@ -42,7 +42,7 @@ export type Step =
    * Or a person wrote an object for the same archive, and that one is accepted.
    */
   | { readonly do: "remove" }
-  | { readonly do: "apply"; readonly object: WantedPeer };
+  | { readonly do: "apply"; readonly object: DesiredPeer };
 
 /** 24 characters of base32 are 120 bits: finding two keys with the same name is infeasible. */
 const NAME_LENGTH = 24;
@@ -76,10 +76,10 @@ export function idsByName(page: AdminDiscoveries): ReadonlyMap<string, string> {
 export function nextStep(view: DiscoveryView, expired: ReadonlySet<string> = new Set()): Step {
   const { stored, peers } = view;
   if (isForeign(stored)) return { do: "nothing" };
-  const twins = peers.filter(({ origin }) => origin === "Authored");
-  if (twins.length > 0)
-    return { do: stored !== undefined && twins.some(({ object }) => isAccepted(object)) ? "remove" : "nothing" };
-  return stepByWitnesses(view, expired);
+  const authored = peers.filter(({ origin }) => origin === "Authored");
+  if (authored.length > 0)
+    return { do: stored !== undefined && authored.some(({ object }) => isAccepted(object)) ? "remove" : "nothing" };
+  return stepByReports(view, expired);
 }
 
 /** A user's own object that has our name, or an object that is being deleted. */
@@ -88,22 +88,22 @@ export function isForeign(stored: StoredPeer | undefined): boolean {
   return stored.spec.origin !== "Discovered" || stored.metadata.deletionTimestamp !== undefined;
 }
 
-function stepByWitnesses(view: DiscoveryView, expired: ReadonlySet<string>): Step {
+function stepByReports(view: DiscoveryView, expired: ReadonlySet<string>): Step {
   const { nodeID, stored } = view;
-  const isDecided = isDecidedByPerson(stored);
-  const holding = view.witnesses.filter((witness) => {
-    const stance = stanceOf(witness, view);
-    return stance === "vouches" || (stance === "silent" && !expired.has(witness.node.metadata.uid));
+  const isDecided = isDecidedByUser(stored);
+  const holding = view.reporters.filter((reporter) => {
+    const stance = stanceOf(reporter, view);
+    return stance === "vouches" || (stance === "silent" && !expired.has(reporter.node.metadata.uid));
   });
   if (holding.length === 0) return { do: stored === undefined || isDecided ? "nothing" : "remove" };
   const endpoints = holding.flatMap(({ reports }) => endpointsOf(reports, nodeID));
   // An object on which a person decided keeps its owners.
-  const owners = isDecided ? view.witnesses.filter((one) => holding.includes(one) || owns(one, stored)) : holding;
-  const object = wantedPeer(view, owners, endpoints);
-  return stored !== undefined && isAsWanted(stored, object) ? { do: "nothing" } : { do: "apply", object };
+  const owners = isDecided ? view.reporters.filter((one) => holding.includes(one) || owns(one, stored)) : holding;
+  const object = desiredPeer(view, owners, endpoints);
+  return stored !== undefined && isUpToDate(stored, object) ? { do: "nothing" } : { do: "apply", object };
 }
 
-function isDecidedByPerson(stored: StoredPeer | undefined): boolean {
+function isDecidedByUser(stored: StoredPeer | undefined): boolean {
   return stored !== undefined && (stored.spec.admission ?? "Pending") !== "Pending" && !isAdmittedByRule(stored);
 }
 
@@ -113,27 +113,27 @@ function isDecidedByPerson(stored: StoredPeer | undefined): boolean {
  */
 export type Stance = "vouches" | "silent" | "refuses" | "none";
 
-export function stanceOf(witness: Witness, { nodeID, stored }: DiscoveryView): Stance {
-  const { node, reports, allotment } = witness;
-  const isOwner = owns(witness, stored);
+export function stanceOf(reporter: Reporter, { nodeID, stored }: DiscoveryView): Stance {
+  const { node, reports, allotment } = reporter;
+  const isOwner = owns(reporter, stored);
   if (!proposes(node)) return isOwner ? "silent" : "none";
   if (node.spec.discovery?.deny?.includes(nodeID) === true) return "refuses";
   const pages = reports.flatMap(({ discoveries }) => discoveries ?? []);
-  const isOffered = pages.some((page) => discoveriesById(page).has(nodeID));
-  if (!isOffered && !isOwner) return "none";
+  const isReported = pages.some((page) => discoveriesById(page).has(nodeID));
+  if (!isReported && !isOwner) return "none";
   if (!allotment.kept.has(nodeID)) return "refuses";
   // Pods report admitted peers on another page.
   if (isOwner && reports.some(({ peers }) => peers !== undefined && isAlive(peersById(peers).get(nodeID)?.state)))
     return "vouches";
   // A node keeps its own object if it has not reported since this process started, or if its list was truncated.
-  return isOffered || pages.length === 0 || pages.some(({ overBudget }) => overBudget) ? "vouches" : "silent";
+  return isReported || pages.length === 0 || pages.some(({ overBudget }) => overBudget) ? "vouches" : "silent";
 }
 
 function isAlive(state: PeerState | undefined): boolean {
   return state === "alive" || state === "suspect";
 }
 
-function owns({ node }: Witness, stored: StoredPeer | undefined): boolean {
+function owns({ node }: Reporter, stored: StoredPeer | undefined): boolean {
   return stored !== undefined && isOwnedBy(stored.metadata, node.metadata.uid);
 }
 
@@ -144,11 +144,11 @@ function endpointsOf(reports: readonly FederationReports[], nodeID: string): rea
 
 const MAX_ENDPOINTS = 8;
 
-function wantedPeer(
+function desiredPeer(
   { nodeID, namespace, stored }: DiscoveryView,
-  owners: readonly Witness[],
+  owners: readonly Reporter[],
   urls: readonly string[],
-): WantedPeer {
+): DesiredPeer {
   const https = [...new Set(urls)].filter((url) => url.startsWith("https://")).sort();
   const given = https.slice(0, MAX_ENDPOINTS).map((url, index) => ({ name: `e${index + 1}`, url }));
   // Addresses that a person approved never change, because nodes connect to them without the address filter. Learnt
@@ -168,9 +168,9 @@ function wantedPeer(
   };
 }
 
-function isAsWanted({ metadata, spec }: StoredPeer, wanted: WantedPeer): boolean {
+function isUpToDate({ metadata, spec }: StoredPeer, wanted: DesiredPeer): boolean {
   const uids = (owners: readonly OwnerReference[] = []) => JSON.stringify(owners.map(({ uid }) => uid).sort());
-  const urls = ({ endpoints = [] }: WantedPeer["spec"]) =>
+  const urls = ({ endpoints = [] }: DesiredPeer["spec"]) =>
     JSON.stringify(endpoints.map(({ name, url }) => [name, url]));
   return (
     metadata.labels?.[LABELS.origin] === LABEL_VALUES.originDiscovered &&

@@ -36,7 +36,7 @@ export type PeerDecision =
   | Verdict<FederationPeerConditionType>
   | { readonly type: FederationPeerConditionType; readonly keep: Verdict<FederationPeerConditionType> };
 
-type Given = Verdict<FederationPeerConditionType>;
+type PeerVerdict = Verdict<FederationPeerConditionType>;
 
 /** All but `Ready` and `Reconciling`, which follow from these. */
 export function decidePeer(view: PeerView): PeerDecision[] {
@@ -50,7 +50,14 @@ export function decidePeer(view: PeerView): PeerDecision[] {
     ...movedCondition(view),
     ...bannedCondition(view),
     ...(peer.object.spec.suspend === true
-      ? [verdict("Suspended", "True", "SuspendedByUser", "nobody connects; set spec.suspend to false to go on")]
+      ? [
+          verdict(
+            "Suspended",
+            "True",
+            "SuspendedByUser",
+            "no node connects to the peer; set spec.suspend to false to resume",
+          ),
+        ]
       : []),
   ];
   // Nodes do not dial a peer before it is approved.
@@ -69,7 +76,7 @@ function bannedCondition({ peer: { object }, nodes }: PeerView): PeerDecision[] 
   for (const { node, finding } of nodes) {
     const banned = finding.state === "unknown" ? undefined : finding.report.banned;
     if (banned === undefined) continue;
-    const message = `ArchiveNode ${node} fetches no files from it until ${banned.until}: ${banned.reason}; ask its operator to check its volume`;
+    const message = `ArchiveNode ${node} fetches no files from it until ${banned.until}: ${banned.reason}; ask its administrator to check its volume`;
     return [verdict("Banned", "True", "WrongFiles", message)];
   }
   const stored = object.status?.conditions?.find(({ type }) => type === "Banned");
@@ -85,43 +92,50 @@ function isDialled({ peer }: PeerView): boolean {
 function acceptedCondition({ peer, claims, claimFailure, notImplemented }: PeerView): PeerDecision {
   if (peer.refused !== undefined) return verdict("Accepted", "False", peer.refused.reason, peer.refused.message);
   if (peer.nodeID === undefined && peer.nodeRef === undefined) {
-    const why = claimFailure === undefined ? "nobody was asked yet" : `nobody could be asked: ${claimFailure}`;
+    const why =
+      claimFailure === undefined
+        ? "the address has not been contacted yet"
+        : `could not identify the peer at this address: ${claimFailure}`;
     const message =
       claims.length === 0
         ? `${why}; set spec.nodeID to trust it`
-        : `claims ${claims.join(", ")}; set spec.nodeID to trust it`;
+        : `the peer at this address claims node id ${claims.join(", ")}; set spec.nodeID to trust it`;
     const decided = verdict("Accepted", "False", "NodeIDRequired", message);
     return claims.length === 0 && claimFailure === undefined ? { type: "Accepted", keep: decided } : decided;
   }
   if (notImplemented.length === 0)
-    return verdict("Accepted", "True", "Accepted", "every field of the spec is acted on");
-  const message = `this release does nothing yet for ${notImplemented.join(", ")}; remove them, or leave them for a later release`;
+    return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
+  const message = `this release does not implement ${notImplemented.join(", ")}; remove them, or keep them for a later release`;
   return verdict("Accepted", "True", "NotImplementedFields", message);
 }
 
 function trustedCondition({ peer, nodes, now }: PeerView): PeerDecision {
   const no = (reason: FederationPeerReason<"Trusted">, message: string) => verdict("Trusted", "False", reason, message);
-  if (peer.admission === "Blocked") return no("Blocked", "spec.admission is Blocked; set it to Approved to let it in");
+  if (peer.admission === "Blocked")
+    return no("Blocked", "spec.admission is Blocked; set it to Approved to admit the peer");
   if (peer.refused !== undefined) return no("NotAccepted", peer.refused.message);
   if (peer.admission === "Pending")
-    return no("AdmissionPending", "nobody has decided yet; set spec.admission to Approved or Blocked");
+    return no("AdmissionPending", "the peer awaits a decision; set spec.admission to Approved or Blocked");
   const expires = peer.object.spec.trust?.expires;
   if (expires !== undefined && Date.parse(expires) <= now.getTime())
-    return no("Expired", `spec.trust.expires was ${expires}; move or remove it`);
+    return no("Expired", `trust expired at ${expires}; extend or remove spec.trust.expires`);
   if (nodes.length === 0) return no("NoMatchingNode", "spec.nodeSelector matches no other ArchiveNode; correct it");
   if (peer.shadowedBy !== undefined) return no("NotAccepted", duplicateMessage(peer.shadowedBy));
   const absent = nodes.find(({ trust }) => trust === "absent");
   if (absent !== undefined && peer.nodeID !== undefined)
-    return no("NoRoom", `ArchiveNode ${absent.node} leaves the peer out; kubectl describe anode ${absent.node}`);
+    return no(
+      "NoRoom",
+      `ArchiveNode ${absent.node} omits the peer from its trust document; kubectl describe anode ${absent.node}`,
+    );
   const lagging = nodes.find(({ trust }) => trust === "propagating");
   if (lagging !== undefined)
     return no(
       "Propagating",
-      `ArchiveNode ${lagging.node} has not taken the document yet; it follows within two minutes`,
+      `ArchiveNode ${lagging.node} has not loaded the trust document yet; this takes up to two minutes`,
     );
   if (peer.nodeID === undefined || nodes.some(({ trust }) => trust === "unknown"))
-    return pending("Trusted", "waiting for the nodes to say what they enforce");
-  return verdict("Trusted", "True", "Trusted", `every matched node (${nodes.length}) lets it in`);
+    return pending("Trusted", "waiting for the nodes to report their trust documents");
+  return verdict("Trusted", "True", "Trusted", `every matched node (${nodes.length}) trusts the peer`);
 }
 
 /** Number of matched nodes connected to the peer. Nodes that have not reported yet keep their previous state. */
@@ -142,26 +156,36 @@ function reachableCondition(view: PeerView): PeerDecision {
       "spec.nodeSelector matches no other ArchiveNode; correct it",
     );
   if (peer.object.spec.suspend === true)
-    return verdict("Reachable", "Unknown", "Suspended", "nobody connects while spec.suspend is true; set it to false");
+    return verdict(
+      "Reachable",
+      "Unknown",
+      "Suspended",
+      "no node connects to the peer while spec.suspend is true; set it to false",
+    );
   const connected = connectedNodes(view);
   if (connected > 0)
-    return verdict("Reachable", "True", "Connected", `nodes speak with it (${connected} of ${nodes.length} matched)`);
+    return verdict(
+      "Reachable",
+      "True",
+      "Connected",
+      `${connected} of ${nodes.length} matched nodes are connected to the peer`,
+    );
   const failed = nodes.find(({ finding }) => finding.state === "unreachable");
   if (failed?.finding.state !== "unreachable" || nodes.some(({ finding }) => finding.state === "unknown"))
-    return pending("Reachable", "waiting for the nodes to say whether it answers");
+    return pending("Reachable", "waiting for the nodes to report whether the peer is reachable");
   const { reason, message } = failed.finding.failure;
-  return verdict("Reachable", "False", reason, `from ArchiveNode ${failed.node}: ${message}; ${NEXT[reason]}`);
+  return verdict("Reachable", "False", reason, `from ArchiveNode ${failed.node}: ${message}; ${REMEDIES[reason]}`);
 }
 
 /** What to do about each failure. */
-const NEXT = {
-  DialFailed: "check spec.endpoints, and that the peer runs",
-  TLSFailed: "check that spec.endpoints leads to an archive, with a certificate that this node asks for",
-  IdentityMismatch: "correct spec.endpoints, or make a new FederationPeer with the other node id",
-  PinMismatch: "ask its operator, then add the new pin to spec.trust.pins",
-  AddressForbidden: "give the peer another address in spec.endpoints",
-  NotAdmitted: "give its operator this node's id, status.nodeID of the ArchiveNode",
-  ProtocolTooOld: "ask its operator to upgrade",
+const REMEDIES = {
+  DialFailed: "check spec.endpoints, and that the peer is running",
+  TLSFailed: "check that spec.endpoints points to an archive whose certificate this node accepts",
+  IdentityMismatch: "correct spec.endpoints, or create a new FederationPeer with the other node id",
+  PinMismatch: "ask its administrator, then add the new pin to spec.trust.pins",
+  AddressForbidden: "set another address in spec.endpoints",
+  NotAdmitted: "give its administrator this node's id, status.nodeID of the ArchiveNode",
+  ProtocolTooOld: "ask its administrator to upgrade",
   ProtocolTooNew: "upgrade this ArchiveNode",
 } as const;
 
@@ -170,7 +194,7 @@ function compatibleCondition({ nodes }: PeerView): PeerDecision {
     if (finding.state !== "unreachable") continue;
     const { reason, message } = finding.failure;
     if (reason === "ProtocolTooOld" || reason === "ProtocolTooNew")
-      return verdict("Compatible", "False", reason, `from ArchiveNode ${node}: ${message}; ${NEXT[reason]}`);
+      return verdict("Compatible", "False", reason, `from ArchiveNode ${node}: ${message}; ${REMEDIES[reason]}`);
   }
   if (nodes.some(({ finding }) => finding.state === "connected"))
     return verdict("Compatible", "True", "Compatible", "protocol versions overlap");
@@ -178,7 +202,7 @@ function compatibleCondition({ nodes }: PeerView): PeerDecision {
 }
 
 /** False comes before Unknown, because a known problem helps the reader more. */
-export function readyOf(view: PeerView, conditions: readonly Shown[]): Given {
+export function readyOf(view: PeerView, conditions: readonly ConditionSummary[]): PeerVerdict {
   const { peer } = view;
   const of = (type: FederationPeerConditionType) => conditions.find((one) => one.type === type);
   const no = (reason: FederationPeerReason<"Ready">, why: FederationPeerConditionType) =>
@@ -194,7 +218,7 @@ export function readyOf(view: PeerView, conditions: readonly Shown[]): Given {
   return verdict("Ready", "True", "Ready", "trusted and reachable");
 }
 
-type Shown = { readonly type: string; readonly status: string; readonly message: string };
+type ConditionSummary = { readonly type: string; readonly status: string; readonly message: string };
 
 const GATES = [
   ["Trusted", "NotTrusted"],
@@ -202,7 +226,7 @@ const GATES = [
 ] as const;
 
 function duplicateMessage(winner: string): string {
-  return `FederationPeer ${winner} has the same node id and counts; delete one of the two`;
+  return `FederationPeer ${winner} has the same node id and takes precedence; delete one of the two`;
 }
 
 function verdict<T extends FederationPeerConditionType>(

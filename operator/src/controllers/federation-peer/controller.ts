@@ -19,13 +19,14 @@ export function federationPeerController(context: ControllerContext): WiredContr
   const { archiveNodes, caches, facts, neighbourhoods, resyncMs } = context;
   const peersIn = (namespace: string) => keysIn(caches.federationPeers, namespace);
   /** Creating or deleting an object can change which object for the same archive takes precedence. */
-  const rivals = (object: KubeObject) => neighbourhoods.twins(object as KubeObject & FederationPeer).map(keyOfPeer);
+  const duplicatesOf = (object: KubeObject) =>
+    neighbourhoods.twins(object as KubeObject & FederationPeer).map(keyOfPeer);
   const peersOf = (key: ObjectKey) => {
     const node = archiveNodes.get(key);
     return node === undefined ? [] : peersOfNode(node, neighbourhoods.of(key.namespace));
   };
-  const told = (change: FactChange) => {
-    if (change.kind === "federation") return toldOf(neighbourhoods, change);
+  const affectedBy = (change: FactChange) => {
+    if (change.kind === "federation") return peersWithChangedReports(neighbourhoods, change);
     return change.kind === "pod" ? peersOf(change.node) : [];
   };
   return {
@@ -46,24 +47,24 @@ export function federationPeerController(context: ControllerContext): WiredContr
     }),
     sources: [
       ...ownSources(caches, "FederationPeer", resyncMs),
-      ...concernedSources(caches, "FederationPeer", rivals),
+      ...concernedSources(caches, "FederationPeer", duplicatesOf),
       ...nodeSources(caches, peersIn),
       ...progressSources(caches, peersOf),
-      newsSource(facts.changes, told),
+      newsSource(facts.changes, affectedBy),
     ],
   };
 }
 
 /** Peers whose report changed, plus the peers known only by address if the reported addresses changed. */
-function toldOf(
+function peersWithChangedReports(
   neighbourhoods: Neighbourhoods,
   { node: { namespace }, now, before }: Extract<FactChange, { readonly kind: "federation" }>,
 ): readonly ObjectKey[] {
   if (now === undefined || now.peers === before?.peers) return [];
   const known = changedPeers(now.peers, before?.peers).flatMap((id) => neighbourhoods.sameArchive(namespace, id));
   const isSame = JSON.stringify(now.peers?.addresses) === JSON.stringify(before?.peers?.addresses);
-  const asked = isSame ? [] : neighbourhoods.of(namespace).peers.filter(isKnownByAddress);
-  return [...known, ...asked].map(keyOfPeer);
+  const addressOnly = isSame ? [] : neighbourhoods.of(namespace).peers.filter(isKnownByAddress);
+  return [...known, ...addressOnly].map(keyOfPeer);
 }
 
 function keyOfPeer({ object }: ResolvedPeer): ObjectKey {

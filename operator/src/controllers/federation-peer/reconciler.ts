@@ -25,8 +25,8 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     if (peer === undefined || view === undefined) return DONE;
     const now = deps.now();
     const notImplemented = notImplementedFields("FederationPeer", peer.spec);
-    const putOffMs = await deps.writeStatus(peer, peerStatus({ ...view, notImplemented, now }), signal);
-    return lookAgainAfter(putOffMs ?? untilExpiry(peer, now));
+    const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, notImplemented, now }), signal);
+    return lookAgainAfter(deferredMs ?? untilExpiry(peer, now));
   };
 }
 
@@ -34,8 +34,8 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
 function untilExpiry({ spec }: FederationPeer, now: Date): number | undefined {
   if (spec.trust?.expires === undefined) return undefined;
   const leftMs = Date.parse(spec.trust.expires) - now.getTime();
-  return leftMs > 0 ? Math.min(leftMs, LONGEST_WAIT_MS) : undefined;
+  return leftMs > 0 ? Math.min(leftMs, MAX_WAIT_MS) : undefined;
 }
 
 /** Waits longer than a day are split, because timers are limited to 24 days. */
-const LONGEST_WAIT_MS = 86_400_000;
+const MAX_WAIT_MS = 86_400_000;

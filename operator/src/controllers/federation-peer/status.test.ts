@@ -1,4 +1,4 @@
-/** What a peer's status says while a process that has just begun has heard of some of its nodes only. */
+/** A peer's status while a restarted operator has reports from only some of the nodes. */
 import { API_VERSION, type FederationPeer } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import type { Finding } from "../../model/peer-finding.ts";
@@ -31,13 +31,13 @@ function statusOf(findings: readonly Finding[], before?: FederationPeer["status"
   return peerStatus(view);
 }
 
-test("the status says what an absent spec.admission means, and where the peer is called", () => {
+test("the status has the effective admission and the peer's address", () => {
   const status = statusOf([CONNECTED]);
   expect(status.admission).toBe("Approved");
   expect(status.address).toBe("https://library.example");
 });
 
-test("nodes that have said nothing since a restart count as they were, so that nothing is written", () => {
+test("nodes that have not reported since a restart keep their previous state, so that nothing is written", () => {
   const settled = statusOf([CONNECTED, CONNECTED, LOST]);
   expect(settled.nodes).toEqual({ matched: 3, connected: 2 });
   for (const findings of [
@@ -48,7 +48,7 @@ test("nodes that have said nothing since a restart count as they were, so that n
     expect(statusOf(findings, settled)).toEqual(settled);
 });
 
-test("a peer from which a node fetches no files says why, until all nodes say that they do", () => {
+test("a banned peer reports the reason until all nodes have lifted the ban", () => {
   const banned = { until: "2026-11-25T00:00:00Z", reason: "it was wrong about the files a (piece), b (file)" };
   const wrong: Finding = { state: "connected", report: { ...report, state: "alive", banned } };
   const banOf = (status: FederationPeer["status"]) => status?.conditions?.find(({ type }) => type === "Banned");
@@ -61,7 +61,7 @@ test("a peer from which a node fetches no files says why, until all nodes say th
   expect(banOf(statusOf([CONNECTED, CONNECTED], settled))).toBeUndefined();
 });
 
-test("a loss counts as soon as it is sure", () => {
+test("a lost connection is reported as soon as it is certain", () => {
   const settled = statusOf([CONNECTED, CONNECTED]);
   const status = statusOf([LOST, SILENT], settled);
   expect(status.nodes).toEqual({ matched: 2, connected: 1 });

@@ -43,8 +43,10 @@ export function peerStatus(view: PeerView): FederationPeerStatus {
 }
 
 function advertisedOf({ nodes }: PeerView): Pick<FederationPeerStatus, "advertised"> {
-  const said = nodes.flatMap(({ finding }) => (finding.state === "unknown" ? [] : (finding.report.advertised ?? [])));
-  const [first] = said;
+  const advertised = nodes.flatMap(({ finding }) =>
+    finding.state === "unknown" ? [] : (finding.report.advertised ?? []),
+  );
+  const [first] = advertised;
   if (first === undefined) return {};
   const { protocol, version, collections, endpoints } = first;
   return {

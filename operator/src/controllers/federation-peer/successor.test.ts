@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import { movedVerdict, successorStatus, successorsOf } from "./successor.ts";
 
-const [OLD, NEW, OTHER] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const OLD = "a".repeat(64);
+const NEW = "b".repeat(64);
+const OTHER = "c".repeat(64);
 
 const pod = (successor?: string): FederationReports => {
   const peer = { nodeID: OLD, state: "alive", trust: "verified", ...(successor === undefined ? {} : { successor }) };
@@ -43,7 +45,7 @@ spec:
 `);
 });
 
-test("one node that has seen the move is enough; a pod that has not answered changes nothing", () => {
+test("one node that has seen the move is enough; a pod that has not responded changes nothing", () => {
   expect(successorsOf([pod(), pod(NEW)], OLD)).toEqual([NEW]);
   expect(successorsOf([pod()], OLD)).toEqual([]);
   expect(successorsOf([{}], OLD)).toBeUndefined();
@@ -58,14 +60,14 @@ test("nodes that follow it to different ids are a warning, and nothing to commit
   expect(successorStatus(PEER, successors)).toEqual({});
 });
 
-test("of a discovered peer that no person approved there is nothing to commit, which would approve it for good", () => {
+test("a discovered peer that no user approved gets no manifest, which would approve it permanently", () => {
   const pending: FederationPeer = { ...PEER, spec: { ...PEER.spec, origin: "Discovered" } };
   const approved: FederationPeer = { ...pending, spec: { ...pending.spec, admission: "Approved" } };
   const labels = { [LABELS.admittedBy]: LABEL_VALUES.admittedByRule };
   const byRule = { ...approved, metadata: { ...approved.metadata, labels } };
   for (const peer of [pending, byRule]) {
     expect(successorStatus(peer, [NEW])).toEqual({ successor: { nodeID: NEW } });
-    expect(movedVerdict(peer, [NEW])?.message).toContain("nothing to do");
+    expect(movedVerdict(peer, [NEW])?.message).toContain("no action is required");
   }
   expect(successorStatus(approved, [NEW]).successor?.manifest).toContain(`admission: "Approved"`);
 });

@@ -9,10 +9,10 @@ import type { Verdict } from "../../model/kstatus.ts";
 import { peersById } from "../../model/report-index.ts";
 
 /** Length limit of `status.successor.manifest`. */
-const LONGEST_MANIFEST_CHARS = 32_768;
+const MAX_MANIFEST_CHARS = 32_768;
 /** Enough of a node id to tell two objects apart. */
 const SUFFIX_CHARS = 8;
-const LONGEST_NAME_CHARS = 253;
+const MAX_NAME_CHARS = 253;
 /** Labels that GitOps tools and this operator add to the manifests from Git. */
 const ADDED_LABELS = ["app.kubernetes.io/instance", "argocd.argoproj.io/", ".toolkit.fluxcd.io/", `${GROUP}/`];
 
@@ -27,7 +27,7 @@ export function successorsOf(pods: readonly FederationReports[], nodeID: string)
  * Whether only the operator has written or decided anything about the peer. If so, there are no user settings to carry
  * over.
  */
-function isLeftToDiscovery(peer: FederationPeer): boolean {
+function isManagedByDiscovery(peer: FederationPeer): boolean {
   return peer.spec.origin === "Discovered" && (peer.spec.admission === undefined || isAdmittedByRule(peer));
 }
 
@@ -39,15 +39,15 @@ export function movedVerdict(peer: FederationPeer, successors: readonly string[]
       type: "Moved",
       status: "True",
       reason: "SeveralIdentities",
-      message: `nodes follow it to different node ids: ${successors.join(", ")}; its old key may be stolen. Ask its operator which one is right, and write a FederationPeer with admission Blocked for the other`,
+      message: `nodes follow it to different node ids: ${successors.join(", ")}; its old key may be stolen. Ask its administrator which one is right, and create a FederationPeer with admission Blocked for the other`,
     };
-  const moved = `the archive moved to node id ${successor}, as its former identity key or its recovery key has signed`;
-  if (isLeftToDiscovery(peer))
+  const moved = `the archive moved to node id ${successor}, as signed by its former identity key or its recovery key`;
+  if (isManagedByDiscovery(peer))
     return {
       type: "Moved",
       status: "True",
       reason: "NewIdentity",
-      message: `${moved}; it is discovered anew by that id, so there is nothing to do here`,
+      message: `${moved}; it will be discovered again under that id, so no action is required`,
     };
   const { metadata } = peer;
   const manifest = `kubectl get fpeer -n ${metadata.namespace} ${metadata.name} -o jsonpath='{.status.successor.manifest}'`;
@@ -55,7 +55,7 @@ export function movedVerdict(peer: FederationPeer, successors: readonly string[]
     type: "Moved",
     status: "True",
     reason: "NewIdentity",
-    message: `${moved}; nodes follow it. Commit what this prints, then delete this object: ${manifest}`,
+    message: `${moved}; nodes follow it. Commit the manifest that this command prints, then delete this object: ${manifest}`,
   };
 }
 
@@ -68,9 +68,9 @@ export function successorStatus(
   const [nodeID, ...others] = successors;
   if (nodeID === undefined || others.length > 0) return {};
   // No manifest here: committing it would permanently approve a peer that no person has approved.
-  if (isLeftToDiscovery(peer)) return { successor: { nodeID } };
+  if (isManagedByDiscovery(peer)) return { successor: { nodeID } };
   const manifest = manifestFor(peer, nodeID);
-  return { successor: { nodeID, ...(manifest.length > LONGEST_MANIFEST_CHARS ? {} : { manifest }) } };
+  return { successor: { nodeID, ...(manifest.length > MAX_MANIFEST_CHARS ? {} : { manifest }) } };
 }
 
 /** YAML with JSON-encoded values: the same object with the new id and a new name. */
@@ -85,7 +85,7 @@ function manifestFor({ metadata, spec }: FederationPeer, nodeID: string): string
   return [
     `apiVersion: ${API_VERSION}\nkind: FederationPeer\nmetadata:\n`,
     ...lines({
-      name: `${metadata.name.slice(0, LONGEST_NAME_CHARS - suffix.length)}${suffix}`,
+      name: `${metadata.name.slice(0, MAX_NAME_CHARS - suffix.length)}${suffix}`,
       namespace: metadata.namespace,
       ...(labels.length === 0 ? {} : { labels: Object.fromEntries(labels) }),
     }),

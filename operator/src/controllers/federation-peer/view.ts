@@ -26,15 +26,15 @@ export function viewOf(input: PeerViewInput): Omit<PeerView, "notImplemented" | 
   if (peer === undefined) return undefined;
   // A hibernated node has no connections.
   const matched = input.nodes.filter((node) => node.spec.replicas !== 0 && peersWith(node, peer));
-  const asked = isKnownByAddress(peer) ? addressReports(peer, matched, input) : [];
+  const probes = isKnownByAddress(peer) ? addressReports(peer, matched, input) : [];
   const { nodeID } = peer.object.spec;
   const reports = matched.flatMap((node) => input.reports(keyText(node.metadata)));
   return {
     peer,
     successors: nodeID === undefined ? [] : successorsOf(reports, nodeID),
     nodes: matched.map((node) => atNode(node, peer, input)),
-    claims: [...new Set(asked.flatMap(({ claims }) => claims ?? []))].sort(),
-    claimFailure: asked.find(({ failure }) => failure !== undefined)?.failure?.message,
+    claims: [...new Set(probes.flatMap(({ claims }) => claims ?? []))].sort(),
+    claimFailure: probes.find(({ failure }) => failure !== undefined)?.failure?.message,
   };
 }
 

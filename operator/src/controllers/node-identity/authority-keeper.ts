@@ -13,7 +13,7 @@ import type { SecretObject } from "@archivestream/kube-runtime/client/secret-obj
 import { retryDelayMs } from "@archivestream/kube-runtime/runtime/rate-limiter.ts";
 import type { IdentityFact } from "../../model/facts.ts";
 import { forbiddenMessage } from "../../model/kstatus.ts";
-import { type Dated, isDue, isFromTheFuture } from "./certificates.ts";
+import { isDue, isNotYetValid, type RenewalPeriod } from "./certificates.ts";
 import {
   AUTHORITY_SECRET,
   type DatedAuthority,
@@ -45,7 +45,7 @@ export interface AdminClientCredentials {
   readonly ca: string;
 }
 
-interface Client extends AdminClientCredentials, Dated {
+interface Client extends AdminClientCredentials, RenewalPeriod {
   /** PEM of the CA that signed it. */
   readonly issuer: string;
 }
@@ -53,7 +53,7 @@ interface Client extends AdminClientCredentials, Dated {
 type Blocked = Extract<IdentityFact, { readonly state: "blocked" }>;
 
 /** Interval between checks. The CA is due every few years, the operator's own certificate every few days. */
-const LOOK_MS = 600_000;
+const CHECK_INTERVAL_MS = 600_000;
 /** The first pause after a failure. It is short, because most failures of the API server end soon. */
 const RETRY_MS = 2_000;
 
@@ -96,7 +96,8 @@ export class AuthorityKeeper {
       this.#blocked = blockedBy(error, this.#key);
       if (error === undefined) failures = 0;
       else failed(error);
-      const retryMs = error === undefined ? LOOK_MS : Math.max(RETRY_MS, retryDelayMs(error, failures++, random));
+      const retryMs =
+        error === undefined ? CHECK_INTERVAL_MS : Math.max(RETRY_MS, retryDelayMs(error, failures++, random));
       await pause(clock, retryMs, signal);
     }
   }
@@ -143,7 +144,7 @@ async function clientOf(authority: OperatorAuthority, before: Client | undefined
 }
 
 function isValid(authority: DatedAuthority, now: Date): boolean {
-  return !isFromTheFuture(authority, now) && now < authority.notAfter;
+  return !isNotYetValid(authority, now) && now < authority.notAfter;
 }
 
 function readOrUndefined(secret: SecretObject): DatedAuthority | undefined {
@@ -157,7 +158,7 @@ function readOrUndefined(secret: SecretObject): DatedAuthority | undefined {
 function blockedBy(error: unknown, key: ObjectKey): Blocked | undefined {
   if (!(error instanceof KubeError) || error.code !== "FORBIDDEN") return undefined;
   const refusal = forbiddenMessage(error.details.message ?? error.details.reason ?? "");
-  const message = `no pod can be asked without the operator's CA, Secret ${keyText(key)}: ${refusal}`;
+  const message = `the operator cannot connect to any pod without its CA in Secret ${keyText(key)}: ${refusal}`;
   return { state: "blocked", reason: "Forbidden", message };
 }
 

@@ -27,7 +27,7 @@ function parse({ key, certificate }: KeyAndCertificate): X509Certificate {
   return parsed;
 }
 
-test("the authority is a CA that signed itself", async () => {
+test("the authority is a self-signed CA", async () => {
   const ca = parse(authority);
   expect(ca.ca).toBe(true);
   expect(ca.subject).toBe("CN=ca");
@@ -52,7 +52,7 @@ test("what the authority issues chains to it by name and by key, and is for one 
   expect(client.subject).toBe("CN=archive-operator");
 });
 
-test("a node's certificate stands for itself, for its names and both uses", async () => {
+test("a node's certificate is self-signed, and valid for its names and both uses", async () => {
   const node = parse(await makeNodeCertificate(NODE_ID, ["alpha", "alpha.ns.svc", "localhost"], PERIOD));
   expect(node.subject).toBe(`CN=${NODE_ID}`);
   expect(node.verify(node.publicKey)).toBe(true);
@@ -60,7 +60,7 @@ test("a node's certificate stands for itself, for its names and both uses", asyn
   expect(node.keyUsage).toEqual([SERVER_AUTH, CLIENT_AUTH]);
 });
 
-test("many and long names make a certificate that is read whole", async () => {
+test("many and long names produce a certificate that is parsed completely", async () => {
   const names = Array.from({ length: 32 }, (_, ordinal) => `${"n".repeat(40)}-${ordinal}.${"s".repeat(60)}.svc`);
   const server = parse(await issueServer(authority, names, PERIOD));
   expect(names.filter((name) => server.checkHost(name) === undefined)).toEqual([]);
@@ -76,19 +76,19 @@ test("serial numbers are positive and differ", async () => {
 });
 
 test.each(["1999-12-31T23:59:59Z", "2049-12-31T23:59:59Z", "2050-01-01T00:00:00Z", "2100-02-28T12:00:00Z"])(
-  "a certificate that ends at %s says so",
+  "a certificate that expires at %s has that date",
   async (end) => {
     const period = { notBefore: new Date("1990-01-01T00:00:00Z"), notAfter: new Date(end) };
     expect(certificatePeriod((await makeAuthority("ca", period)).certificate)).toMatchObject(period);
   },
 );
 
-/** One handshake of TLS 1.3 in which both sides show a certificate. @returns what the server made of the client */
+/** One handshake of TLS 1.3 in which both sides present a certificate. @returns the server's view of the client */
 async function shakeHands(server: TlsOptions, client: ConnectionOptions) {
   const listening = createServer({ ...server, minVersion: "TLSv1.3", requestCert: true, rejectUnauthorized: false });
   listening.listen(0, "127.0.0.1");
   await once(listening, "listening");
-  listening.on("tlsClientError", () => undefined); // the client says why it went
+  listening.on("tlsClientError", () => undefined); // the client reports the cause
   const { port } = listening.address() as AddressInfo;
   const accepted = once(listening, "secureConnection");
   const socket = connect({ ...client, host: "127.0.0.1", port });
@@ -106,7 +106,7 @@ const pem = ({ key, certificate }: KeyAndCertificate) => ({ key, cert: certifica
 const servername = "alpha-0.alpha-headless.ns.svc";
 const server = { ...pem(await issueServer(authority, [servername], PERIOD)), ca: authority.certificate };
 
-test("operator and pod believe each other over TLS", async () => {
+test("operator and pod trust each other over TLS", async () => {
   const client = {
     ...pem(await issueClient(authority, "archive-operator", PERIOD)),
     ca: authority.certificate,
@@ -115,7 +115,7 @@ test("operator and pod believe each other over TLS", async () => {
   expect(await shakeHands(server, client)).toEqual({ authorized: true, name: "archive-operator" });
 });
 
-test("a client of another authority is not believed, though its CA has the same name", async () => {
+test("a client of another authority is rejected, though its CA has the same name", async () => {
   const stranger = await issueClient(await makeAuthority("ca", PERIOD), "archive-operator", PERIOD);
   const seen = await shakeHands(server, { ...pem(stranger), ca: authority.certificate, servername });
   expect(seen.authorized).toBe(false);
@@ -130,7 +130,7 @@ test("a server's certificate does not serve as a client's", async () => {
   expect(seen.authorized).toBe(false);
 });
 
-test("a certificate for every pod of a node is for no pod of another, and nothing deeper", async () => {
+test("a certificate for every pod of a node is not valid for pods of another node, or for deeper subdomains", async () => {
   const any = { ...pem(await issueServer(authority, ["*.alpha-headless.ns.svc"], PERIOD)), ca: authority.certificate };
   const client = { ...pem(await issueClient(authority, "archive-operator", PERIOD)), ca: authority.certificate };
   expect(await shakeHands(any, { ...client, servername })).toMatchObject({ authorized: true });
@@ -140,7 +140,7 @@ test("a certificate for every pod of a node is for no pod of another, and nothin
     });
 });
 
-test("another host name, or another authority, ends the handshake", async () => {
+test("another host name, or another authority, fails the handshake", async () => {
   const client = pem(await issueClient(authority, "archive-operator", PERIOD));
   const other = { ...client, ca: authority.certificate, servername: "alpha-1.alpha-headless.ns.svc" };
   await expect(shakeHands(server, other)).rejects.toMatchObject({ code: "ERR_TLS_CERT_ALTNAME_INVALID" });
@@ -148,7 +148,7 @@ test("another host name, or another authority, ends the handshake", async () => 
   await expect(shakeHands(server, { ...client, ca, servername })).rejects.toThrow();
 });
 
-test("a client that takes the node's certificate as its root accepts the node", async () => {
+test("a client that uses the node's certificate as its root accepts the node", async () => {
   const node = await makeNodeCertificate(NODE_ID, ["alpha"], PERIOD);
   const seen = await shakeHands(pem(node), { ca: node.certificate, servername: "alpha" });
   expect(seen.authorized).toBe(false);

@@ -36,7 +36,7 @@ const EXTENSIONS = {
   authority: new BasicConstraintsExtension(true, 0, true),
   noAuthority: new BasicConstraintsExtension(false, undefined, true),
   signs: new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
-  signsItself: new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign, true),
+  signsCertificates: new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign, true),
   server: new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth]),
   client: new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
   serverAndClient: new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
@@ -54,26 +54,26 @@ export function periodFrom(now: Date, lifetimeMs: number): Period {
 /**
  * The period in which a certificate or delegation is used. It is replaced when the current time is outside this period.
  */
-export interface Dated {
+export interface RenewalPeriod {
   readonly notBefore: Date;
   readonly renewAfter: Date;
 }
 
 /** True when it is old, or was made by a clock that ran ahead. */
-export function isDue(dated: Dated, now: Date): boolean {
-  return dated.renewAfter <= now || isFromTheFuture(dated, now);
+export function isDue(dated: RenewalPeriod, now: Date): boolean {
+  return dated.renewAfter <= now || isNotYetValid(dated, now);
 }
 
 /**
  * Whether the certificate was issued while the clock was ahead. Clients with a correct clock reject it until it becomes
  * valid.
  */
-export function isFromTheFuture({ notBefore }: Pick<Period, "notBefore">, now: Date): boolean {
+export function isNotYetValid({ notBefore }: Pick<Period, "notBefore">, now: Date): boolean {
   return notBefore > now;
 }
 
 /** Whether clients accept the certificate for each of these names and IP addresses. */
-export function areNamed(hosts: readonly string[], pem: string): boolean {
+export function coversHosts(hosts: readonly string[], pem: string): boolean {
   const certificate = new X509Certificate(pem);
   return hosts.every(
     (host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined,
@@ -114,7 +114,7 @@ export async function makeNodeCertificate(
 ): Promise<KeyAndCertificate> {
   return selfSigned(nodeID, period, [
     EXTENSIONS.authority,
-    EXTENSIONS.signsItself,
+    EXTENSIONS.signsCertificates,
     EXTENSIONS.serverAndClient,
     hostsExtension(hosts),
   ]);

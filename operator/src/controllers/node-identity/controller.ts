@@ -35,18 +35,18 @@ export function nodeIdentityController(context: ControllerContext, parts: NodeId
   const { caches, facts, resyncMs } = context;
   const named = watchNamed(context, "secret-watch", "Secret");
   const newAuthority = new Topic<void>();
-  const keeper = new AuthorityKeeper({
+  const ca = new AuthorityKeeper({
     secrets: parts.secrets,
     namespace: parts.operatorNamespace,
     changed: () => newAuthority.tell(),
-    failed: (error) => context.log.warn({ err: error }, "the operator's CA cannot be brought up to date"),
+    failed: (error) => context.log.warn({ err: error }, "the operator's CA could not be created or renewed"),
     clock: context.clock,
     random: Math.random,
   });
   return {
     name: NAME,
     kind: "ArchiveNode",
-    reconcile: reconcilerOf(context, parts, { keeper, watch: named.watch }),
+    reconcile: reconcilerOf(context, parts, { ca, watch: named.watch }),
     heldBack: heldBackFacts(facts, NAME),
     sources: [
       ...ownSources(caches, "ArchiveNode", resyncMs),
@@ -56,15 +56,15 @@ export function nodeIdentityController(context: ControllerContext, parts: NodeId
       newsSource(newAuthority, () => caches.archiveNodes.list().map(keyOf), -100),
       newsSource(context.ownNodesChanged, () => caches.archiveNodes.list().map(keyOf), -100),
     ],
-    backgrounds: [named.background, { name: "authority", run: (signal) => keeper.run(signal) }],
-    credentials: () => keeper.credentials,
+    backgrounds: [named.background, { name: "authority", run: (signal) => ca.run(signal) }],
+    credentials: () => ca.credentials,
   };
 }
 
 function reconcilerOf(
   { archiveNodes, caches, clock, facts, now }: ControllerContext,
   { secrets, leavingMs, leaveNamespace }: NodeIdentityParts,
-  { keeper, watch }: { readonly keeper: AuthorityKeeper; readonly watch: NodeIdentityDeps["watch"] },
+  { ca, watch }: { readonly ca: AuthorityKeeper; readonly watch: NodeIdentityDeps["watch"] },
 ): Reconciler {
   const others = new OtherAuthorities(clock);
   const reconcile = createNodeIdentityReconciler({
@@ -72,8 +72,8 @@ function reconcilerOf(
     secrets,
     watch,
     now,
-    authority: () => keeper.authority,
-    isKeptByOther: (node, bundle, ours) => {
+    authority: () => ca.authority,
+    isManagedByOtherOperator: (node, bundle, ours) => {
       const isKept = others.keeps(node, bundle, ours);
       if (isKept) leaveNamespace(node.namespace);
       return isKept;
@@ -84,8 +84,8 @@ function reconcilerOf(
     putIdentity: (node, fact) => {
       if (archiveNodes.get(node)?.metadata.uid !== node.uid) return;
       // Without a CA a node waits for its admin certificate, so its status has to say why there is none.
-      const told = fact.state === "present" ? (keeper.blocked ?? fact) : fact;
-      facts.put("identity", keyText(node), NAME, told);
+      const published = fact.state === "present" ? (ca.blocked ?? fact) : fact;
+      facts.put("identity", keyText(node), NAME, published);
     },
   });
   return async (node, signal) => {

@@ -22,7 +22,7 @@ export interface EnsureDeps {
  */
 export const SECRET_LAG_MS = 5_000;
 
-interface Recipe<S> {
+interface SecretGenerator<S> {
   /** State of usable content; undefined when it has to be generated. */
   readonly inspect: (data: SecretData) => S | undefined;
   /** @param before - the existing, unusable content; keys that are not generated are kept */
@@ -35,31 +35,32 @@ export async function ensureSecret<S>(
   node: ArchiveNode,
   name: string,
   signal: AbortSignal,
-  recipe: Recipe<S>,
+  generator: SecretGenerator<S>,
 ): Promise<{ readonly secret: SecretObject; readonly state: S | undefined }> {
   const key = { namespace: node.metadata.namespace, name };
   // An uncached Secret rarely exists. If a user created it without our labels, the create reports a conflict.
   const isCached = deps.secrets.cachedMetadata(key) !== undefined;
   let found = isCached || deps.secrets.freshness(key) === "lagging" ? await deps.secrets.read(key, signal) : undefined;
   if (found === undefined) {
-    const created = await deps.secrets.create(childSecret(node, name, await recipe.make()), signal);
+    const created = await deps.secrets.create(childSecret(node, name, await generator.make()), signal);
     if (created !== "exists") return { secret: created, state: undefined };
     found = await deps.secrets.read(key, signal);
-    if (found === undefined) throw new IdentityError("BAD_KEY", { secret: name, field: "", reason: "comes and goes" });
+    if (found === undefined)
+      throw new IdentityError("BAD_KEY", { secret: name, field: "", reason: "was deleted while it was being read" });
   }
-  const state = recipe.inspect(found.data ?? {});
+  const state = generator.inspect(found.data ?? {});
   if (state !== undefined) {
-    await takeUp(deps, node, found, signal);
+    await adopt(deps, node, found, signal);
     return { secret: found, state };
   }
   return {
-    secret: await deps.secrets.replaceData(found, await recipe.make(found.data ?? {}), signal),
+    secret: await deps.secrets.replaceData(found, await generator.make(found.data ?? {}), signal),
     state: undefined,
   };
 }
 
 /** Adopt a Secret that was restored without its owner, so that it is deleted with the node. */
-async function takeUp(
+async function adopt(
   deps: EnsureDeps,
   node: ArchiveNode,
   { metadata }: SecretObject,

@@ -1,4 +1,4 @@
-/** Which certificate a node's pods get while `spec.tls` changes, and the Secret that it names comes, changes and goes. */
+/** Which certificate a node's pods get while `spec.tls` changes, and the Secret that it names is created, changed and deleted. */
 import { X509Certificate } from "node:crypto";
 import { API_VERSION, type ArchiveNode, type ArchiveNodeSpec } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -98,7 +98,7 @@ test("the named certificate is served, and each one that follows it, while the s
   expect(again.certificate.source).toBeUndefined();
 });
 
-test("a certificate that is lost or damaged goes on being served, also when the service key is renewed", async () => {
+test("a certificate that is lost or damaged is still served, also when the service key is renewed", async () => {
   const { ensure, give, lose, pass } = setUp();
   const pair = await issued();
   give("mine", pair);
@@ -114,11 +114,11 @@ test("a certificate that is lost or damaged goes on being served, also when the 
   expect(renewed.served).toMatchObject(pair);
   give("mine", { ...(await issued()), [KEY_FILES.tlsKey]: pair[KEY_FILES.tlsKey] ?? "" });
   const damaged = await ensure(NAMED);
-  expect(damaged.certificate.trouble?.message).toContain("tls.crt is not for the key in tls.key");
+  expect(damaged.certificate.trouble?.message).toContain("tls.crt does not match the key in tls.key");
   expect(damaged.served).toMatchObject(pair);
 });
 
-test("a node whose certificate is not there yet begins with one of its own", async () => {
+test("a node whose certificate does not exist yet starts with a self-signed one", async () => {
   const { ensure, give } = setUp();
   const waiting = await ensure({ certManager: { issuerRef: { name: "ca" } } });
   expect(waiting.cert).toContain("BEGIN CERTIFICATE");
@@ -129,7 +129,7 @@ test("a node whose certificate is not there yet begins with one of its own", asy
   expect([given.served, given.service]).toEqual([expect.objectContaining(pair), waiting.service]);
 });
 
-test("the certificate names where the world reaches the node, as soon as that is known, while the service key stays", async () => {
+test("the certificate includes the node's public addresses as soon as they are known, while the service key stays", async () => {
   const world = setUp();
   const first = await world.ensure();
   world.balance("203.0.113.7", "2001:db8::7");
@@ -142,7 +142,7 @@ test("the certificate names where the world reaches the node, as soon as that is
   expect((await world.ensure()).cert).toBe(balanced.cert);
   const advertised = await world.ensure(undefined, "https://archive.example.org:8443");
   expect(new X509Certificate(advertised.cert).checkHost("archive.example.org")).toBeDefined();
-  // An address less is no reason for another certificate.
+  // Removing an address does not cause a new certificate.
   world.balance();
   expect((await world.ensure(undefined, "https://archive.example.org:8443")).cert).toBe(advertised.cert);
 });

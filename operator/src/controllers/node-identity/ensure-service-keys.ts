@@ -7,10 +7,10 @@ import { KEY_FILES } from "@archivestream/node/contract";
 import { childNames, serviceHosts } from "../../cluster/names.ts";
 import type { CertificateFact } from "../../model/facts.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
-import { areNamed, isDue } from "./certificates.ts";
+import { coversHosts, isDue } from "./certificates.ts";
 import { type EnsureDeps, ensureSecret } from "./ensure-secret.ts";
 import { IdentityError } from "./errors.ts";
-import { certificateSecretName, type GivenCertificate, givenCertificate } from "./given-certificate.ts";
+import { certificateSecretName, readUserCertificate, type UserCertificate } from "./given-certificate.ts";
 import { decode, type Identity, type SecretData } from "./identity-key.ts";
 import {
   inspectServiceKeys,
@@ -38,7 +38,7 @@ export async function ensureServiceKeys(
   signal: AbortSignal,
 ): Promise<EnsuredKeys> {
   const name = childNames(node.metadata.name).keys;
-  const given = await givenCertificate(deps, node, signal);
+  const given = await readUserCertificate(deps, node, signal);
   const { metadata } = node;
   const inCluster = [...serviceHosts(metadata.name, metadata.namespace), "localhost"];
   const hosts = [...inCluster, ...publicHosts(node, deps.balancerHosts(metadata))];
@@ -62,14 +62,14 @@ export async function ensureServiceKeys(
   });
   const keys = state ?? inspectServiceKeys(name, secret.data ?? {}, identity);
   if (keys === "unusable") {
-    const reason = "was made and cannot be read";
+    const reason = "was generated but cannot be read";
     throw new IdentityError("BAD_KEY", { secret: name, field: KEY_FILES.delegation, reason });
   }
   return { renewAfter: keys.renewAfter, certificate: certificateFact(node, keys, given) };
 }
 
 /** @param given - absent if the Secret of `spec.tls` was not checked */
-export function certificateFact(node: ArchiveNode, keys: ServiceKeysState, given?: GivenCertificate): CertificateFact {
+export function certificateFact(node: ArchiveNode, keys: ServiceKeysState, given?: UserCertificate): CertificateFact {
   const { notAfter, renewAfter, serial } = keys.certificate;
   const source = certificateSecretName(node);
   return {
@@ -86,20 +86,20 @@ export function certificateFact(node: ArchiveNode, keys: ServiceKeysState, given
  * damaged, the pods keep what they have.
  */
 function isServed(
-  { given, hosts }: { readonly given: GivenCertificate; readonly hosts: readonly string[] },
+  { given, hosts }: { readonly given: UserCertificate; readonly hosts: readonly string[] },
   data: SecretData,
   { isOwnCertificate }: ServiceKeysState,
 ): boolean {
   if (given.state === "awaited") return true;
   if (given.state === "given") return isSamePair(given.pair, data);
-  return isOwnCertificate && areNamed(hosts, decode(data, KEY_FILES.tlsCert));
+  return isOwnCertificate && coversHosts(hosts, decode(data, KEY_FILES.tlsCert));
 }
 
 function isSamePair(one: SecretData, other: SecretData): boolean {
   return Object.entries(one).every(([file, value]) => other[file] === value);
 }
 
-function pairToKeep(given: GivenCertificate, before: SecretData, identity: Identity): SecretData {
+function pairToKeep(given: UserCertificate, before: SecretData, identity: Identity): SecretData {
   if (given.state === "given") return given.pair;
   const { tlsKey, tlsCert } = KEY_FILES;
   const key = before[tlsKey];

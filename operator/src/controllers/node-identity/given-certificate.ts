@@ -8,7 +8,7 @@ import type { CertificateTrouble } from "../../model/facts.ts";
 import { decode, type SecretData } from "./identity-key.ts";
 import type { IdentitySecretDeps } from "./identity-secret-store.ts";
 
-export type GivenCertificate =
+export type UserCertificate =
   /** `spec.tls` names none: the operator generates one. */
   | { readonly state: "none" }
   /** `tls.key` and `tls.crt` of the Secret. */
@@ -21,35 +21,35 @@ export function certificateSecretName({ metadata, spec }: ArchiveNode): string |
   return spec.tls?.secretRef?.name;
 }
 
-export async function givenCertificate(
+export async function readUserCertificate(
   { secrets }: IdentitySecretDeps,
   node: ArchiveNode,
   signal: AbortSignal,
-): Promise<GivenCertificate> {
+): Promise<UserCertificate> {
   const name = certificateSecretName(node);
   if (name === undefined) return { state: "none" };
   const secret = await secrets.read({ namespace: node.metadata.namespace, name }, signal);
   if (secret === undefined)
-    return { state: "awaited", trouble: { reason: "SecretNotFound", message: absent(node, name) } };
+    return { state: "awaited", trouble: { reason: "SecretNotFound", message: notFoundMessage(node, name) } };
   return pairOf(name, secret);
 }
 
-function absent({ metadata, spec }: ArchiveNode, name: string): string {
+function notFoundMessage({ metadata, spec }: ArchiveNode, name: string): string {
   if (spec.tls?.certManager !== undefined)
-    return `Secret ${name} is not there; cert-manager makes it: see kubectl describe certificate ${childNames(metadata.name).certificate}`;
-  return `Secret ${name}, which spec.tls.secretRef names, is not there; create it with type kubernetes.io/tls`;
+    return `Secret ${name} does not exist yet; cert-manager creates it: see kubectl describe certificate ${childNames(metadata.name).certificate}`;
+  return `Secret ${name}, which spec.tls.secretRef names, does not exist; create it with type kubernetes.io/tls`;
 }
 
-function pairOf(name: string, { data = {} }: SecretObject): GivenCertificate {
-  const invalid = (problem: string): GivenCertificate => {
-    const message = `Secret ${name}: ${problem}; put a PEM key and its certificate there, as type kubernetes.io/tls has them`;
+function pairOf(name: string, { data = {} }: SecretObject): UserCertificate {
+  const invalid = (problem: string): UserCertificate => {
+    const message = `Secret ${name}: ${problem}; it must contain a PEM key and its certificate, as in a Secret of type kubernetes.io/tls`;
     return { state: "awaited", trouble: { reason: "SecretInvalid", message } };
   };
   const { tlsKey, tlsCert } = KEY_FILES;
   try {
     const leaf = new X509Certificate(decode(data, tlsCert));
     if (!leaf.checkPrivateKey(createPrivateKey(decode(data, tlsKey))))
-      return invalid(`${tlsCert} is not for the key in ${tlsKey}`);
+      return invalid(`${tlsCert} does not match the key in ${tlsKey}`);
   } catch {
     return invalid(`${tlsKey} or ${tlsCert} is missing or damaged`);
   }

@@ -61,12 +61,12 @@ export function generateIdentity(recovery: string, rotation = ""): SecretData {
 }
 
 /** What changes in the Secret when the node moves to a fresh identity, with the statement that both keys sign. */
-export function succeedIdentity({ key, nodeID, moves }: Identity, rotation: string, now: Date): SecretData {
+export function rotateIdentity({ key, nodeID, moves }: Identity, rotation: string, now: Date): SecretData {
   const { privateKey } = generateKeyPairSync("ed25519");
-  const led = [...movesTo(nodeID, moves), signSuccession(key, privateKey, now.getTime())];
+  const chain = [...movesTo(nodeID, moves), signSuccession(key, privateKey, now.getTime())];
   return {
     [IDENTITY_FILES.identityKey]: encode(privatePem(privateKey)),
-    [IDENTITY_FILES.moves]: encode(movesText(led)),
+    [IDENTITY_FILES.moves]: encode(movesText(chain)),
     [IDENTITY_FILES.rotation]: encode(rotation),
   };
 }

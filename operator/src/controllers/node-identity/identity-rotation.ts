@@ -6,7 +6,7 @@ import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { forbiddenMessage } from "../../model/kstatus.ts";
-import { encode, IDENTITY_FILES, type Identity, type SecretData, succeedIdentity } from "./identity-key.ts";
+import { encode, IDENTITY_FILES, type Identity, rotateIdentity, type SecretData } from "./identity-key.ts";
 import type { IdentitySecretDeps } from "./identity-secret-store.ts";
 
 /**
@@ -31,14 +31,14 @@ export async function rotate(
       return refusal(node, secret, forbiddenMessage(error.details.message ?? error.details.reason ?? ""));
     }
   }
-  const remedy = "make the Secret anew with the same data and without `immutable: true`";
-  return refusal(node, secret, `the Secret is immutable; ${remedy}, or set spec.identity.rotation back`);
+  const remedy = "recreate the Secret with the same data and without `immutable: true`";
+  return refusal(node, secret, `the Secret is immutable; ${remedy}, or revert spec.identity.rotation`);
 }
 
 /** Without a rotation in the spec, only a bookkeeping write failed, which is not worth reporting. */
 function refusal({ spec }: ArchiveNode, { metadata }: SecretObject, why: string) {
   if (spec.identity?.rotation === undefined) return { refusal: undefined };
-  return { refusal: `the node keeps its identity key, because Secret ${metadata.name} cannot take a new one: ${why}` };
+  return { refusal: `the node keeps its identity key, because Secret ${metadata.name} cannot be updated: ${why}` };
 }
 
 /**
@@ -51,7 +51,7 @@ function rotationChange(node: ArchiveNode, identity: Identity, now: Date): Secre
   const wanted = node.spec.identity?.rotation;
   if (identity.rotation === undefined) return { [IDENTITY_FILES.rotation]: encode(wanted ?? "") };
   if (wanted === undefined || !isRotationDue(node, identity)) return undefined;
-  return node.status?.nodeID === identity.nodeID ? succeedIdentity(identity, wanted, now) : undefined;
+  return node.status?.nodeID === identity.nodeID ? rotateIdentity(identity, wanted, now) : undefined;
 }
 
 /** Whether the spec asks for another identity key than the Secret has. */

@@ -20,13 +20,13 @@ import {
 } from "./identity-key.ts";
 import { rotate } from "./identity-rotation.ts";
 import type { IdentitySecretDeps } from "./identity-secret-store.ts";
-import { keptSecret } from "./secrets.ts";
+import { retainedSecret } from "./secrets.ts";
 
 /** Why there is no identity to work with. */
 type Absence = Exclude<IdentityFact, { readonly state: "present" }>;
 /** Includes the reason if it is not the identity that `spec.identity.rotation` requests. */
 export type FoundIdentity = Identity & { readonly rotationRefused?: string | undefined };
-export type IdentityOrAbsence = FoundIdentity | Absence;
+export type IdentityLookup = FoundIdentity | Absence;
 
 /** Name of the Secret that holds a node's identity, in its namespace. */
 export function identitySecretName(node: ArchiveNode): string {
@@ -38,15 +38,16 @@ export async function ensureIdentity(
   deps: IdentitySecretDeps,
   node: ArchiveNode,
   signal: AbortSignal,
-): Promise<IdentityOrAbsence> {
+): Promise<IdentityLookup> {
   const expected = expectedOf(node);
-  const { name, known, isNamed } = expected;
+  const { name, known, isUserProvided } = expected;
   const found = await deps.secrets.read({ namespace: node.metadata.namespace, name }, signal);
-  const secret = found ?? (isNamed || known !== undefined ? undefined : await make(deps, node, signal));
-  if (secret !== undefined && !isNamed) await keep(deps, node, secret, signal);
+  const secret =
+    found ?? (isUserProvided || known !== undefined ? undefined : await createIdentity(deps, node, signal));
+  if (secret !== undefined && !isUserProvided) await ensureMetadata(deps, node, secret, signal);
   if (secret === undefined) return absenceOf(expected);
   const identity = identityOf(secret, expected);
-  if ("state" in identity || isNamed) return identity;
+  if ("state" in identity || isUserProvided) return identity;
   const rotated = await rotate(deps, node, { secret, identity }, signal);
   if (rotated === undefined) return identity;
   if ("refusal" in rotated) return { ...identity, rotationRefused: rotated.refusal };
@@ -62,24 +63,24 @@ export async function findIdentity(
   deps: IdentitySecretDeps,
   node: ArchiveNode,
   signal: AbortSignal,
-): Promise<IdentityOrAbsence | undefined> {
+): Promise<IdentityLookup | undefined> {
   const expected = expectedOf(node);
-  const { name, known, isNamed } = expected;
+  const { name, known, isUserProvided } = expected;
   const found = await deps.secrets.read({ namespace: node.metadata.namespace, name }, signal);
   if (found !== undefined) return identityOf(found, expected);
-  return isNamed || known !== undefined ? absenceOf(expected) : undefined;
+  return isUserProvided || known !== undefined ? absenceOf(expected) : undefined;
 }
 
 function expectedOf(node: ArchiveNode): Expected {
-  const isNamed = node.spec.identity?.secretRef !== undefined;
-  return { name: identitySecretName(node), known: node.status?.nodeID, isNamed };
+  const isUserProvided = node.spec.identity?.secretRef !== undefined;
+  return { name: identitySecretName(node), known: node.status?.nodeID, isUserProvided };
 }
 
 function absenceOf({ name, known }: Expected): Absence {
-  return known === undefined ? notThereYet(name) : { state: "lost", message: goneMessage(name) };
+  return known === undefined ? notFoundYet(name) : { state: "lost", message: lostMessage(name) };
 }
 
-async function make(
+async function createIdentity(
   deps: IdentitySecretDeps,
   node: ArchiveNode,
   signal: AbortSignal,
@@ -87,7 +88,7 @@ async function make(
   const { identity, recovery } = childNames(node.metadata.name);
   const recoveryData = await ensureRecovery(deps, node, signal);
   const data = generateIdentity(recoveryPublic(recovery, recoveryData), node.spec.identity?.rotation);
-  const created = await deps.secrets.create(keptSecret(node, identity, data), signal);
+  const created = await deps.secrets.create(retainedSecret(node, identity, data), signal);
   if (created !== "exists") return created;
   return deps.secrets.read({ namespace: node.metadata.namespace, name: identity }, signal);
 }
@@ -98,7 +99,7 @@ async function make(
  */
 async function ensureRecovery(deps: IdentitySecretDeps, node: ArchiveNode, signal: AbortSignal) {
   const name = childNames(node.metadata.name).recovery;
-  const created = await deps.secrets.create(keptSecret(node, name, generateRecovery()), signal);
+  const created = await deps.secrets.create(retainedSecret(node, name, generateRecovery()), signal);
   if (created !== "exists") return created.data ?? {};
   return (await deps.secrets.read({ namespace: node.metadata.namespace, name }, signal))?.data ?? {};
 }
@@ -107,11 +108,16 @@ async function ensureRecovery(deps: IdentitySecretDeps, node: ArchiveNode, signa
  * Sets our labels, so that changes are seen (a manually restored Secret has none), and the owner that retention
  * requires.
  */
-async function keep(deps: IdentitySecretDeps, node: ArchiveNode, identity: SecretObject, signal: AbortSignal) {
+async function ensureMetadata(
+  deps: IdentitySecretDeps,
+  node: ArchiveNode,
+  identity: SecretObject,
+  signal: AbortSignal,
+) {
   const { namespace, name } = node.metadata;
   const recovery = deps.secrets.cachedMetadata({ namespace, name: childNames(name).recovery });
   for (const { metadata } of [identity, ...(recovery === undefined ? [] : [{ metadata: recovery }])]) {
-    const { labels, ownerReferences: wanted = [] } = keptSecret(node, metadata.name, {}).metadata;
+    const { labels, ownerReferences: wanted = [] } = retainedSecret(node, metadata.name, {}).metadata;
     const owners = metadata.ownerReferences ?? [];
     const nodeOwners = owners.filter((owner) => owner.kind === "ArchiveNode").map((owner) => owner.uid);
     const isOwned = nodeOwners.join() === wanted.map((owner) => owner.uid).join();
@@ -125,10 +131,10 @@ async function keep(deps: IdentitySecretDeps, node: ArchiveNode, identity: Secre
 interface Expected {
   readonly name: string;
   readonly known: string | undefined;
-  readonly isNamed: boolean;
+  readonly isUserProvided: boolean;
 }
 
-function identityOf(secret: SecretObject, { name, known, isNamed }: Expected): IdentityOrAbsence {
+function identityOf(secret: SecretObject, { name, known, isUserProvided }: Expected): IdentityLookup {
   try {
     const identity = readIdentity(name, secret.data ?? {});
     if (known === undefined || identity.nodeID === known) return identity;
@@ -138,18 +144,22 @@ function identityOf(secret: SecretObject, { name, known, isNamed }: Expected): I
   } catch (error) {
     if (!(error instanceof IdentityError)) throw error;
     const { field, reason } = error.details;
-    const wrong = `Secret ${name}: ${field} ${reason}`;
-    if (known === undefined && isNamed)
-      return { state: "awaited", reason: "SecretInvalid", message: `${wrong}; put an Ed25519 key in PKCS#8 PEM there` };
-    return { state: "lost", message: `${wrong}; restore the Secret from a backup` };
+    const problem = `Secret ${name}: ${field} ${reason}`;
+    if (known === undefined && isUserProvided)
+      return {
+        state: "awaited",
+        reason: "SecretInvalid",
+        message: `${problem}; put an Ed25519 key in PKCS#8 PEM there`,
+      };
+    return { state: "lost", message: `${problem}; restore the Secret from a backup` };
   }
 }
 
-function notThereYet(name: string): Absence {
+function notFoundYet(name: string): Absence {
   const message = `Secret ${name}, which spec.identity.secretRef names, does not exist; create it with an Ed25519 key in PKCS#8 PEM under identity.key`;
   return { state: "awaited", reason: "SecretNotFound", message };
 }
 
-function goneMessage(name: string): string {
-  return `Secret ${name} is gone, and peers know this node by its key; restore the Secret from a backup. To begin anew as a stranger, delete this ArchiveNode and make another`;
+function lostMessage(name: string): string {
+  return `Secret ${name} is gone, and peers know this node by its key; restore the Secret from a backup. To start over with a new identity that peers do not know, delete and recreate this ArchiveNode`;
 }

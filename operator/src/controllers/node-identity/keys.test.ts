@@ -56,7 +56,7 @@ test("the delegation verifies with the identity key and is for 90 days", async (
   expect(new X509Certificate(decode(data, KEY_FILES.tlsCert)).subjectAltName).toContain("DNS:alpha");
 });
 
-test("peers are told the recovery key's hash", async () => {
+test("peers receive the recovery key's hash", async () => {
   const data = newIdentity();
   const keys = await makeServiceKeys(readIdentity("s", data), ["alpha"], NOW);
   const { delegation } = JSON.parse(decode(keys, KEY_FILES.delegation)) as Delegation;
@@ -95,7 +95,7 @@ test("the CA signs servers and clients, each for one use", async () => {
   expect(server.checkHost("alpha-0.alpha-headless.ns.svc")).toBeDefined();
 });
 
-test("a rotated CA brings both certificates, and admin certificates follow at once", async () => {
+test("the bundle of a rotated CA has both certificates, and admin certificates follow at once", async () => {
   const old = readAuthority(await renewAuthority(undefined, NOW));
   const adminTls = await makeAdminTls(old, ["alpha-0"], NOW);
   expect(adminTlsRenewal(adminTls, old, NOW)).toBeInstanceOf(Date);
@@ -105,7 +105,7 @@ test("a rotated CA brings both certificates, and admin certificates follow at on
   expect(adminTlsRenewal(adminTls, next, NOW)).toBe("now");
 });
 
-test("what a clock that ran ahead has made is due as soon as the clock is right again", async () => {
+test("keys issued while the clock was ahead are due as soon as it is corrected", async () => {
   const ahead = new Date(NOW.getTime() + 70 * 24 * 3_600_000);
   const identity = readIdentity("s", newIdentity());
   const keys = inspectServiceKeys("s", await makeServiceKeys(identity, ["alpha"], ahead), identity);

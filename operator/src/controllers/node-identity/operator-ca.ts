@@ -10,13 +10,13 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { ADMIN_CLIENT_NAME, KEY_FILES } from "@archivestream/node/contract";
 import {
   certificatePeriod,
-  type Dated,
-  isFromTheFuture,
+  isNotYetValid,
   issueClient,
   issueServer,
   type KeyAndCertificate,
   makeAuthority,
   periodFrom,
+  type RenewalPeriod,
   renewAt,
 } from "./certificates.ts";
 import { decode, encode, type SecretData } from "./identity-key.ts";
@@ -36,7 +36,7 @@ export interface OperatorAuthority extends KeyAndCertificate {
   readonly bundle: string;
 }
 
-export type DatedAuthority = OperatorAuthority & Dated & { readonly notAfter: Date };
+export type DatedAuthority = OperatorAuthority & RenewalPeriod & { readonly notAfter: Date };
 
 /** A CA that is or was trusted, with or without its key. */
 export type KnownAuthority = Pick<OperatorAuthority, "certificate">;
@@ -105,14 +105,17 @@ export function adminTlsRenewal(data: SecretData, authority: OperatorAuthority, 
   try {
     if (decode(data, KEY_FILES.adminCa) !== authority.bundle) return "now";
     const period = certificatePeriod(decode(data, KEY_FILES.tlsCert));
-    return isFromTheFuture(period, now) ? "now" : renewAt(period);
+    return isNotYetValid(period, now) ? "now" : renewAt(period);
   } catch {
     return "now";
   }
 }
 
 /** The operator's client certificate for pods. Short-lived and only in memory: each process issues its own. */
-export async function makeAdminClient(authority: OperatorAuthority, now: Date): Promise<KeyAndCertificate & Dated> {
+export async function makeAdminClient(
+  authority: OperatorAuthority,
+  now: Date,
+): Promise<KeyAndCertificate & RenewalPeriod> {
   const period = periodFrom(now, CLIENT_LIFETIME_MS);
   return {
     ...(await issueClient(authority, ADMIN_CLIENT_NAME, period)),

@@ -6,7 +6,7 @@ import { OtherAuthorities } from "./other-authorities.ts";
 const NODE = { namespace: "archives", name: "alpha" };
 const authorityOf = (day: string) => makeAuthority("archive-operator-ca", periodFrom(new Date(day), 86_400_000));
 
-test("of two operators that replace each other's certificates, the one with the younger CA leaves them", async () => {
+test("of two operators that replace each other's certificates, the one with the newer CA yields", async () => {
   const elder = await authorityOf("2026-01-01");
   const younger = await authorityOf("2026-01-02");
   const clock = createFakeClock();
@@ -25,7 +25,7 @@ test("of two operators that replace each other's certificates, the one with the 
   ]);
 });
 
-test("a former CA that comes back now and then is replaced each time", async () => {
+test("a former CA that reappears occasionally is replaced each time", async () => {
   const former = await authorityOf("2026-01-01");
   const ours = await authorityOf("2026-01-02");
   const clock = createFakeClock();

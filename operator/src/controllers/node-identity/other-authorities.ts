@@ -8,14 +8,14 @@ import { certificatePeriod } from "./certificates.ts";
 import type { OperatorAuthority } from "./operator-ca.ts";
 
 /** Restoring a backup brings back a former CA once. */
-const MOST_UNDONE = 1;
+const MAX_REVERTS = 1;
 /** Reverts further apart than this are not counted together. */
-const TOGETHER_MS = 10 * 60_000;
+const REVERT_WINDOW_MS = 10 * 60_000;
 
-interface Found {
+interface ForeignAuthority {
   readonly bundle: string;
   /** How often this CA came back after it had been replaced by ours. */
-  readonly undone: number;
+  readonly reverts: number;
   /** Ours was written since this CA was last found. */
   readonly isReplaced: boolean;
   readonly atMs: number;
@@ -24,7 +24,7 @@ interface Found {
 export class OtherAuthorities {
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** What was found instead of our CA, by `namespace/name` of the node. */
-  readonly #found = new Map<string, Found>();
+  readonly #found = new Map<string, ForeignAuthority>();
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
@@ -40,13 +40,13 @@ export class OtherAuthorities {
     const id = keyText(node);
     const atMs = this.#clock.monotonicMs();
     const before = this.#found.get(id);
-    const isSame = before?.bundle === bundle && atMs - before.atMs < TOGETHER_MS;
+    const isSame = before?.bundle === bundle && atMs - before.atMs < REVERT_WINDOW_MS;
     // A CA that is still there because our write failed does not count as a revert.
-    const undone = isSame ? before.undone + Number(before.isReplaced) : 0;
+    const reverts = isSame ? before.reverts + Number(before.isReplaced) : 0;
     this.#found.delete(id);
-    this.#found.set(id, { bundle, undone, isReplaced: false, atMs });
-    this.#forgetUntil(atMs - TOGETHER_MS);
-    return undone > MOST_UNDONE && isElder(bundle, ours.certificate);
+    this.#found.set(id, { bundle, reverts, isReplaced: false, atMs });
+    this.#forgetUntil(atMs - REVERT_WINDOW_MS);
+    return reverts > MAX_REVERTS && isOlder(bundle, ours.certificate);
   }
 
   /** Called when the node was given a certificate of our CA. */
@@ -65,7 +65,7 @@ export class OtherAuthorities {
 }
 
 /** Both operators compute the same order. */
-function isElder(one: string, other: string): boolean {
+function isOlder(one: string, other: string): boolean {
   try {
     const since = (pem: string) => certificatePeriod(pem).notBefore.getTime();
     return since(one) - since(other) < 0 || (since(one) === since(other) && one < other);

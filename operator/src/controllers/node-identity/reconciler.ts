@@ -4,23 +4,24 @@
  * They are created only with create requests, so that nothing is overwritten, and renewed with a patch conditional on
  * the version read. A missing or changed identity is reported in the status and is never regenerated.
  */
+
+import { randomBytes } from "node:crypto";
 import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { Shown } from "@archivestream/kube-runtime/client/last-answers.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { together } from "@archivestream/kube-runtime/runtime/together.ts";
-import { KEY_FILES } from "@archivestream/node/contract";
+import { KEY_FILES, tokenProblem } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import { childNames, podHost } from "../../cluster/names.ts";
 import type { IdentityFact } from "../../model/facts.ts";
 import { forbiddenMessage } from "../../model/kstatus.ts";
-import { accessToken } from "./access-token.ts";
 import { type EnsureDeps, ensureSecret, SECRET_LAG_MS } from "./ensure-secret.ts";
 import { certificateFact, type EnsuredKeys, ensureServiceKeys } from "./ensure-service-keys.ts";
 import { IdentityError } from "./errors.ts";
 import { certificateSecretName } from "./given-certificate.ts";
-import { decode, type Identity, type SecretData } from "./identity-key.ts";
+import { decode, encode, type Identity } from "./identity-key.ts";
 import { isRotationDue } from "./identity-rotation.ts";
 import { ensureIdentity, type FoundIdentity, findIdentity, identitySecretName } from "./identity-secret.ts";
 import { adminTlsRenewal, makeAdminTls, type OperatorAuthority } from "./operator-ca.ts";
@@ -36,7 +37,11 @@ export interface NodeIdentityDeps {
   /** The operator's CA; undefined until the leader has created or read it. */
   readonly authority: () => OperatorAuthority | undefined;
   /** Called with the CA that a node has instead of ours. @returns whether another operator keeps it there */
-  readonly isKeptByOther: (node: ArchiveNode["metadata"], bundle: string, ours: OperatorAuthority) => boolean;
+  readonly isManagedByOtherOperator: (
+    node: ArchiveNode["metadata"],
+    bundle: string,
+    ours: OperatorAuthority,
+  ) => boolean;
   /** Called when a node was given a certificate of our CA. */
   readonly adminTlsWritten: (node: ArchiveNode["metadata"]) => void;
   /** A node that was deleted meanwhile, or recreated, has another UID or none. */
@@ -61,10 +66,10 @@ const UNWATCHED_RECHECK_MS = 60_000;
  * Recheck interval for a certificate that another operator maintains. Meanwhile the whole namespace is left to that
  * operator.
  */
-const KEPT_RECHECK_MS = 3_600_000;
+const OTHER_OPERATOR_RECHECK_MS = 3_600_000;
 
 interface Settled {
-  readonly of: string;
+  readonly fingerprint: string;
   /** If the clock was set back since then, the due time is not valid any more. */
   readonly sinceMs: number;
   readonly dueMs: number;
@@ -84,15 +89,16 @@ export function createNodeIdentityReconciler(deps: NodeIdentityDeps): Reconciler
   return async (key, signal) => {
     const node = deps.archiveNodes.get(key);
     if (node === undefined || node.metadata.deletionTimestamp !== undefined) return forget(key);
-    const of = fingerprint(deps, node);
+    const fingerprint = fingerprintOf(deps, node);
     const nowMs = deps.now().getTime();
-    const restMs = stillSettledMs(deps, node, { known: settled.get(keyText(key)), of, nowMs });
-    if (restMs !== undefined) return lookAgainAfter(restMs);
+    const remainingMs = stillSettledMs(deps, node, { known: settled.get(keyText(key)), fingerprint, nowMs });
+    if (remainingMs !== undefined) return lookAgainAfter(remainingMs);
     settled.delete(keyText(key));
-    const { recheckMs, nodeID } = await reconcileOrTell(deps, node, signal);
-    if (!isNoticed(deps, node))
+    const { recheckMs, nodeID } = await reconcileOrReport(deps, node, signal);
+    if (!areSecretsWatched(deps, node))
       return lookAgainAfter(Math.min(recheckMs ?? UNWATCHED_RECHECK_MS, UNWATCHED_RECHECK_MS));
-    if (recheckMs !== undefined) settled.set(keyText(key), { of, sinceMs: nowMs, dueMs: nowMs + recheckMs, nodeID });
+    if (recheckMs !== undefined)
+      settled.set(keyText(key), { fingerprint, sinceMs: nowMs, dueMs: nowMs + recheckMs, nodeID });
     return lookAgainAfter(recheckMs);
   };
 }
@@ -101,16 +107,20 @@ export function createNodeIdentityReconciler(deps: NodeIdentityDeps): Reconciler
 function stillSettledMs(
   deps: NodeIdentityDeps,
   node: ArchiveNode,
-  { known, of, nowMs }: { readonly known: Settled | undefined; readonly of: string; readonly nowMs: number },
+  {
+    known,
+    fingerprint,
+    nowMs,
+  }: { readonly known: Settled | undefined; readonly fingerprint: string; readonly nowMs: number },
 ): number | undefined {
-  if (known === undefined || known.of !== of || !isNoticed(deps, node)) return undefined;
+  if (known === undefined || known.fingerprint !== fingerprint || !areSecretsWatched(deps, node)) return undefined;
   if (nowMs < known.sinceMs || nowMs >= known.dueMs) return undefined;
   const freshness = freshnessOf(deps, node, known);
   if (freshness === "changed") return undefined;
   return Math.min(known.dueMs - nowMs, freshness === "lagging" ? SECRET_LAG_MS : Infinity);
 }
 
-async function reconcileOrTell(deps: NodeIdentityDeps, node: ArchiveNode, signal: AbortSignal): Promise<Reconciled> {
+async function reconcileOrReport(deps: NodeIdentityDeps, node: ArchiveNode, signal: AbortSignal): Promise<Reconciled> {
   try {
     return await reconcileKeys(deps, node, signal);
   } catch (error) {
@@ -122,8 +132,8 @@ async function reconcileOrTell(deps: NodeIdentityDeps, node: ArchiveNode, signal
 
 function blockedBy(error: unknown): IdentityFact | undefined {
   if (error instanceof KubeError && error.code === "FORBIDDEN") {
-    const said = error.details.message ?? error.details.reason ?? "";
-    return { state: "blocked", reason: "Forbidden", message: forbiddenMessage(said) };
+    const detail = error.details.message ?? error.details.reason ?? "";
+    return { state: "blocked", reason: "Forbidden", message: forbiddenMessage(detail) };
   }
   if (!(error instanceof IdentityError)) return undefined;
   const { secret, field, reason } = error.details;
@@ -135,12 +145,12 @@ function blockedBy(error: unknown): IdentityFact | undefined {
 }
 
 /** Whether a change to the Secrets that the node references would trigger a reconcile. */
-function isNoticed(deps: NodeIdentityDeps, node: ArchiveNode): boolean {
-  const namesNone = node.spec.identity?.secretRef === undefined && certificateSecretName(node) === undefined;
-  return namesNone || deps.watch.isLive(node.metadata.namespace);
+function areSecretsWatched(deps: NodeIdentityDeps, node: ArchiveNode): boolean {
+  const referencesNone = node.spec.identity?.secretRef === undefined && certificateSecretName(node) === undefined;
+  return referencesNone || deps.watch.isLive(node.metadata.namespace);
 }
 
-function fingerprint(deps: NodeIdentityDeps, node: ArchiveNode): string {
+function fingerprintOf(deps: NodeIdentityDeps, node: ArchiveNode): string {
   const { metadata } = node;
   const named = [identitySecretName(node), certificateSecretName(node) ?? ""];
   return JSON.stringify([
@@ -207,13 +217,17 @@ async function reconcileKeys(deps: NodeIdentityDeps, node: ArchiveNode, signal: 
   return { recheckMs: recheckAfter(deps, node, { identity, keys, adminDue }), nodeID };
 }
 
-interface Kept {
+interface EnsuredSecrets {
   readonly identity: FoundIdentity;
   readonly keys: EnsuredKeys;
   readonly adminDue: Date | "no-authority";
 }
 
-function recheckAfter({ now }: NodeIdentityDeps, node: ArchiveNode, { identity, keys, adminDue }: Kept): number {
+function recheckAfter(
+  { now }: NodeIdentityDeps,
+  node: ArchiveNode,
+  { identity, keys, adminDue }: EnsuredSecrets,
+): number {
   if (adminDue === "no-authority") return RETRY_MS;
   if (identity.rotationRefused !== undefined) return REFUSED_RECHECK_MS;
   // No event fires when the status shows the identity, and the next move waits for that.
@@ -240,11 +254,27 @@ async function reportKeys(
   return { recheckMs: undefined, nodeID };
 }
 
+const TOKEN_BYTES = 32;
+
+/**
+ * The bearer token for writes and Private collections. It is random at first. A token that a user has set is valid too;
+ * only an empty one is replaced.
+ *
+ * @throws {IdentityError} the node would accept no token at all
+ */
 async function ensureAccess(deps: NodeIdentityDeps, node: ArchiveNode, signal: AbortSignal): Promise<void> {
-  const name = childNames(node.metadata.name).access;
-  // A token that a user has set is valid too; only an empty one is replaced.
-  const inspect = (data: SecretData) => accessToken.inspect(name, data);
-  await ensureSecret(deps, node, name, signal, { ...accessToken, inspect });
+  const secret = childNames(node.metadata.name).access;
+  const field = KEY_FILES.accessToken;
+  await ensureSecret(deps, node, secret, signal, {
+    inspect: (data) => {
+      const token = decode(data, field).trim();
+      if (token === "") return undefined;
+      const reason = tokenProblem(token);
+      if (reason !== undefined) throw new IdentityError("BAD_KEY", { secret, field, reason });
+      return token;
+    },
+    make: async () => ({ [field]: encode(randomBytes(TOKEN_BYTES).toString("base64url")) }),
+  });
 }
 
 async function ensureAdminTls(
@@ -259,8 +289,8 @@ async function ensureAdminTls(
   const { secret, state } = await ensureSecret(deps, node, childNames(name).adminTls, signal, {
     inspect: (data) => {
       const found = decode(data, KEY_FILES.adminCa);
-      if (found !== authority.bundle && deps.isKeptByOther(node.metadata, found, authority))
-        return new Date(deps.now().getTime() + KEPT_RECHECK_MS);
+      if (found !== authority.bundle && deps.isManagedByOtherOperator(node.metadata, found, authority))
+        return new Date(deps.now().getTime() + OTHER_OPERATOR_RECHECK_MS);
       const due = adminTlsRenewal(data, authority, deps.now());
       return due === "now" || due <= deps.now() ? undefined : due;
     },

@@ -34,7 +34,7 @@ async function setUp() {
   let shown: Shown = "same";
   const reconcile = createNodeIdentityReconciler({
     balancerHosts: () => [],
-    isKeptByOther: (metadata, bundle, ours) => others.keeps(metadata, bundle, ours),
+    isManagedByOtherOperator: (metadata, bundle, ours) => others.keeps(metadata, bundle, ours),
     adminTlsWritten: (metadata) => others.replaced(metadata),
     archiveNodes: { get: () => node },
     authority: () => authority,
@@ -91,7 +91,7 @@ async function setUp() {
   };
 }
 
-test("a rotation that is asked for while the status still shows the key before is carried out soon after", async () => {
+test("a rotation that is requested while the status still shows the previous key is carried out soon after", async () => {
   const world = await setUp();
   await world.reconcile();
   const first = world.nodeID();
@@ -109,7 +109,7 @@ test("a rotation that is asked for while the status still shows the key before i
   expect(world.nodeID()).not.toBe(second);
 });
 
-test("keys are renewed and the old identity stays while the Secret with it cannot take the new one", async () => {
+test("keys are renewed and the old identity stays while its Secret cannot be updated", async () => {
   const world = await setUp();
   await world.reconcile();
   const first = world.nodeID();
@@ -154,7 +154,7 @@ test("a new CA replaces the one before it after writes that failed", async () =>
   expect(world.hasOurAuthority()).toBe(true);
 });
 
-test("an elder CA that is put back each time is left", async () => {
+test("an older CA that keeps being restored is left in place", async () => {
   const world = await setUp();
   await world.reconcile();
   const ofOther = world.adminTls();

@@ -21,34 +21,34 @@ export function secretStore(
   cachedMetadata: SecretStore["cachedMetadata"],
 ): SecretStore {
   const { Secret } = RESOURCES;
-  const answers = new LastAnswers<undefined>(clock, SECRET_LAG_MS);
+  const lastSeen = new LastAnswers<undefined>(clock, SECRET_LAG_MS);
   const cachedVersion = (key: ObjectKey) => cachedMetadata(key)?.resourceVersion;
-  const note = (key: ObjectKey, version: string | undefined) =>
-    answers.put(keyText(key), { version, cached: cachedVersion(key), note: undefined });
-  const noted = (secret: LiveSecret) => {
+  const remember = (key: ObjectKey, version: string | undefined) =>
+    lastSeen.put(keyText(key), { version, cached: cachedVersion(key), note: undefined });
+  const remembered = (secret: LiveSecret) => {
     const { namespace = "", name, resourceVersion } = secret.metadata;
-    note({ namespace, name }, resourceVersion);
+    remember({ namespace, name }, resourceVersion);
     return secret;
   };
   const patch = async (secret: Pick<SecretObject, "metadata">, body: object, signal: AbortSignal) => {
     const { name, namespace = "", uid, resourceVersion } = secret.metadata;
     // Conditional on the version read: if the Secret has changed, the write fails with CONFLICT and is retried after a
     // new read.
-    const bound = { metadata: { uid, resourceVersion }, ...body };
+    const conditional = { metadata: { uid, resourceVersion }, ...body };
     const options = { contentType: "application/merge-patch+json", fieldManager: FIELD_MANAGERS.node } as const;
-    return noted(
-      await client.patch<LiveSecret>({ resource: Secret, key: { namespace, name } }, bound, options, signal),
+    return remembered(
+      await client.patch<LiveSecret>({ resource: Secret, key: { namespace, name } }, conditional, options, signal),
     );
   };
   return {
     read: async (key: ObjectKey, signal) => {
       const secret = await client.get<LiveSecret>(Secret, key, signal);
-      note(key, secret?.metadata.resourceVersion);
+      remember(key, secret?.metadata.resourceVersion);
       return secret;
     },
     create: async (secret, signal) => {
       try {
-        return noted(await client.create(Secret, secret as LiveSecret, signal));
+        return remembered(await client.create(Secret, secret as LiveSecret, signal));
       } catch (error) {
         if (error instanceof KubeError && error.code === "ALREADY_EXISTS") return "exists";
         throw error;
@@ -60,7 +60,7 @@ export function secretStore(
       await patch({ metadata }, { metadata: { ...changes, uid, resourceVersion } }, signal);
     },
     cachedMetadata,
-    freshness: (key) => answers.look(keyText(key), cachedVersion(key)).shown,
-    forget: (key) => answers.forget(keyText(key)),
+    freshness: (key) => lastSeen.look(keyText(key), cachedVersion(key)).shown,
+    forget: (key) => lastSeen.forget(keyText(key)),
   };
 }

@@ -15,8 +15,8 @@ export function childSecret({ metadata }: ArchiveNode, name: string, data: Secre
 }
 
 /** Identity and recovery key have no owner, like the volumes; data-retention.ts enforces `retention: Delete`. */
-export function keptSecret(node: ArchiveNode, name: string, data: SecretData): NewSecret {
+export function retainedSecret(node: ArchiveNode, name: string, data: SecretData): NewSecret {
   const secret = childSecret(node, name, data);
-  const { ownerReferences: _nobody, ...metadata } = secret.metadata;
+  const { ownerReferences: _owners, ...metadata } = secret.metadata;
   return { ...secret, metadata };
 }

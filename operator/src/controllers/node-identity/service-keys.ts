@@ -98,7 +98,7 @@ export function inspectServiceKeys(
     const pem = decode(data, KEY_FILES.tlsCert);
     const certificate = certificatePeriod(pem);
     const delegated = { notBefore: new Date(delegation.not_before), notAfter: new Date(delegation.not_after) };
-    const isOwnCertificate = isMadeHere(pem);
+    const isOwnCertificate = isOperatorIssued(pem);
     return {
       notBefore: isOwnCertificate ? later(certificate.notBefore, delegated.notBefore) : delegated.notBefore,
       renewAfter: isOwnCertificate ? earlier(renewAt(certificate), renewAt(delegated)) : renewAt(delegated),
@@ -112,7 +112,7 @@ export function inspectServiceKeys(
 }
 
 /** Self-signed for a node id: this one, or the one that the node had before. */
-function isMadeHere(pem: string): boolean {
+function isOperatorIssued(pem: string): boolean {
   const { subject, issuer } = new X509Certificate(pem);
   return /^CN=[0-9a-f]{64}$/.test(subject) && issuer === subject;
 }

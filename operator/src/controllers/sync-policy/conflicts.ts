@@ -22,17 +22,17 @@ export function conflictsOf(
 ): Conflicts {
   if (!isProgrammable(policy)) return { pairs: 0, winners: [], losers: [] };
   const own = policies.indexOf(policy);
-  const rivals = policies
+  const competitors = policies
     .map((other, index) => ({ other, isHigher: index < own }))
     .filter(({ other }) => other !== policy && isProgrammable(other) && overlap(policy, other));
   const winners = new Set<string>();
   const losers = new Set<string>();
   let pairs = 0;
   for (const node of nodes) {
-    const mine = new Set(pairsOf(policy, node, peers));
-    const shared = rivals.map((rival) => ({
-      ...rival,
-      peers: pairsOf(rival.other, node, peers).filter((one) => mine.has(one)),
+    const ownPeers = new Set(pairsOf(policy, node, peers));
+    const shared = competitors.map((competitor) => ({
+      ...competitor,
+      peers: pairsOf(competitor.other, node, peers).filter((one) => ownPeers.has(one)),
     }));
     for (const { other, isHigher, peers } of shared)
       if (peers.length > 0) (isHigher ? winners : losers).add(other.name);

@@ -1,4 +1,4 @@
-/** What the status of a policy that is only tried says of its nodes' counts. */
+/** How the status of a dry-run policy sums the counts of its nodes. */
 import type { SyncPolicy, SyncPolicyStatus } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import type { ResolvedPolicy } from "../../model/resolved-policies.ts";
@@ -21,14 +21,14 @@ function sumOf(nodes: readonly PolicyAtNode[], stored?: SyncPolicyStatus["dryRun
   return dryRunOf({ policy: { object } as ResolvedPolicy, nodes });
 }
 
-test("counts of all nodes add up, and one that is missing is said to be", () => {
+test("counts of all nodes add up, and a missing one marks the result as incomplete", () => {
   expect(sumOf([at("a", 1), at("b", 2)])).toEqual({ dryRun: { files: 3, bytes: 4_500_000 } });
   expect(sumOf([at("a", 1), at("b")])).toEqual({ dryRun: { files: 1, bytes: 1_500_000, incomplete: true } });
   expect(sumOf([at("a", 1), at("b", 2, false)]).dryRun?.incomplete).toBe(true);
   expect(sumOf([at("a", 1)], { files: 1, bytes: 1 }, "Enforce")).toEqual({});
 });
 
-test("a restart of the operator, which has heard of some nodes only, changes nothing", () => {
+test("a restart of the operator with reports from only some nodes changes nothing", () => {
   const stored = { files: 3, bytes: 4_500_000 };
   expect(sumOf([at("a"), at("b")], stored)).toEqual({ dryRun: stored });
   expect(sumOf([at("a", 1), at("b")], stored)).toEqual({ dryRun: stored });
@@ -36,7 +36,7 @@ test("a restart of the operator, which has heard of some nodes only, changes not
 
 test("the message says how much, and what to do next", () => {
   expect(dryRunMessage(sumOf([at("a", 12)]))).toBe(
-    "12 files (18 MB) would be copied; set spec.mode to Enforce to begin",
+    "12 files (18 MB) would be copied; set spec.mode to Enforce to start copying",
   );
   expect(dryRunMessage({})).toContain("are counting");
 });

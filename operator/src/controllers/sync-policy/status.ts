@@ -1,8 +1,14 @@
 /** The status of a SyncPolicy. Pure; every negative message includes the next step. */
-import type { ConditionStatus, SyncPolicyConditionType, SyncPolicyReason, SyncPolicyStatus } from "@archivestream/crds";
+import type {
+  ConditionStatus,
+  SyncPolicy,
+  SyncPolicyConditionType,
+  SyncPolicyReason,
+  SyncPolicyStatus,
+} from "@archivestream/crds";
+import { outsideOfRange, partsOfBytes } from "../../model/adjusted-values.ts";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
 import { isDryRun, isProgrammable } from "../../model/resolved-policies.ts";
-import { adjustedValues } from "./adjusted-values.ts";
 import type { Conflicts } from "./conflicts.ts";
 import { dryRunMessage, dryRunOf } from "./dry-run.ts";
 import {
@@ -21,8 +27,8 @@ export interface PolicyStatusInput extends PolicyView {
   readonly now: Date;
 }
 
-type Given = Verdict<SyncPolicyConditionType>;
-type Decision = Given | { readonly type: SyncPolicyConditionType; readonly keep: Given };
+type PolicyVerdict = Verdict<SyncPolicyConditionType>;
+type Decision = PolicyVerdict | { readonly type: SyncPolicyConditionType; readonly keep: PolicyVerdict };
 
 const TARGETS_SHOWN = 32;
 
@@ -31,12 +37,12 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const context = { generation: metadata.generation ?? 0, now: input.now };
   const before = stored.conditions ?? [];
   const targetBefore = storedTargets(stored);
-  const acting = input.nodes.filter(({ pairs }) => pairs > 0);
+  const active = input.nodes.filter(({ pairs }) => pairs > 0);
   const isActive = isProgrammable(input.policy);
-  const targets = isActive ? acting.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem) : [];
+  const targets = isActive ? active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem) : [];
   const merged = mergeConditions<SyncPolicyConditionType>(before, decide(input, targets), context);
   const ready = readyOf(input, merged, targets);
-  const summary: Given[] = [
+  const summary: PolicyVerdict[] = [
     ready,
     ...(ready.status === "Unknown" || ready.message.includes("lags")
       ? [verdict("Reconciling", "True", "Progressing", ready.message)]
@@ -77,41 +83,50 @@ function decide(input: PolicyStatusInput, targets: readonly Target[]): Decision[
     programmedCondition(input, targets),
     ...conflictedCondition(conflicts),
     ...(policy.object.spec.suspend === true
-      ? [verdict("Suspended", "True", "SuspendedByUser", "no run begins; set spec.suspend to false to go on")]
+      ? [verdict("Suspended", "True", "SuspendedByUser", "no runs start; set spec.suspend to false to resume")]
       : []),
   ];
 }
 
 /** Both sides of a conflict name the other, so that it is found from either. */
-function conflictedCondition({ pairs, winners, losers }: Conflicts): Given[] {
-  const over = losers.length === 0 ? "" : `it wins over SyncPolicy ${shown(losers)}`;
+function conflictedCondition({ pairs, winners, losers }: Conflicts): PolicyVerdict[] {
+  const over = losers.length === 0 ? "" : `it wins over SyncPolicy ${listNames(losers)}`;
   if (winners.length > 0) {
-    const message = `SyncPolicy ${shown(winners)} wins for ${pairs} pairs of node and peer; raise spec.priority or narrow the selectors`;
+    const message = `SyncPolicy ${listNames(winners)} wins for ${pairs} pairs of node and peer; raise spec.priority or narrow the selectors`;
     return [verdict("Conflicted", "True", "LowerPrecedence", over === "" ? message : `${message}; ${over}`)];
   }
   if (over === "") return [];
-  return [verdict("Conflicted", "False", "HigherPrecedence", `${over} where both select the same`)];
+  return [verdict("Conflicted", "False", "HigherPrecedence", `${over} where their selections overlap`)];
 }
 
 const NAMES_SHOWN = 5;
 
-function shown(names: readonly string[]): string {
+function listNames(names: readonly string[]): string {
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
   return `${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
 }
 
-function acceptedCondition({ policy, notImplemented }: PolicyStatusInput): Given {
+function acceptedCondition({ policy, notImplemented }: PolicyStatusInput): PolicyVerdict {
   if (policy.refused !== undefined) return verdict("Accepted", "False", policy.refused.reason, policy.refused.message);
   const adjusted = adjustedValues(policy.object.spec);
   if (notImplemented.length === 0 && adjusted.length > 0)
     return verdict("Accepted", "True", "ValuesAdjusted", adjusted.join("; "));
   if (notImplemented.length === 0)
-    return verdict("Accepted", "True", "Accepted", "every field of the spec is acted on");
-  const message = `this release does nothing yet for ${notImplemented.join(", ")}; remove them, or leave them for a later release`;
+    return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
+  const message = `this release does not implement ${notImplemented.join(", ")}; remove them, or keep them for a later release`;
   return verdict("Accepted", "True", "NotImplementedFields", message);
 }
 
-function resolvedCondition({ nodes, matchedPeers, unknownCollections }: PolicyStatusInput): Given {
+/** Reports values of a SyncPolicy whose effect differs from what they specify. */
+function adjustedValues({ interval, limits }: SyncPolicy["spec"]): readonly string[] {
+  return [
+    ...outsideOfRange("spec.interval", interval, { shortest: "10s", longest: "8760h" }),
+    ...partsOfBytes("spec.limits.bandwidth", limits?.bandwidth),
+    ...partsOfBytes("spec.limits.maxItemSize", limits?.maxItemSize),
+  ];
+}
+
+function resolvedCondition({ nodes, matchedPeers, unknownCollections }: PolicyStatusInput): PolicyVerdict {
   if (nodes.length === 0)
     return verdict(
       "ResolvedRefs",
@@ -131,7 +146,7 @@ function resolvedCondition({ nodes, matchedPeers, unknownCollections }: PolicySt
       "ResolvedRefs",
       "False",
       "NoMatchingCollection",
-      `no matched ArchiveNode has collection ${shown(unknownCollections)}; correct spec.collections.include, or add it to spec.collections of an ArchiveNode`,
+      `no matched ArchiveNode has collection ${listNames(unknownCollections)}; correct spec.collections.include, or add it to spec.collections of an ArchiveNode`,
     );
   return verdict("ResolvedRefs", "True", "Resolved", `${nodes.length} nodes and ${matchedPeers} peers`);
 }
@@ -141,29 +156,29 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
   const no = (reason: SyncPolicyReason<"Programmed">, message: string) =>
     verdict("Programmed", "False", reason, message);
   if (policy.refused !== undefined) return no("NotAccepted", policy.refused.message);
-  if (policy.object.spec.suspend === true) return no("Suspended", "spec.suspend is true; set it to false to go on");
+  if (policy.object.spec.suspend === true) return no("Suspended", "spec.suspend is true; set it to false to resume");
   if (isDryRun(policy) && nodes.some(({ pairs }) => pairs > 0)) return no("DryRun", dryRunMessage(dryRunOf(input)));
   if (targets.length === 0)
     return no("NoPairs", "no matched node trusts a matched peer; see kubectl get fpeer for why");
   if (nodes.some(({ pairs, isIssued, observed }) => pairs > 0 && (!isIssued || observed === undefined)))
     return {
       type: "Programmed",
-      keep: verdict("Programmed", "Unknown", "Pending", "waiting for the nodes to say what they use"),
+      keep: verdict("Programmed", "Unknown", "Pending", "waiting for the nodes to report their federation documents"),
     };
   const lagging = targets.find((target) => !isProgrammed(target));
   if (lagging !== undefined)
     return no(
       "Propagating",
-      `ArchiveNode ${lagging.node} lags: it has not taken the policy yet; it follows within two minutes`,
+      `ArchiveNode ${lagging.node} lags: it has not loaded the policy yet; this takes up to two minutes`,
     );
-  return verdict("Programmed", "True", "Programmed", `every matched node has taken it (${targets.length})`);
+  return verdict("Programmed", "True", "Programmed", `every matched node has loaded the policy (${targets.length})`);
 }
 
 function readyOf(
   { policy }: PolicyStatusInput,
   conditions: readonly { type: string; status: string; reason: string; message: string }[],
   targets: readonly Target[],
-): Given {
+): PolicyVerdict {
   const of = (type: SyncPolicyConditionType) => conditions.find((one) => one.type === type);
   const no = (reason: SyncPolicyReason<"Ready">, type: SyncPolicyConditionType) =>
     verdict("Ready", "False", reason, of(type)?.message ?? "");
@@ -176,10 +191,10 @@ function readyOf(
   if (of("Programmed")?.status !== "True")
     return verdict("Ready", "Unknown", "Pending", of("Programmed")?.message ?? "waiting");
   if (resultOf(targets) === "Failed") {
-    const message = `no run succeeds${incompleteMessage(targets)}; check spec.collections and whether the peers answer`;
+    const message = `all runs fail${incompleteMessage(targets)}; check spec.collections and whether the peers are reachable`;
     return verdict("Ready", "False", "RunsFail", message);
   }
-  return verdict("Ready", "True", "Ready", `every matched node runs it${incompleteMessage(targets)}`);
+  return verdict("Ready", "True", "Ready", `every matched node runs the policy${incompleteMessage(targets)}`);
 }
 
 function verdict<T extends SyncPolicyConditionType>(

@@ -1,10 +1,10 @@
-/** What a policy's status says of its nodes while a process that has just begun knows only some of them. */
+/** The targets in a policy's status while a restarted operator has reports from only some nodes. */
 import type { SyncPolicyStatus } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { byProblem, incompleteMessage, storedTargets, targetOf } from "./targets.ts";
 import type { PolicyAtNode } from "./view.ts";
 
-/** A node whose document has the policy since before this process, and whose pods have said nothing of runs yet. */
+/** A node whose document has the policy since before this process, and whose pods have not reported any runs yet. */
 function silent(node: string, known: Partial<PolicyAtNode> = {}): PolicyAtNode {
   return { node, pairs: 1, sequence: undefined, observed: 4, dryRun: undefined, isIssued: false, runs: [], ...known };
 }
@@ -16,7 +16,7 @@ const shown = (node: string): NonNullable<SyncPolicyStatus["targets"]>[number] =
   state: "Synced",
 });
 
-test("a restart changes neither the nodes that are shown nor those that found no room", () => {
+test("a restart changes neither the nodes that are listed nor the omitted ones", () => {
   const before = storedTargets({ targets: [shown("a"), shown("b")], targetsOmitted: 1 });
   for (const known of [{}, { isIssued: true, sequence: 0 }]) {
     const targets = ["c", "b", "a"].map((node) => targetOf(silent(node, known), before(node))).sort(byProblem);
@@ -24,13 +24,13 @@ test("a restart changes neither the nodes that are shown nor those that found no
   }
 });
 
-test("what a pod says counts more than what was assumed", () => {
+test("a pod's report takes precedence over the assumed state", () => {
   const before = storedTargets({ targets: [shown("a")], targetsOmitted: 1 });
   const run = { peer: "1".repeat(64), collection: "default", state: "Failed" } as const;
   expect(targetOf(silent("b", { runs: [run] }), before("b")).state).toBe("Failed");
 });
 
-test("a node that has just been matched has not taken the policy", () => {
+test("a node that has just been matched has not loaded the policy", () => {
   const before = storedTargets({ targets: [shown("a")], targetsOmitted: 0 });
   expect(targetOf(silent("b", { isIssued: true }), before("b"))).toEqual({ node: "b" });
   expect(targetOf(silent("b", { isIssued: true, sequence: 5 }), before("b"))).toEqual({
@@ -40,7 +40,7 @@ test("a node that has just been matched has not taken the policy", () => {
   });
 });
 
-test("the worst nodes are named with their reasons, and nothing is said when all have everything", () => {
+test("the worst nodes are named with their reasons, and the message is empty when all are synced", () => {
   const at = (node: string, state: "Failed" | "Incomplete" | "Synced", reason?: string) => ({
     ...shown(node),
     state,

@@ -39,8 +39,8 @@ export function targetOf(at: PolicyAtNode, stored: StoredTarget | undefined): Ta
 
 /** When an archive has all files, a run that only looks for new ones does not change its state. */
 function runOf(worst: SyncTarget | undefined, stored: StoredTarget | undefined): Pick<Target, "state" | "reason"> {
-  const isLook = worst?.state === "Syncing" && stored?.state === "Synced";
-  const { state, reason } = (worst === undefined || isLook ? stored : worst) ?? {};
+  const isRoutineCheck = worst?.state === "Syncing" && stored?.state === "Synced";
+  const { state, reason } = (worst === undefined || isRoutineCheck ? stored : worst) ?? {};
   return { ...(state === undefined ? {} : { state }), ...(reason === undefined ? {} : { reason }) };
 }
 
