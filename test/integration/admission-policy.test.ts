@@ -7,7 +7,7 @@ import { applyKinds, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.t
 import { sharedApiServer } from "../testkit/shared-api-server.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
-/** Policies are read from a cache of the API server; this much on a busy machine. */
+/** The API server reads policies from a cache, which may take this long on a busy machine. */
 const DEADLINE = { deadlineMs: 60_000 };
 const RUN = crypto.randomUUID().slice(0, 8);
 const RELEASE = `release-${RUN}`;
@@ -17,7 +17,7 @@ const OPERATOR = `system:serviceaccount:${RELEASE}:archive-operator`;
 const SECOND_OPERATOR = `system:serviceaccount:${RELEASE}:second`;
 const renderedPolicies = (...values: readonly string[]) => renderPolicies(RELEASE, values);
 const cleanUp = new AsyncDisposableStack();
-/** An administrator is a person to the policies, with every right that RBAC knows. */
+/** A cluster administrator: has every RBAC permission, but the policies treat it as any other user. */
 let person: ApiUser;
 let operator: ApiUser;
 let second: ApiUser;
@@ -28,7 +28,7 @@ async function must(answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
   return answer;
 }
 
-/** Applies as `kubectl apply --server-side` does; the object goes away at the end. */
+/** Applies as `kubectl apply --server-side` does; the object is deleted at the end. */
 async function applied(path: string, body: object): Promise<void> {
   const contentType = "application/apply-patch+yaml";
   await must(person.ask({ method: "PATCH", path: `${path}?fieldManager=test&force=true`, contentType, body }));
@@ -37,7 +37,7 @@ async function applied(path: string, body: object): Promise<void> {
   });
 }
 
-/** Everything of our group, so that a refusal is the policies' and never RBAC's. */
+/** Grants everything in our API group, so that a denial comes from the policies and never from RBAC. */
 async function grantOurKinds(names: readonly string[]): Promise<void> {
   const rbac = { apiVersion: "rbac.authorization.k8s.io/v1", metadata: { name: RELEASE } };
   const rules = [{ apiGroups: ["archivestream.io"], resources: ["*"], verbs: ["*"] }];
@@ -138,7 +138,7 @@ it("the policies are well typed for our kinds", async () => {
   }
 });
 
-it("renders nothing when switched off, and everywhere when the operator watches everything", async () => {
+it("renders nothing when disabled, and binds cluster-wide when the operator watches all namespaces", async () => {
   expect(await renderedPolicies("admissionPolicies.enabled=false")).toEqual([]);
   const bindings = (await renderedPolicies()).filter(({ kind }) => kind === "ValidatingAdmissionPolicyBinding");
   expect(bindings).toHaveLength(4);
@@ -147,10 +147,10 @@ it("renders nothing when switched off, and everywhere when the operator watches 
 
 it.each([
   { why: "grows", from: { size: "1Gi" }, to: { size: "1500Mi" } },
-  { why: "is written otherwise", from: { size: "1Gi" }, to: { size: "1024Mi" } },
+  { why: "is written in another unit", from: { size: "1Gi" }, to: { size: "1024Mi" } },
   { why: "is set at the default", from: undefined, to: { size: "10Gi" } },
   { why: "grows above the default", from: undefined, to: { size: "20Gi" } },
-  { why: "stays, beside another change", from: { size: "1Gi" }, to: { size: "1Gi", retention: "Delete" } },
+  { why: "is unchanged while another field changes", from: { size: "1Gi" }, to: { size: "1Gi", retention: "Delete" } },
   { why: "grows from a plain number", from: { size: 1_000_000_000 }, to: { size: "1Gi" } },
 ])("storage.size $why", async ({ from, to }) => {
   const name = `grows-${crypto.randomUUID().slice(0, 8)}`;
@@ -174,7 +174,7 @@ it.each([
   ]);
 });
 
-it("a growth that never happened can be taken back, as far as the volumes go", async () => {
+it("a growth that never happened can be reverted, down to the size of the volumes", async () => {
   await createNode("refused", { size: "5Gi" });
   const path = pathOf("ArchiveNode", WATCHED, "refused");
   await must(patch(operator, `${path}/status`, { status: { storage: { requested: "5Gi", capacity: "2Gi" } } }));
@@ -182,7 +182,7 @@ it("a growth that never happened can be taken back, as far as the volumes go", a
   expect((await patch(person, path, { spec: { storage: { size: "2Gi" } } })).status).toBe(200);
 });
 
-it("a size that was never made into a volume may shrink", async () => {
+it("a size may shrink if no volume was provisioned", async () => {
   await createNode("never-made", { size: "5Gi" });
   const path = pathOf("ArchiveNode", WATCHED, "never-made");
   await must(patch(operator, `${path}/status`, { status: { storage: { requested: "5Gi" } } }));
@@ -205,7 +205,7 @@ it.each([
   { why: "its label", change: { metadata: { labels: { "archivestream.io/origin": "authored" } } } },
   { why: "its label's absence", change: { metadata: { labels: { "archivestream.io/origin": null } } } },
   { why: "a field beside admission", change: { spec: { admission: "Approved", weight: 2 } } },
-])("a person cannot change $why of a discovered peer, the operator can", async ({ change }) => {
+])("a user cannot change $why of a discovered peer, but the operator can", async ({ change }) => {
   const name = `gp-${crypto.randomUUID().slice(0, 8)}`;
   const path = pathOf("FederationPeer", WATCHED, name);
   await must(createPeer(operator, discovered(name)));
@@ -214,7 +214,7 @@ it.each([
   expect((await patch(operator, path, change)).status).toBe(200);
 });
 
-it("a person decides on a discovered peer, labels it and deletes it", async () => {
+it("a user decides on a discovered peer, labels it and deletes it", async () => {
   await must(createPeer(operator, discovered("gp-decided")));
   const path = pathOf("FederationPeer", WATCHED, "gp-decided");
   for (const admission of ["Approved", "Blocked", null]) {
@@ -230,7 +230,7 @@ const OURS = [
   { kind: "SyncPolicy", spec: { nodeSelector: {}, peerSelector: {}, interval: "1h" }, change: { interval: "2h" } },
 ] as const;
 
-it.each(OURS)("the operator neither makes a $kind nor changes its spec; annotation and status it may", async (one) => {
+it.each(OURS)("the operator cannot create a $kind or edit its spec, only annotations and status", async (one) => {
   const { kind, spec, change } = one;
   const owned = object(kind, "authored", spec);
   const refused = await operator.ask({ method: "POST", path: pathOf(kind, WATCHED), body: owned });

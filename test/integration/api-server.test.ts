@@ -1,4 +1,4 @@
-/** The API server that the other integration tests stand on does what they rely on. */
+/** The test API server behaves as the other integration tests assume. */
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ async function kubectl(kubeconfig: string, ...args: readonly string[]): Promise<
   return stdout.trim();
 }
 
-test("a user has the rights that RBAC gives, and no others", async () => {
+test("a user has the permissions that RBAC grants, and no others", async () => {
   const user = await server.userKubeconfig("reader", ["readers"]);
   await expect(kubectl(user, "get", "configmaps")).rejects.toThrow(/cannot list resource "configmaps"/);
   await kubectl(server.kubeconfigPath, "create", "clusterrole", "read", "--verb=list", "--resource=configmaps");
@@ -36,7 +36,7 @@ test("a user has the rights that RBAC gives, and no others", async () => {
   await kubectl(server.kubeconfigPath, "delete", "clusterrole,clusterrolebinding", "read");
 });
 
-test("blocking an owner's deletion needs the right to update its finalizers", async () => {
+test("blocking an owner's deletion needs permission to update its finalizers", async () => {
   const user = await server.userKubeconfig("writer", []);
   const admin = (...args: readonly string[]) => kubectl(server.kubeconfigPath, ...args);
   await admin("create", "configmap", "owner");
@@ -55,7 +55,7 @@ test("blocking an owner's deletion needs the right to update its finalizers", as
   await admin("delete", "role,rolebinding", "write");
 });
 
-test("every request is in the audit log when it was answered", async () => {
+test("every request is in the audit log once it has a response", async () => {
   await kubectl(server.kubeconfigPath, "create", "configmap", "audited");
   const requests = await new AuditLog(server.auditLogPath, "admin").requests();
   expect(requests.filter(({ verb, objectRef }) => verb === "create" && objectRef?.name === "audited")).toHaveLength(1);
@@ -72,7 +72,7 @@ test("stop leaves neither process nor file", async () => {
   expect(before.path).not.toBe(folder);
 });
 
-test("a program that does not start is reported at once, with what it said", async () => {
+test("a program that does not start is reported immediately, with its output", async () => {
   const start = startApiServer({ apiServerFlags: ["--no-such-flag"], signal: AbortSignal.timeout(150_000) });
   await expect(start).rejects.toThrow(/^kube-apiserver ended \(1\):[\s\S]*unknown flag: --no-such-flag/);
 });

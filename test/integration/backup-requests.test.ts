@@ -1,4 +1,4 @@
-/** Backups and restores that the spec requests, and volumes that grow by themselves, against a real API server. */
+/** Backups and restores that the spec requests, and volumes that grow automatically, against a real API server. */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminStatus, FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -78,7 +78,7 @@ test("a requested backup and restore reach the running pod once, and their resul
   reports(() => ({ restore }));
   await world.until("alpha", "BackupRestored", "True");
   await waitUntil("the requests to leave the document", async () => (await requests()) === undefined, WAIT);
-  // As a promoted primary, which knows nothing of them.
+  // Like a promoted primary, which knows nothing of them.
   reports(() => ({}));
   await operator.restart();
   await expectAtRest();

@@ -1,4 +1,4 @@
-/** The buckets that an ArchiveNode names, for backups and for files to take in, against a real API server. */
+/** The buckets that an ArchiveNode names, for backups and for ingest, against a real API server. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -28,7 +28,7 @@ function give(name: string, stringData: Readonly<Record<string, string>>): Promi
 
 const LOGIN = { bucket: "archive", "access-key-id": "archive", "secret-access-key": "secret" };
 
-test("the status says what keeps a node from being backed up, and when it was last; its pods reach the bucket", async () => {
+test("the status reports why backups fail and when the last one succeeded; the NetworkPolicy allows the buckets", async () => {
   const lastSuccess = "2026-12-20T02:30:00Z";
   operator.standIn.backup = { begun: "2026-12-21T02:30:00Z", result: "Failed", message: "no such bucket", lastSuccess };
   await world.create("alpha", {
@@ -45,7 +45,7 @@ test("the status says what keeps a node from being backed up, and when it was la
   await world.reason("alpha", "BackupHealthy", "Failed");
   expect((await world.condition("alpha", "BackupHealthy"))?.message).toContain("no such bucket");
   expect((await world.node("alpha"))?.status?.backup).toEqual({ lastResult: "Failed", lastSuccessTime: lastSuccess });
-  // A failed backup is no reason to call the archive unready.
+  // A failed backup does not make the archive unready.
   await world.ready("alpha");
   const ports = ["9000", "9001", "9002"];
   const letsOut = async () => {
@@ -58,7 +58,7 @@ test("the status says what keeps a node from being backed up, and when it was la
   expect(await world.quiet()).toBe(writes);
 });
 
-test("a node that is not backed up any more says nothing of backups", async () => {
+test("the backup status is removed when backups are disabled", async () => {
   await world.edit("ArchiveNode", "alpha", { spec: { backup: null } });
   const isSilent = async () => {
     const { status } = (await world.node("alpha")) ?? {};

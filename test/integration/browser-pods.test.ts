@@ -1,4 +1,4 @@
-/** The browser pod of an archive comes and goes with the crawls that need it, also where pods must be `restricted`. */
+/** The browser pod of an archive exists only while a crawl needs it, also where pods must be `restricted`. */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";
@@ -32,7 +32,7 @@ async function present() {
   return KINDS.filter((_, place) => found[place] !== undefined);
 }
 
-test("it is there while a crawl has `browser`", async () => {
+test("the browser pod exists while a crawl has `browser`", async () => {
   const crawlWith = (browser: boolean): ArchiveNodeSpec => ({
     crawl: [{ name: "app", seeds: ["https://app.example/"], browser }],
   });
@@ -44,7 +44,7 @@ test("it is there while a crawl has `browser`", async () => {
   expect((await world.until("alpha", "Ready", "True")).status).toBe("True");
 });
 
-test("an image that does not exist takes away one browser pod and no more, and its archive says so", async () => {
+test("a missing image breaks only one browser pod, and its archive reports it", async () => {
   const names = ["beta", "gamma", "delta"];
   const podOf = async (name: string) => (await world.get("Pod", `${name}-browser-0`))?.metadata.uid;
   const serves = async (name: string) => {

@@ -68,7 +68,7 @@ async function established(): Promise<void> {
       async () => {
         const { body } = await admin.ask({ method: "GET", path: `${CRDS}/${name}` });
         const { conditions } = (body["status"] ?? {}) as KindStatus;
-        // It is False first: whoever takes that for the end sees the object change once more.
+        // It is False at first, and the object changes once more when it becomes True.
         return conditions?.some(({ type, status }) => type === "Established" && status === "True");
       },
       { deadlineMs: 30_000 },
@@ -129,7 +129,7 @@ describe("helm", () => {
     expect((await stored(pathOf("ArchiveNode", NAMESPACE, "kept")))?.deletionTimestamp).toBeUndefined();
   });
 
-  it("takes the kinds that were left up again, and removes them only when told not to keep them", async () => {
+  it("adopts the CRDs that were kept, and removes them only with crds.keep=false", async () => {
     const before = await identities();
     await helm("install", "archive-operator", CHART, "--set", "crds.keep=false");
     expect(await identities()).toEqual(before);
@@ -145,7 +145,7 @@ describe("helm upgrade --reuse-values", () => {
   const RELEASED = fileURLToPath(new URL("../../charts/released", import.meta.url));
   const SET = ["--set", "crds.enabled=false,replicas=3,resources.limits.memory=null"];
 
-  /** Helm hands over the defaults of the installed chart and what was set, so a chart of values alone is enough. */
+  /** Helm passes on the defaults of the installed chart and what was set, so a chart of values alone is enough. */
   async function installReleased(values: string, namespace: string): Promise<void> {
     await using folder = await tempDir("released-chart");
     await mkdir(join(folder.path, "templates"));

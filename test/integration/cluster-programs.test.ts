@@ -19,7 +19,7 @@ const CLAIM = {
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } },
 };
 
-/** Finds the API server by its name, asks it what everybody may ask, and writes a file to a volume, not as root. */
+/** Resolves the API server by name, sends it an anonymous request, and writes a file to a volume, not as root. */
 const podOf = (version: string) => ({
   apiVersion: "v1",
   kind: "Pod",
@@ -45,7 +45,7 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"] === "1").each([
   ["released", "v1.34.3"],
   ["compiled", "v1.35.4"],
 ])(
-  "%s programs make a cluster with names and volumes",
+  "%s programs provide a cluster with DNS and volumes",
   async (programs, version) => {
     await using cache = await tempDir(`cluster-${programs}`);
     const env = { ARCHIVE_CACHE: cache.path, ARCHIVE_KUBERNETES: programs };

@@ -1,4 +1,4 @@
-/** What people change on a running archive: its children, its volumes, and whether anything is done about it at all. */
+/** Changes that users make to a running archive: its children, its volumes, and suspension. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
@@ -44,12 +44,12 @@ const withFirstRule = ({ spec }: NetworkPolicy, change: (ports: readonly object[
 };
 
 test.each<[what: string, kind: "NetworkPolicy" | "ServiceAccount", edit: (now: NetworkPolicy) => object]>([
-  ["a port let in", "NetworkPolicy", (now) => withFirstRule(now, (ports) => ({ ports: [...ports, { port: 22 }] }))],
-  ["clients kept out", "NetworkPolicy", (now) => withFirstRule(now, () => ({ from: [{ podSelector: {} }] }))],
-  ["every way out opened", "NetworkPolicy", () => ({ spec: { egress: [{}] } })],
+  ["an added port", "NetworkPolicy", (now) => withFirstRule(now, (ports) => ({ ports: [...ports, { port: 22 }] }))],
+  ["a restriction of clients", "NetworkPolicy", (now) => withFirstRule(now, () => ({ from: [{ podSelector: {} }] }))],
+  ["unrestricted egress", "NetworkPolicy", () => ({ spec: { egress: [{}] } })],
   ["a token for the pods", "ServiceAccount", () => ({ automountServiceAccountToken: true })],
-  ["a token for the pods, unsaid", "ServiceAccount", () => ({ automountServiceAccountToken: null })],
-])("%s by an edit of the %s is undone", async (_what, kind, edit) => {
+  ["a token for the pods by default", "ServiceAccount", () => ({ automountServiceAccountToken: null })],
+])("%s, from an edit of the %s, is reverted", async (_what, kind, edit) => {
   await world.ready("edited");
   const before = await world.get<NetworkPolicy>(kind, "edited");
   if (before === undefined) throw new Error(`no ${kind}`);
@@ -62,7 +62,7 @@ test.each<[what: string, kind: "NetworkPolicy" | "ServiceAccount", edit: (now: N
   await waitUntil("the edit to be undone", isUndone, WAIT);
 });
 
-test("a class that is named later is for volumes to come, says so, and stands in the way of nothing", async () => {
+test("a class that is set later applies to future volumes, is reported, and blocks nothing", async () => {
   await world.create("classless", { storage: { size: "1Gi" } });
   await world.until("classless", "Ready", "True");
   const pod = await uidOf("Pod", "classless-0");
@@ -74,14 +74,14 @@ test("a class that is named later is for volumes to come, says so, and stands in
   const accepted = await world.condition("classless", "Accepted");
   expect(accepted).toMatchObject({ status: "True", reason: "VolumesKept" });
   expect(accepted?.message).toMatch(
-    /spec\.storage\.className is growing, but volume data-classless-0 .*make a new ArchiveNode/,
+    /spec\.storage\.className is growing, but volume data-classless-0 .*create a new ArchiveNode/,
   );
   await world.edit("ArchiveNode", "classless", { spec: { version: "0.1.1" } });
   await isAnother("Pod", "classless-0", pod);
   await world.until("classless", "Ready", "True");
 });
 
-test("a claim that found no class comes back with the one that was named since", async () => {
+test("a claim without a class is recreated with the class that was set later", async () => {
   operator.standIn.held.add(`${NAMESPACE}/data-forgetful-0`);
   await world.create("forgetful", { storage: { size: "1Gi" } });
   await world.until("forgetful", "StorageReady", "False");
@@ -117,7 +117,7 @@ test("a claim without a volume grows when it has one", async () => {
   await world.until("early", "Ready", "True");
 });
 
-test("what the API server refuses is named and counted, and asked for again when the spec changes", async () => {
+test("a spec that the API server rejects is reported, counted, and retried when the spec changes", async () => {
   const terminalErrors = async () => {
     const metrics = await (await fetch(`http://127.0.0.1:${operator.healthPort()}/metrics`)).text();
     return Number(
@@ -135,7 +135,7 @@ test("what the API server refuses is named and counted, and asked for again when
   await world.until("greedy", "Ready", "True");
 });
 
-test("exclusions are taken as people write them; one that would exclude nothing is refused, and the node goes on", async () => {
+test("exclusions are accepted in common notations; one that matches nothing is rejected, and the node keeps running", async () => {
   const excluding = (...exclude: readonly string[]) => ({ collections: [{ name: "news", access: "Public", exclude }] });
   const edit = (spec: object) => world.edit("ArchiveNode", "excluding", { spec });
   await world.ready("excluding");
@@ -182,7 +182,7 @@ test("keys, documents and Secrets of a suspended node are left as they are, and 
   expect(await world.get("Secret", "resting-identity")).toBeUndefined();
 });
 
-test("a node that is made suspended gets nothing before it is woken", async () => {
+test("a node that is created suspended gets no children until it is resumed", async () => {
   await world.create("unborn", { suspend: true });
   await world.until("unborn", "Suspended", "True");
   await world.quiet();
@@ -194,7 +194,7 @@ test("a node that is made suspended gets nothing before it is woken", async () =
   expect((await world.node("unborn"))?.status?.trust?.sequence).toBe(1);
 });
 
-test("a scale that another program keeps changing is left to it after a few rounds, and it is named", async () => {
+test("the operator yields a replica count that another program keeps changing, and names that program", async () => {
   const name = "contested";
   await world.ready(name);
   const edit = { spec: { replicas: 0 } };
@@ -210,7 +210,7 @@ test("a scale that another program keeps changing is left to it after a few roun
   expect(await world.quiet()).toBe(before);
 });
 
-test("a NetworkPolicy that another program keeps opening is closed again all the same, and the program is named", async () => {
+test("a NetworkPolicy that another program keeps opening is still reverted, and the program is named", async () => {
   const name = "guarded";
   await world.ready(name);
   const open = { spec: { ingress: [{}] } };
@@ -220,7 +220,9 @@ test("a NetworkPolicy that another program keeps opening is closed again all the
   };
   await waitUntil("the operator to name who does it", isContested, WAIT);
   const message = (await world.condition(name, "Reconciling"))?.message;
-  expect(message).toMatch(/^somebody keeps changing spec\.ingress of NetworkPolicy guarded, which guards the archive/);
+  expect(message).toMatch(
+    /^somebody keeps changing spec\.ingress of NetworkPolicy guarded, which is a security setting/,
+  );
   await world.edit("NetworkPolicy", name, open);
   const isClosed = async () => {
     const policy = await world.get<KubeObject & { readonly spec: { readonly ingress: readonly object[] } }>(
@@ -232,11 +234,11 @@ test("a NetworkPolicy that another program keeps opening is closed again all the
   await waitUntil("the operator to close it", isClosed, WAIT);
 });
 
-test("where no load balancer gives an address, Ready says so, and a new version is rolled out all the same", async () => {
+test("Ready reports a missing load balancer address, and a new version is still rolled out", async () => {
   const name = "balanced";
   await world.create(name, { version: "0.1.0", endpoint: { service: { type: "LoadBalancer" } } });
   await world.reason(name, "Ready", "AddressPending");
-  expect((await world.condition(name, "Ready"))?.message).toContain("inside the cluster the archive answers");
+  expect((await world.condition(name, "Ready"))?.message).toContain("the archive is reachable inside the cluster");
   expect((await world.condition(name, "Available"))?.status).toBe("True");
   await world.edit("ArchiveNode", name, { spec: { version: "0.2.0" } });
   const isRolledOut = async () => (await world.node(name))?.status?.version?.current === "0.2.0";

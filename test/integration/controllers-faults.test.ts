@@ -1,4 +1,4 @@
-/** What goes wrong around the operator: rights taken, children vandalised, a namespace deleted. */
+/** Faults around the operator: revoked permissions, modified children, a deleted namespace. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -25,7 +25,7 @@ afterAll(async () => {
 
 const STOMPED = { labels: { "app.kubernetes.io/managed-by": "vandal" } };
 
-test("a stomped label comes back", async () => {
+test("an overwritten label is restored", async () => {
   await world.ready("alpha");
   const before = (await world.get("Service", "alpha"))?.metadata;
   await world.edit("Service", "alpha", { metadata: STOMPED });
@@ -34,14 +34,14 @@ test("a stomped label comes back", async () => {
   await waitUntil("the label to be repaired", isRepaired, DEADLINE);
 });
 
-test("an owner reference that was taken away comes back", async () => {
+test("a removed owner reference is restored", async () => {
   await world.ready("omega");
   await world.edit("Service", "omega", { metadata: { ownerReferences: null } });
   const isOwnedAgain = async () => (await world.get("Service", "omega"))?.metadata.ownerReferences?.length === 1;
   await waitUntil("the owner reference to come back", isOwnedAgain, DEADLINE);
 });
 
-test("an object that lost its owner and was changed by another counts as theirs, and is named", async () => {
+test("an object that lost its owner and its labels is treated as foreign, and is reported", async () => {
   await world.ready("theta");
   await world.edit("Service", "theta", { metadata: { ...STOMPED, ownerReferences: null } });
   const reported = await world.until("theta", "Stalled", "True");
@@ -59,7 +59,7 @@ test("an emptied Secret with certificates is filled again, with the same identit
   expect((await world.node("beta"))?.status?.nodeID).toBe(nodeID);
 });
 
-test("of edits that come faster than reconciles the last one counts", async () => {
+test("the last edit wins when edits are faster than reconciles", async () => {
   await world.ready("gamma");
   for (let seconds = 1; seconds <= 20; seconds++) {
     await world.edit("ArchiveNode", "gamma", { spec: { updateStrategy: { minReadySeconds: seconds } } });
@@ -72,7 +72,7 @@ test("of edits that come faster than reconciles the last one counts", async () =
   await waitUntil("the last edit to arrive and to be reported", settled, DEADLINE);
 });
 
-test("a right that was taken is named, and the work goes on when it is given back", async () => {
+test("a revoked permission is reported, and reconciliation resumes when it is granted again", async () => {
   const rules = await shippedRules();
   const reading = rules.map((rule) => ({
     ...rule,
@@ -84,7 +84,7 @@ test("a right that was taken is named, and the work goes on when it is given bac
   expect(stalled.reason).toBe("Forbidden");
   expect(stalled.message).toMatch(/cannot patch resource "services".*grant what it names/);
   await grantRights(world.admin, rules, world.signal, world.installation);
-  await world.nudge("delta"); // rights change without an event
+  await world.nudge("delta"); // permissions change without an event
   await world.ready("delta");
 });
 

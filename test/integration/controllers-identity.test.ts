@@ -1,4 +1,4 @@
-/** The identity of a node is made once: it outlives operator and ArchiveNode, and is never replaced; against a real API server. */
+/** A node's identity is generated once, outlives the operator and the ArchiveNode, and is never replaced. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -36,7 +36,7 @@ test("a changed identity is reported and never replaced", async () => {
   await world.ready("beta");
 });
 
-test("a new rotation moves the node to a key that the old one signed for, once, and its pods are told", async () => {
+test("a new rotation moves the node to a key that the old one signed for, once, and its pods get the signed move", async () => {
   const before = (await world.node("alpha"))?.status?.nodeID;
   await world.edit("ArchiveNode", "alpha", { spec: { identity: { rotation: "first" } } });
   const moved = async () => {
@@ -55,7 +55,7 @@ test("a new rotation moves the node to a key that the old one signed for, once, 
   await operator.restart();
   await world.quiet();
   expect(await secret("alpha-identity")).toEqual(settled);
-  // A backup holds the two keys alone; a node that is restored from it stays who it is.
+  // A backup holds the two keys alone; a node that is restored from it keeps its identity.
   await world.remove("Secret", "alpha-identity");
   await world.reason("alpha", "Stalled", "IdentityLost");
   const { "identity.key": key, "recovery.pub": recovery } = settled ?? {};
@@ -66,14 +66,14 @@ test("a new rotation moves the node to a key that the old one signed for, once, 
   expect((await world.node("alpha"))?.status?.nodeID).toBe(after);
 });
 
-test("a rotation that an immutable Secret cannot take is told with what to do, and carried out after that", async () => {
+test("a rotation that an immutable Secret blocks is reported with a remedy, and completes after the remedy", async () => {
   await world.ready("gamma");
   const key = await world.get<KubeObject & { data: object }>("Secret", "gamma-identity");
   const before = (await world.node("gamma"))?.status?.nodeID;
   await world.edit("Secret", "gamma-identity", { immutable: true });
   await world.edit("ArchiveNode", "gamma", { spec: { identity: { rotation: "first" } } });
   await world.reason("gamma", "Stalled", "RotationRefused");
-  expect((await world.condition("gamma", "Stalled"))?.message).toContain("make the Secret anew with the same data");
+  expect((await world.condition("gamma", "Stalled"))?.message).toContain("recreate the Secret with the same data");
   expect((await world.node("gamma"))?.status?.nodeID).toBe(before);
   // As the message says.
   await world.remove("Secret", "gamma-identity");
@@ -84,7 +84,7 @@ test("a rotation that an immutable Secret cannot take is told with what to do, a
   await world.ready("gamma");
 });
 
-test("an identity that its recovery key has moved is taken up, with keys that a thief does not have", async () => {
+test("an identity that was moved by its recovery key is adopted, with new service keys", async () => {
   type Secret = KubeObject & { data: Record<string, string> };
   const textIn = async (name: string, field: string) =>
     Buffer.from((await world.get<Secret>("Secret", name))?.data[field] ?? "", "base64").toString();
@@ -116,7 +116,7 @@ test("a lost identity is reported and never replaced", async () => {
   expect((await world.condition("beta", "Stalled"))?.message).toContain("restore the Secret");
 });
 
-test("with Retain, an ArchiveNode of the same name takes the identity up again", async () => {
+test("with Retain, an ArchiveNode of the same name reuses the identity", async () => {
   await world.ready("gamma");
   const nodeID = (await world.node("gamma"))?.status?.nodeID;
   const uid = (await world.node("gamma"))?.metadata.uid;
@@ -132,7 +132,7 @@ test("with Retain, an ArchiveNode of the same name takes the identity up again",
   expect((await world.node("gamma"))?.status?.nodeID).toBe(nodeID);
 });
 
-test("with Delete, the identity goes with the node", async () => {
+test("with Delete, the identity is deleted with the node", async () => {
   await world.create("delta", { storage: { retention: "Delete" } });
   await world.ready("delta");
   await world.remove("ArchiveNode", "delta");

@@ -1,5 +1,5 @@
 /**
- * Steady state costs nothing: an operator whose nodes are all in order writes nothing, neither while time passes nor
+ * Steady state costs nothing: an operator whose nodes are all up to date writes nothing, neither while time passes nor
  * after a restart, and then reads each kind at most twice. Its metrics say what it sees.
  */
 import { readdir, readFile } from "node:fs/promises";
@@ -21,11 +21,11 @@ const IDLE_NODES = FULL ? 50 : 10;
 const NODES = FULL ? 500 : 20;
 const RESYNC_MS = 2_000;
 const RESYNCS = 10;
-/** A ready pod is asked once a minute. */
+/** A ready pod is polled once a minute. */
 const IDLE_MS = 120_000;
 /** What the operator's clock skips at a time. */
 const STEP_MS = 10_000;
-/** Workers of a controller begin before the CA was read, and look at what they began with once more. */
+/** Workers start before the CA has been read, and reconcile their first keys a second time. */
 const WORKERS = 8;
 const WAIT = { deadlineMs: 170_000 };
 const CHART_FILES = new URL("../../charts/archive-operator/", import.meta.url);
@@ -63,7 +63,7 @@ const sample = async (name: string) =>
       ?.slice(name.length + 1),
   );
 
-/** Complete reads of a collection: lists, and watches that begin with all of it. Looking for a kind that is not there reads nothing. */
+/** Complete reads of a collection: lists, and watches that begin with all of it. Probing for a missing kind reads nothing. */
 function listsByResource(requests: readonly AuditedRequest[]): ReadonlyMap<string, number> {
   const lists = new Map<string, number>();
   for (const { verb, requestURI, objectRef, responseStatus } of requests) {
@@ -96,7 +96,7 @@ test(`no write for ${IDLE_NODES} ready nodes while ${RESYNCS} resyncs pass`, {
   expect((await world.writes()).slice(writes)).toEqual([]);
 });
 
-/** The full proof waits for two minutes. Otherwise they pass on the operator's clock alone. */
+/** The full run waits for two minutes. Otherwise they pass on the operator's clock alone. */
 async function pass(durationMs: number): Promise<void> {
   const startMs = performance.now();
   if (FULL) await waitUntil("the time to pass", () => performance.now() - startMs >= durationMs, WAIT);
@@ -106,7 +106,7 @@ async function pass(durationMs: number): Promise<void> {
   }
 }
 
-test(`no write for ${IDLE_NODES} ready nodes in ${IDLE_MS / 1_000} s, in which every pod is asked`, async () => {
+test(`no write for ${IDLE_NODES} ready nodes in ${IDLE_MS / 1_000} s, in which every pod is polled`, async () => {
   const writes = (await world.writes()).length;
   const before = new Map(operator.standIn.statusCalls);
   await pass(IDLE_MS);
@@ -119,7 +119,7 @@ test(`${NODES} nodes become ready`, { timeout: 2 * WAIT.deadlineMs }, async () =
   await readyNodes(NODES);
 });
 
-test("a restart among them, all in order: no write, at most two lists of a kind, each Secret read once", async () => {
+test("a restart with all nodes up to date: no write, at most two lists of a kind, each Secret read once", async () => {
   await world.quiet();
   const before = (await world.requests()).length;
   await operator.restart();
@@ -171,13 +171,13 @@ async function namedMetrics(): Promise<ReadonlyMap<string, readonly string[]>> {
 }
 
 test("every metric that the chart's files name exists in a running operator or node", async () => {
-  // One that looks for the lease, as the installed ones do; it acts on nobody's nodes.
+  // Uses leader election, like an installed operator, but manages no nodes.
   const config = { leaderElection: true, className: "nobody" };
   await using idle = await world.startOperator({ config });
   const answer = (path: string) => fetch(`http://127.0.0.1:${idle.healthPort()}${path}`);
   await waitUntil("it to be ready", async () => (await answer("/readyz")).ok, WAIT);
   await using folder = await tempDir();
-  // Buckets have metrics where there are any; whether they answer does not matter.
+  // Bucket metrics exist only if a bucket is configured; it need not be reachable.
   await using configured = await configuredNode({
     dataDir: folder.path,
     backup: { destination: folder.path },
@@ -187,7 +187,7 @@ test("every metric that the chart's files name exists in a running operator or n
   await using node = await startArchiveNode({ dataDir: folder.path, metrics: true, args });
   const ofNode = await (await fetch(`${node.metricsUrl}/metrics`)).text();
   const text = `${await metrics()}${await (await answer("/metrics")).text()}${ofNode}`;
-  // Some have no value before something happens, and are described all the same.
+  // Some have no value before something happens, and are still described.
   const shown = new Set(text.split("\n").map((line) => /^(?:# TYPE )?([a-z0-9_]+)[{ ]/.exec(line)?.[1]));
   const named = await namedMetrics();
   expect(named.size).toBeGreaterThanOrEqual(2);

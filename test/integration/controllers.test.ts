@@ -27,7 +27,7 @@ afterAll(async () => {
 
 const uidOf = async (kind: keyof typeof RESOURCES, name: string) => (await world.get(kind, name))?.metadata.uid;
 
-test("an ArchiveNode becomes all of its children and is ready", async () => {
+test("an ArchiveNode gets all of its children and becomes ready", async () => {
   await world.ready("alpha");
   const names = async (kind: keyof typeof RESOURCES) =>
     (
@@ -55,7 +55,7 @@ test("an ArchiveNode becomes all of its children and is ready", async () => {
   });
 });
 
-test("a restarted operator that finds everything in order writes nothing", async () => {
+test("a restarted operator that finds everything up to date writes nothing", async () => {
   const before = await world.quiet();
   await operator.restart();
   const asked = () => [...operator.standIn.calls.values()].reduce((sum, calls) => sum + calls, 0);
@@ -77,7 +77,7 @@ test.each([
   ["ServiceAccount", "alpha"],
   ["NetworkPolicy", "alpha"],
   ["StatefulSet", "alpha"],
-] as const)("a deleted %s %s comes back", async (kind, name) => {
+] as const)("a deleted %s %s is recreated", async (kind, name) => {
   const uid = await uidOf(kind, name);
   await world.remove(kind, name);
   await waitUntil(`another ${kind} ${name}`, async () => ![undefined, uid].includes(await uidOf(kind, name)), DEADLINE);
@@ -117,7 +117,7 @@ test("a token that a user chose is kept", async () => {
   ).toBe(token);
 });
 
-test("pods restart only when the pod that is rendered changed", async () => {
+test("pods restart only when the rendered pod template changes", async () => {
   const pod = () => uidOf("Pod", "alpha-0");
   const before = await pod();
   const sequence = (await world.node("alpha"))?.status?.trust?.sequence ?? 0;
@@ -136,7 +136,7 @@ test("pods restart only when the pod that is rendered changed", async () => {
   await world.ready("alpha");
 });
 
-test("a suspended node is left as it is and goes on reporting", async () => {
+test("a suspended node is not reconciled, but its status is still updated", async () => {
   await world.edit("ArchiveNode", "alpha", { spec: { suspend: true } });
   await world.reason("alpha", "Suspended", "SuspendedByUser");
   await world.remove("NetworkPolicy", "alpha");
@@ -146,7 +146,7 @@ test("a suspended node is left as it is and goes on reporting", async () => {
   await waitUntil("the NetworkPolicy", async () => (await world.get("NetworkPolicy", "alpha")) !== undefined, DEADLINE);
 });
 
-test("a child's name that is taken is reported, and the stranger is left alone", async () => {
+test("a foreign object with a child's name is reported and left unchanged", async () => {
   const stranger = {
     apiVersion: "v1",
     kind: "ConfigMap",
@@ -163,7 +163,7 @@ test("a child's name that is taken is reported, and the stranger is left alone",
   await world.ready("epsilon");
 });
 
-test("more pods come without a restart of the first, and each of them is asked for what it has", async () => {
+test("scaling up does not restart the first pod, and every pod is polled for its replication state", async () => {
   await world.create("zeta");
   await world.ready("zeta");
   const first = await uidOf("Pod", "zeta-0");
@@ -184,7 +184,7 @@ test("more pods come without a restart of the first, and each of them is asked f
   operator.standIn.behind = 0;
 });
 
-test("volumes grow around running pods", async () => {
+test("volumes grow without a restart of the pods", async () => {
   const storageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -209,7 +209,7 @@ test("volumes grow around running pods", async () => {
   expect((await world.node("eta"))?.metadata.annotations).toBeUndefined();
 });
 
-test("a volume whose class cannot grow, and one that should shrink, stall with what to do", async () => {
+test("a class that cannot expand and a smaller size both stall the node, with a remedy", async () => {
   await put(
     world.admin,
     {
@@ -230,7 +230,7 @@ test("a volume whose class cannot grow, and one that should shrink, stall with w
   await world.ready("theta");
 });
 
-test("a peer is trusted once the pods took the document that names it, and a policy is programmed", async () => {
+test("a peer is trusted once the pods have loaded the document that names it, and a policy is programmed", async () => {
   await world.ready("alpha");
   const matchLabels = { federates: "yes" };
   await world.edit("ArchiveNode", "alpha", { metadata: { labels: matchLabels } });
@@ -265,7 +265,7 @@ test("a peer is trusted once the pods took the document that names it, and a pol
   expect(await condition("Ready")).toMatchObject({ status: "True" });
 });
 
-test("optional children go when the spec does not want them any more", async () => {
+test("optional children are deleted when the spec no longer needs them", async () => {
   const serviceAccountName = "default";
   await world.edit("ArchiveNode", "alpha", {
     spec: { networkPolicy: { mode: "Disabled" }, podTemplate: { serviceAccountName } },
@@ -275,7 +275,7 @@ test("optional children go when the spec does not want them any more", async () 
   await world.ready("alpha");
 });
 
-test("a ServiceMonitor is made when that kind appears, and goes when it is not wanted", async () => {
+test("a ServiceMonitor is created when that kind appears, and deleted when it is disabled", async () => {
   await installKinds(world.admin, world.signal, SERVICE_MONITOR_KIND);
   operator.skip(KIND_LOOK_MS);
   await waitUntil(
@@ -287,7 +287,7 @@ test("a ServiceMonitor is made when that kind appears, and goes when it is not w
   await waitUntil("it to go", async () => (await world.get("ServiceMonitor", "alpha")) === undefined, DEADLINE);
 });
 
-test("nothing was refused, and every shipped right was used or says why it is there", async () => {
+test("no request was denied, and every permission of the chart was used or has a stated reason", async () => {
   const requests = await world.requests();
   const refused = requests.filter(
     (one) => one.responseStatus?.code === 403 && !one.requestURI.includes("persistentvolumeclaims/data-theta"),

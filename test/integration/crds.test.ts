@@ -1,4 +1,4 @@
-/** What a real API server makes of the three kinds beyond their CEL rules: names, columns, subresources, samples. */
+/** How a real API server handles the three kinds beyond their CEL rules: names, columns, subresources, samples. */
 import { readdirSync, readFileSync } from "node:fs";
 import { KINDS, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -25,7 +25,7 @@ afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
-/** The smallest object that each kind takes. */
+/** The smallest object that each kind accepts. */
 const SMALLEST: Readonly<Record<KindName, object>> = {
   ArchiveNode: {},
   FederationPeer: { nodeID: "ab".repeat(32) },
@@ -48,7 +48,7 @@ const READY = {
 };
 
 describe.each(kinds)("%s", (kind) => {
-  it("is established without objections", () => {
+  it("is established without errors", () => {
     const { conditions = [], acceptedNames } = statuses[kind];
     const { plural, singular, shortNames } = KINDS[kind];
     expect(conditions.map(({ type, status }) => `${type}=${status}`).toSorted()).toEqual([
@@ -67,7 +67,7 @@ describe.each(kinds)("%s", (kind) => {
     expect(body["resources"]).toContainEqual(expect.objectContaining({ name: `${plural}/status` }));
   });
 
-  it("takes status by the subresource only, and spec by the object only", async () => {
+  it("accepts status only through the subresource, and spec only through the object", async () => {
     const { body: made } = await create(kind, "status", { ...SMALLEST[kind], suspend: true });
     const path = pathOf(kind, NAMESPACE, "status");
     const status = { observedGeneration: 1, conditions: [READY] };
@@ -79,7 +79,7 @@ describe.each(kinds)("%s", (kind) => {
     expect(reported.body).toMatchObject({ metadata: { generation: 2 }, spec: { suspend: false }, status });
   });
 
-  it("stores nothing that the schema does not know, and says so to who asks", async () => {
+  it("prunes unknown fields with a warning, and rejects them in strict mode", async () => {
     const spec = { ...SMALLEST[kind], nonsense: 1 };
     const warned = await create(kind, "pruned", spec);
     expect(warned.status).toBe(201);
@@ -215,7 +215,7 @@ describe("scaling", () => {
   });
 });
 
-it.each(kinds)("a %s that no operator has seen does not pass for ready", async (kind) => {
+it.each(kinds)("a %s that no operator has seen does not appear ready", async (kind) => {
   await create(kind, "unseen", SMALLEST[kind]);
   const { body } = await get(pathOf(kind, NAMESPACE, "unseen"));
   // Flux, Argo CD and kubectl wait for the generation that a status names.

@@ -1,4 +1,4 @@
-/** What happens when an ArchiveNode is deleted: to its data, by the last spec, however late it was written, and before, to peers. */
+/** Deletion of an ArchiveNode: its data follows the last spec, however late that was written, and peers are notified. */
 
 import { FINALIZERS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -11,7 +11,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = freshName("departures");
 const WAIT = { deadlineMs: 90_000 };
-/** Deletions right behind the patch, of which a race would lose some. */
+/** Deletions immediately after the patch; with a race, some of them would lose data. */
 const TIMES = process.env["ARCHIVE_TEST_FULL"] === "1" ? 20 : 6;
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
@@ -37,7 +37,7 @@ async function made(name: string, wanted: "Retain" | "Delete") {
   return { claim: (await claim(name))?.metadata.uid, identity: (await identity(name))?.metadata.uid };
 }
 
-/** The StatefulSet and the pods have gone, and with them whatever goes with them. */
+/** Waits until the StatefulSet and the pods are deleted, with everything that they own. */
 async function cleared(name: string) {
   await isGone(`StatefulSet ${name}`, () => world.get("StatefulSet", name));
   await isGone(`pod ${name}-0`, () => world.get("Pod", `${name}-0`));
@@ -66,7 +66,7 @@ test("Delete that is set right before the deletion deletes volume and identity",
   await isGone("the identity", () => identity("late"));
 });
 
-test("a node that is made anew at once has a volume and an identity of its own, and its edits are not held back", async () => {
+test("a node that is recreated immediately gets a new volume and identity, and its edits are not throttled", async () => {
   const uids: (string | undefined)[] = [];
   for (let round = 0; round < 3; round += 1) {
     const one = await made("anew", "Delete");
@@ -82,7 +82,7 @@ test("a node that is made anew at once has a volume and an identity of its own, 
   expect((await claim("anew"))?.metadata.deletionTimestamp).toBeUndefined();
 });
 
-test("a node that announces its departure stays until its peers know, or its time is over", async () => {
+test("a node that announces its departure stays until its peers are notified or the timeout expires", async () => {
   const { standIn } = operator;
   const deletion = (announce: string) => ({ deletion: { announce } });
   const asked = () => standIn.calls.get(`POST ${ADMIN_PATHS.departure}`) ?? 0;
@@ -136,7 +136,7 @@ function restored({ metadata, ...object }: KubeObject): KubeObject {
   return { ...(content as unknown as KubeObject), metadata: own, ...(spec === undefined ? {} : { spec: kept }) };
 }
 
-test("what a backup tool restores is taken up at once, and leaves with its owner again", async () => {
+test("children that a backup tool restores are adopted immediately, and deleted with their owner", async () => {
   await made("saved", "Retain");
   const saved = await childrenOf("saved");
   await world.remove("ArchiveNode", "saved");

@@ -1,6 +1,6 @@
 /**
- * Discovered peers among others who write: people decide, GitOps tools delete what is theirs and no longer in Git, a rule
- * approves, and the chart's admission policies bind everybody.
+ * Discovered peers with several writers: users decide, GitOps tools prune what is no longer in Git, a rule
+ * approves, and the chart's admission policies apply to all of them.
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -21,7 +21,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("archives");
-/** The application of the GitOps tool is named like the archive in it, as people do. */
+/** The application of the GitOps tool is named like the archive in it, as is common. */
 const ARCHIVE = "alpha";
 const ids = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
 const [FOUND, DECIDED, LEFT_GIT, CERTIFIED] = ids as [string, string, string, string];
@@ -86,7 +86,7 @@ const patched = (nodeID: string, spec: object) =>
     body: { spec },
   });
 
-test("what a person patched stays through later writes of discovery, to whom everything else is left", async () => {
+test("a user's patch survives later writes of discovery, which owns all other fields", async () => {
   expect((await patched(DECIDED, { admission: "Approved" })).status).toBe(200);
   expect((await patched(DECIDED, { endpoints: [] })).status).toBe(403);
   // Another archive that knows the peer becomes its second owner, which discovery writes.
@@ -100,7 +100,7 @@ test("what a person patched stays through later writes of discovery, to whom eve
   expect(refused).toEqual([]);
 });
 
-/** Kinds that are not served here, and pods, which their StatefulSet makes anew. */
+/** Kinds that are not served here, and pods, which their StatefulSet recreates. */
 const LEFT_OUT: readonly KnownKind[] = [...OPTIONAL_KINDS, "Pod"];
 
 async function everything(): Promise<readonly KubeObject[]> {
@@ -121,7 +121,7 @@ test.each([
   { tool: "Argo CD by label", isTracked: carries("labels", "app.kubernetes.io/instance") },
   { tool: "Argo CD by annotation", isTracked: carries("annotations", "argocd.argoproj.io/tracking-id") },
   { tool: "Flux", isTracked: carries("labels", "kustomize.toolkit.fluxcd.io/name") },
-])("a prune of $tool deletes what left Git, and nothing that the operator made", async ({ isTracked }) => {
+])("a prune of $tool deletes what left Git, and nothing that the operator created", async ({ isTracked }) => {
   await applied("FederationPeer", "left-git", { nodeID: LEFT_GIT });
   const git = new Set([`ArchiveNode ${ARCHIVE}`]);
   const pruned = (await everything()).filter((object) => isTracked(object) && !git.has(nameOf(object)));
@@ -129,7 +129,7 @@ test.each([
   for (const { kind, metadata } of pruned) await world.remove(kind as KnownKind, metadata.name);
 });
 
-test("a peer that left Git comes back as a proposal, when it is still there", async () => {
+test("a peer that left Git comes back as a proposal, if pods still report it", async () => {
   await applied("FederationPeer", "friend", { nodeID: FOUND });
   await waitUntil("the discovered one to go", async () => (await peer(FOUND)) === undefined, DEADLINE);
   await world.remove("FederationPeer", "friend");
@@ -137,7 +137,7 @@ test("a peer that left Git comes back as a proposal, when it is still there", as
   expect(again.spec.admission).toBeUndefined();
 });
 
-test("a rule approves who shows a certificate, for its own archive only, and takes back nothing but that", async () => {
+test("a rule approves a peer with a certificate, for its own archive only, and revokes only its own approvals", async () => {
   const { ca } = await testAuthority("partners");
   const partners = { apiVersion: "v1", kind: "Secret", metadata: { namespace: NAMESPACE, name: "partners" } };
   const data = { "ca.crt": Buffer.from(ca).toString("base64") };
@@ -154,7 +154,7 @@ test("a rule approves who shows a certificate, for its own archive only, and tak
   expect(JSON.stringify(await objects.trust(ARCHIVE))).not.toContain(CERTIFIED);
   expect((await peer(FOUND))?.spec.admission).toBeUndefined();
 
-  // A person who decides otherwise has the last word, until they leave it to the rule again.
+  // A user's decision takes precedence until it is removed.
   expect((await patched(CERTIFIED, { admission: "Blocked" })).status).toBe(200);
   const mark = async () => (await peer(CERTIFIED))?.metadata.labels?.["archivestream.io/admitted-by"];
   await waitUntil("the rule's label to go", async () => (await mark()) === undefined, DEADLINE);

@@ -1,7 +1,7 @@
 /**
- * The operator's wall clock jumps forward and back while everybody else's goes on: leadership, keys, certificates.
+ * The operator's wall clock jumps forward and back while all other clocks run normally: leadership, keys, certificates.
  *
- * Only what people read and what certificates say goes by the wall clock; everything the operator decides goes by the
+ * Only displayed times and certificates use the wall clock; all decisions of the operator use the
  * monotonic one.
  */
 
@@ -16,7 +16,7 @@ const WAIT = { deadlineMs: 120_000 };
 const DAY_MS = 24 * 3_600_000;
 /** Keys live 90 days and are renewed at two thirds of that. */
 const AHEAD_MS = 70 * DAY_MS;
-/** Instead of 30 minutes, so that the operator looks at everything while the test does. */
+/** Instead of 30 minutes, so that a resync happens during the test. */
 const RESYNC_MS = 4_000;
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
@@ -44,7 +44,7 @@ const lease = async () =>
     )
   )?.spec;
 
-test("a clock that jumps ten weeks ahead renews each key once and costs no leadership; set right again, all is made valid again", async () => {
+test("a clock jump of ten weeks renews each key once and keeps leadership; after the correction all keys are valid again", async () => {
   const before = await certificate();
   const held = await lease();
   aheadMs = AHEAD_MS;
@@ -58,7 +58,7 @@ test("a clock that jumps ten weeks ahead renews each key once and costs no leade
   });
 
   aheadMs = 0;
-  // What was made in the future is not valid yet: pods and operator would refuse each other for ten weeks.
+  // Certificates issued in the future are not valid yet: pods and operator would refuse each other for ten weeks.
   const isNow = async () => Date.parse((await certificate())?.notAfter ?? "") < Date.now() + 91 * DAY_MS;
   await waitUntil("keys that are valid today", isNow, WAIT);
   await world.ready("alpha");

@@ -1,4 +1,4 @@
-/** Kinds that are not there yet, for a while, or not any more: ours, and the optional one. */
+/** Kinds that are installed late, briefly not served, or deleted: ours, and an optional one. */
 import { ArchiveNodeDefinition, customResourceDefinition } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -55,8 +55,8 @@ const isServed = async () => {
 };
 /**
  * The garbage collector looks for kinds every 30 s. One that is not served at that moment is no longer watched, and if
- * it is deleted before the next look, the children of its objects stay. A collector that has just started watches what
- * there is before it begins to work; it works when it collects a child whose owner never was.
+ * it is deleted before the next check, the children of its objects stay. A collector that has just started watches what
+ * there is before it begins to work; it works when it collects a child whose owner never existed.
  */
 async function newCollector(): Promise<void> {
   await world.server.kill("kube-controller-manager");
@@ -72,7 +72,7 @@ async function newCollector(): Promise<void> {
   const isCollected = async () => (await world.get("ConfigMap", orphan.name)) === undefined;
   await waitUntil("the garbage collector to work", isCollected, WAIT);
 }
-/** The spec's change arrives in the pod's template: the kind is watched, and work goes on. */
+/** The spec's change arrives in the pod's template: the kind is watched, and reconciliation works. */
 async function follows(name: string, minReadySeconds: number): Promise<void> {
   await world.edit("ArchiveNode", name, { spec: { updateStrategy: { minReadySeconds } } });
   const arrived = async () =>
@@ -93,7 +93,7 @@ const uids = (name: string) =>
     ).map(async ([kind, child]) => (await world.get(kind, child))?.metadata.uid),
   );
 
-test("an operator that starts before its kinds says which are missing, and begins when they come", async () => {
+test("an operator that starts before its kinds reports which are missing, and starts work when they are installed", async () => {
   await waitUntil(
     "it to say what is missing",
     async () => (await readyz()).text.includes("archivenodes: not listed yet (absent)"),
@@ -122,7 +122,7 @@ test("while our kind is not served for a moment, children are kept as they were;
   expect(await uids("alpha")).toEqual(before);
 });
 
-test("when our kind is deleted its objects go with all but volume and identity, and nobody makes them again; put back, the node is who it was", async () => {
+test("deleting our CRD removes all children except volume and identity; after a reinstall the node has its old identity", async () => {
   const nodeID = (await world.node("alpha"))?.status?.nodeID;
   const [, , , claim, identity] = await uids("alpha");
   await newCollector();
@@ -137,7 +137,7 @@ test("when our kind is deleted its objects go with all but volume and identity, 
   expect((await uids("alpha")).slice(3)).toEqual([claim, identity]);
 });
 
-test("a word that only a newer release knows is named, and the node goes on when it is changed", async () => {
+test("an enum value of a newer release is reported, and the node recovers when it is changed", async () => {
   const kind = JSON.stringify(customResourceDefinition(ArchiveNodeDefinition));
   const newer = kind.replace('"Federation","Private"', '"Federation","Private","Staff"');
   await put(world.admin, JSON.parse(newer) as KubeObject, world.signal);
@@ -149,7 +149,7 @@ test("a word that only a newer release knows is named, and the node goes on when
   await world.ready("ahead");
 });
 
-test("an optional kind that is deleted takes its children with it and nothing else; back again, they are made again", async () => {
+test("deleting an optional kind removes only its children, which are recreated when it is reinstalled", async () => {
   const hasMonitor = async () => (await world.get("ServiceMonitor", "alpha")) !== undefined;
   await waitUntil("the ServiceMonitor", hasMonitor, WAIT);
   await removeKind(MONITORS);

@@ -1,4 +1,4 @@
-/** The control plane goes away: API server hung or killed, etcd killed, the operator killed between two writes. */
+/** Control plane outages: API server hung or killed, etcd killed, the operator killed between two writes. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";
@@ -11,9 +11,9 @@ import { type SupervisedOperator, superviseOperator } from "../testkit/supervise
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
-/** The full proof waits for this time. Otherwise the operator's clock skips what the operator would wait for. */
+/** The full run waits for this time. Otherwise the operator's clock skips what the operator would wait for. */
 const OUTAGE_MS = FULL ? 60_000 : 0;
-/** What is skipped with each look; less than the operator takes between two renewals of its lease. */
+/** Time skipped on each poll; less than the interval between lease renewals. */
 const STEP_MS = 1_000;
 /** Below the renew deadline, with time left to renew on a busy machine. */
 const STALL_MS = 4_000;
@@ -46,13 +46,13 @@ const leader = () =>
       const { status } = await operator.get("/readyz");
       const leading = await leads();
       const isRunning = found?.spec?.holderIdentity?.startsWith(`operator-${operator.ends.length}_`);
-      if (!leading && !FULL) operator.skip(STEP_MS); // it waits until the lease of the one before is over
+      if (!leading && !FULL) operator.skip(STEP_MS); // it waits until its predecessor's lease expires
       return status === 200 && leading && isRunning ? found : undefined;
     },
     WAIT,
   );
 
-/** What is edited behind its back comes back, and what is new becomes ready. */
+/** Checks that drift is reverted and that a new node becomes ready. */
 async function works(name: string): Promise<void> {
   await world.edit("Service", "alpha", { metadata: { labels: { "app.kubernetes.io/managed-by": "vandal" } } });
   await world.ready(name);
@@ -75,7 +75,7 @@ test("an API server that hangs for less than the renew deadline costs neither le
   expect(await quiet()).toBe(writes);
 });
 
-test("an API server that is gone for long ends the leader; its successor finds all in order and writes nothing", {
+test("a long API server outage makes the leader exit; its successor finds everything up to date and writes nothing", {
   timeout: 3 * WAIT.deadlineMs,
 }, async () => {
   const writes = await quiet();
@@ -91,7 +91,7 @@ test("an API server that is gone for long ends the leader; its successor finds a
   };
   await waitUntil("the leader to give up", hasGivenUp, WAIT);
   expect(operator.ends).toEqual([1]);
-  // Losing takes the whole deadline: whoever gives up at the first failed renewal would restart for every hiccup.
+  // The leader uses the whole deadline; giving up at the first failed renewal would cause needless restarts.
   expect(performance.now() - sinceMs + skippedMs).toBeGreaterThan(5_000);
   const notReady = async () => (await operator.get("/readyz")).text;
   await waitUntil(
@@ -103,14 +103,14 @@ test("an API server that is gone for long ends the leader; its successor finds a
   await waitUntil("the outage to be over", () => passed(sinceMs, OUTAGE_MS), WAIT);
   await world.server.startAgain("kube-apiserver", world.signal);
   await leader();
-  expect(operator.ends).toEqual([1]); // whoever waits for an API server does not end
+  expect(operator.ends).toEqual([1]); // a process that waits for the API server does not exit
   expect(await quiet()).toBe(writes);
   await world.ready("alpha", "beta");
   expect([(await world.node("alpha"))?.status?.nodeID, (await world.node("beta"))?.status?.nodeID]).toEqual(identities);
   await works("gamma");
 });
 
-test("an etcd that was killed and comes back costs no object and no needless write", async () => {
+test("a restart of etcd loses no object and causes no needless write", async () => {
   const writes = await quiet();
   await world.server.kill("etcd");
   const before = await failures();
@@ -121,14 +121,14 @@ test("an etcd that was killed and comes back costs no object and no needless wri
   await works("delta");
 });
 
-/** Requests to the API server that the running process could not get through. */
+/** Requests to the API server that the running process failed to complete. */
 async function failures(): Promise<number> {
   const { text } = await operator.get("/metrics");
   const counts = text.matchAll(/^rest_client_requests_total\{code="(?:<error>|5\d\d)"[^}]*\} (\d+)/gm);
   return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
-test("an operator killed between two writes leaves nothing half-made: the next one makes each missing child once", async () => {
+test("an operator killed between two writes leaves nothing incomplete: the next one creates each missing child once", async () => {
   const names = Array.from({ length: FULL ? 30 : 4 }, (_, index) => `killed-${index}`);
   const before = (await quiet()) + 8;
   const ended = operator.ends.length;

@@ -1,4 +1,4 @@
-/** The API server says no, or things are broken under our hands: quota, rights to read, finalizers, garbage, volumes, 429. */
+/** Denied requests and broken objects: quotas, read permissions, finalizers, corrupt keys, volumes, 429. */
 
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -35,7 +35,7 @@ const VOLUMES: ResourceType = {
   namespaced: false,
 };
 
-/** Sets the quota, and waits until the API server counts with it, and goes by it. */
+/** Sets the quota, and waits until the API server enforces it. */
 async function allow(hard: Readonly<Record<string, string>>): Promise<void> {
   const { used } = await setQuota(world.admin, { namespace: NAMESPACE, name: "tight", hard }, world.signal);
   const roomFor = (name: string) => Number(used[name] ?? 0) < Number(hard[name] ?? Infinity);
@@ -49,7 +49,7 @@ async function allow(hard: Readonly<Record<string, string>>): Promise<void> {
 test.each([
   ["children", { "count/services": "1" }, "count/services=1"],
   ["keys", { "count/secrets": "1", "count/services": "100" }, "count/secrets=1"],
-])("a quota that refuses %s is named, and the node goes on when it is raised", async (name, hard, named) => {
+])("a quota that refuses %s is reported, and the node recovers when it is raised", async (name, hard, named) => {
   await allow(hard);
   await world.create(name);
   const stalled = await world.until(name, "Stalled", "True");
@@ -58,16 +58,16 @@ test.each([
   expect(stalled.message).toContain(named);
   expect(stalled.message).toMatch(/quota/i);
   await allow({ "count/services": "100", "count/secrets": "100" });
-  operator.skip(QUOTA_RETRY_MS); // a quota makes no event
+  operator.skip(QUOTA_RETRY_MS); // a quota change fires no event
   await world.ready(name);
 });
 
-test("a refused node is asked for a few times while it is new, and then left in peace while the quota stays", async () => {
+test("denied writes are retried a few times at first, then back off while the quota stays", async () => {
   await allow({ "count/services": "0", "count/secrets": "100" });
   try {
     await world.create("patient");
     await world.until("patient", "Stalled", "True");
-    await world.quiet(); // whoever asks again and again never falls silent
+    await world.quiet(); // would time out if the operator kept retrying
     const refused = (await world.writes()).filter(
       ({ responseStatus, objectRef }) =>
         responseStatus?.code === 403 && objectRef?.name?.startsWith("patient") === true,
@@ -80,7 +80,7 @@ test("a refused node is asked for a few times while it is new, and then left in 
   await world.remove("ArchiveNode", "patient");
 });
 
-test("a child that a stranger's finalizer holds is waited for without a write, and made anew when it is gone", async () => {
+test("a child that a foreign finalizer holds causes no writes, and is recreated when it is gone", async () => {
   await world.ready("held");
   await world.edit("Service", "held", { metadata: { finalizers: ["example.test/hold"] } });
   const { uid } = (await world.get("Service", "held"))?.metadata ?? {};
@@ -95,7 +95,7 @@ test("a child that a stranger's finalizer holds is waited for without a write, a
   await world.ready("held");
 });
 
-test("service keys that were replaced by garbage are made again, for the same identity", async () => {
+test("service keys that were replaced by garbage are regenerated, for the same identity", async () => {
   await world.ready("garbled");
   const nodeID = (await world.node("garbled"))?.status?.nodeID;
   const garbage = Buffer.from("not a key").toString("base64");
@@ -111,7 +111,7 @@ test("service keys that were replaced by garbage are made again, for the same id
   expect((await world.node("garbled"))?.status?.nodeID).toBe(nodeID);
 });
 
-test("a claim that is being deleted is named while the pod holds it; after the pod, node and identity go on with an empty volume", async () => {
+test("a terminating claim is reported while the pod uses it; the next pod has an empty volume and the same identity", async () => {
   await world.ready("emptied");
   const nodeID = (await world.node("emptied"))?.status?.nodeID;
   const claim = async () => (await world.get("PersistentVolumeClaim", "data-emptied-0"))?.metadata;
@@ -136,7 +136,7 @@ test("a claim whose volume is lost is reported as lost, with what to do", async 
   );
   const key = { namespace: "", name: claim?.spec.volumeName ?? "" };
   const uid = (await world.admin.get(VOLUMES, key, world.signal))?.metadata.uid ?? "";
-  operator.standIn.held.add(`${NAMESPACE}/data-bereft-0`); // or the stand-in would make it a new volume
+  operator.standIn.held.add(`${NAMESPACE}/data-bereft-0`); // or the stand-in would provision a new volume
   await world.admin.delete({ resource: VOLUMES, key }, { uid }, world.signal);
   const merge = { contentType: "application/merge-patch+json", fieldManager: "somebody" } as const;
   await world.admin.patch({ resource: VOLUMES, key }, { metadata: { finalizers: null } }, merge, world.signal);
@@ -145,7 +145,7 @@ test("a claim whose volume is lost is reported as lost, with what to do", async 
   expect(storage.message).toMatch(/data-bereft-0 lost its volume.*restore/);
 });
 
-test("a kind that may not be read any more keeps a restarted operator from acting, and says so; given back, it goes on", async () => {
+test("a restarted operator that may not read a kind does nothing and reports it, then resumes when permission is granted", async () => {
   const rules = await shippedRules();
   const blind = rules.map((rule) => ({
     ...rule,
@@ -165,13 +165,13 @@ test("a kind that may not be read any more keeps a restarted operator from actin
   await world.create("later");
   await grantRights(world.admin, rules, world.signal, world.installation);
   await waitUntil("it to be ready", async () => (await readyz()).status === 200, WAIT);
-  // A Service that could not be seen was not taken for missing.
+  // A Service that could not be seen was not treated as missing.
   const services = (await world.writes()).slice(before).filter(({ objectRef }) => objectRef?.resource === "services");
   expect(services.filter(({ objectRef }) => objectRef?.name?.startsWith("later") !== true)).toEqual([]);
   await world.ready("later");
 });
 
-test("no object of an ArchiveNode, nor itself, carries a finalizer of ours: nothing of ours blocks a deletion", async () => {
+test("neither an ArchiveNode nor its children have a finalizer by default, so nothing blocks a deletion", async () => {
   await world.ready("free");
   const children = await Promise.all(
     (["Service", "StatefulSet", "ServiceAccount", "NetworkPolicy", "ArchiveNode"] as const).map((kind) =>
@@ -185,7 +185,7 @@ test("no object of an ArchiveNode, nor itself, carries a finalizer of ours: noth
   expect(finalizers).toEqual(finalizers.map(() => "none"));
 });
 
-test("a storm of 429 delays: nobody asks again before the second is over, and each child is made once", async () => {
+test("a storm of 429 responses: Retry-After is respected, and each child is created once", async () => {
   const LEAST_STORM_MS = 3_000;
   await using proxy = await startApiServerProxy(world.server);
   const kubeconfigPath = await proxiedKubeconfig(world.server, proxy.url);
@@ -208,7 +208,7 @@ test("a storm of 429 delays: nobody asks again before the second is over, and ea
   await waitUntil("the storm to be over", () => performance.now() - startMs >= LEAST_STORM_MS, WAIT);
   storming = false;
   const stormMs = performance.now() - startMs;
-  // Each request is sent again once a second; whoever ignores that sends it ten times at once.
+  // Each request is retried once a second; a client that ignored Retry-After would send it ten times at once.
   expect(refused.length).toBeGreaterThanOrEqual(names.length);
   const perRequest = [...new Set(refused)].map((one) => count(refused, one));
   expect(Math.max(...perRequest)).toBeLessThanOrEqual(2 + stormMs / 1_000);

@@ -1,4 +1,4 @@
-/** From a discovery that a pod reports to a FederationPeer that a person decides on, against a real API server. */
+/** From a discovery that a pod reports to a FederationPeer that a user decides on, against a real API server. */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
@@ -14,7 +14,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("archives");
 const [FOUND, DENIED, UNSEEN] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
-/** More than may be made at once. */
+/** More than the burst limit for creations. */
 const MANY = Array.from({ length: 30 }, (_, index) => `${index + 10}`.repeat(32));
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
@@ -46,7 +46,7 @@ function report(url: string, ...nodeIDs: readonly string[]): void {
   });
 }
 
-/** Waits until the pod was asked again, and the operator has done what follows. */
+/** Waits until the pod was polled again and the operator is idle. */
 async function looked(): Promise<number> {
   const asked = () => operator.standIn.calls.get(`GET ${ADMIN_PATHS.discoveries}`) ?? 0;
   const before = asked();
@@ -54,7 +54,7 @@ async function looked(): Promise<number> {
   return world.quiet();
 }
 
-test("a reported peer becomes a Pending object, a denied one does not, and another look writes nothing", async () => {
+test("a reported peer becomes a Pending object, a denied one does not, and another poll writes nothing", async () => {
   report("https://one.example", FOUND, DENIED);
   const found = await waitUntil("the object", () => peer(FOUND), DEADLINE);
   const uid = (await world.node("alpha"))?.metadata.uid;
@@ -72,13 +72,13 @@ test("a reported peer becomes a Pending object, a denied one does not, and anoth
   expect(await looked()).toBe(writes);
 });
 
-test("a new address is written while nobody has decided", async () => {
+test("a new address is written while the peer is Pending", async () => {
   report("https://two.example", FOUND);
   const isMoved = async () => (await peer(FOUND))?.spec.endpoints?.[0]?.url === "https://two.example";
   await waitUntil("the new address", isMoved, DEADLINE);
 });
 
-test("an approval survives the next write, reaches the trust document, and stays when pods report it no more", async () => {
+test("an approval survives the next write, reaches the trust document, and stays when pods no longer report the peer", async () => {
   await world.edit("FederationPeer", discoveredName(FOUND), { spec: { admission: "Approved" } });
   await world.edit("FederationPeer", discoveredName(FOUND), {
     metadata: { labels: { "archivestream.io/origin": null } },
@@ -114,14 +114,14 @@ test("an accepted authored object for the same archive removes the discovered on
   await waitUntil("the discovered one to go", async () => (await peer(FOUND)) === undefined, DEADLINE);
 });
 
-test("a node keeps exactly as many as it may, says that there are more, and stays ready", async () => {
+test("a node keeps exactly maxPeers discovered peers, reports that there are more, and stays ready", async () => {
   await discovery({ maxPeers: 2 });
   report("https://one.example", FOUND, ...MANY.slice(0, 4));
   await world.reason("alpha", "DiscoveryLimited", "DiscoveryBudgetExceeded");
   await looked();
   expect(await discovered()).toHaveLength(2);
   expect((await world.condition("alpha", "DiscoveryLimited"))?.message).toMatch(
-    /maxPeers \(2\).*raise it, or name .*deny/,
+    /maxPeers \(2\).*raise it, or list .*deny/,
   );
   expect((await world.condition("alpha", "Ready"))?.status).toBe("True");
   const isTold = async () => {
@@ -134,14 +134,14 @@ test("a node keeps exactly as many as it may, says that there are more, and stay
   expect(await looked()).toBe(writes);
 });
 
-test("a larger limit makes room at once", async () => {
+test("a higher limit takes effect immediately", async () => {
   await discovery({ maxPeers: 4 });
   await waitUntil("all four", async () => (await discovered()).length === 4, DEADLINE);
   const isOver = async () => (await world.condition("alpha", "DiscoveryLimited")) !== undefined;
   await waitUntil("the condition to go", async () => !(await isOver()), DEADLINE);
 });
 
-test("an empty report removes nothing, a denied peer goes at once, and its place is given to another", async () => {
+test("an empty report removes nothing, a denied peer is deleted immediately, and another takes its place", async () => {
   report("https://one.example");
   const writes = await looked();
   expect(await discovered()).toHaveLength(4);
@@ -154,7 +154,7 @@ test("an empty report removes nothing, a denied peer goes at once, and its place
   expect(await discovered()).toHaveLength(4);
 });
 
-test("many that come together are made one after the other", async () => {
+test("a burst of discovered peers is created at a limited rate", async () => {
   const before = await world.quiet();
   await discovery({ maxPeers: 100, deny: [DENIED] });
   report("https://one.example", ...MANY);

@@ -1,4 +1,4 @@
-/** What FederationPeers that people write come to, against a real API server: who counts, who is meant, what is awaited. */
+/** FederationPeers that users write, against a real API server: precedence, references and conditions. */
 import type { FederationPeer, FederationPeerConditionType } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, DOCUMENT_FILES } from "@archivestream/node/contract";
@@ -60,7 +60,7 @@ const federation = async () =>
     DOCUMENT_FILES.federation
   ] ?? "";
 
-test("of two objects for one archive the first counts, the other says so, and takes its place when it goes", async () => {
+test("of two objects for one archive the first wins; the other reports that, and takes over when the first is deleted", async () => {
   await write("first", { nodeID: SOMEBODY, endpoints: [{ name: "main", url: "https://one.example" }] });
   await write("second", { nodeID: SOMEBODY, endpoints: [{ name: "main", url: "https://two.example" }] });
   expect((await reason("second", "Shadowed", "DuplicateNodeID")).message).toMatch(/first .*delete one/);
@@ -74,7 +74,7 @@ test("of two objects for one archive the first counts, the other says so, and ta
   await waitUntil("the second one's address", async () => (await federation()).includes("two.example"), DEADLINE);
 });
 
-test("a suspended peer stays trusted and is not dialled, and says how to go on", async () => {
+test("a suspended peer stays trusted and is not dialled, and says how to resume", async () => {
   await world.edit("FederationPeer", "second", { spec: { suspend: true } });
   expect((await reason("second", "Ready", "Suspended")).message).toContain("set spec.suspend to false");
   await reason("second", "Suspended", "SuspendedByUser");
@@ -86,18 +86,18 @@ test("a suspended peer stays trusted and is not dialled, and says how to go on",
   await waitUntil("the document to follow", async () => !(await federation()).includes('"suspend"'), DEADLINE);
 });
 
-test("a peer known by its address only says who claims to be there, and trusts nobody", async () => {
+test("a peer that is known only by its address reports the claimed node id, and is not trusted", async () => {
   await write("unknown", { admission: "Pending", endpoints: [{ name: "main", url: "https://three.example" }] });
   await waitUntil("pods to be told", async () => (await federation()).includes("three.example"), DEADLINE);
   const address = `https://three.example${BASE_PATH}`;
   operator.standIn.reports.set(ADMIN_PATHS.peers, { peers: [], addresses: [{ address, claims: CLAIMED }] });
   const says = (text: string) => async () => (await condition("unknown", "Accepted"))?.message.includes(text) === true;
-  await waitUntil("the claim", says(`claims ${CLAIMED}; set spec.nodeID to trust it`), DEADLINE);
+  await waitUntil("the claim", says(`claims node id ${CLAIMED}; set spec.nodeID to trust it`), DEADLINE);
   expect(await condition("unknown", "Accepted")).toMatchObject({ status: "False", reason: "NodeIDRequired" });
   expect(await trusted()).not.toContain(CLAIMED);
 });
 
-test("a peer whose archive has a new identity says so, with a manifest that the API server takes", async () => {
+test("a peer whose archive has a new identity reports that, with a manifest that the API server accepts", async () => {
   const moved = { nodeID: SOMEBODY, successor: CLAIMED, state: "alive", trust: "verified" } as const;
   operator.standIn.reports.set(ADMIN_PATHS.peers, { peers: [moved], addresses: [] });
   expect((await reason("second", "Moved", "NewIdentity")).message).toContain(CLAIMED);
@@ -115,7 +115,7 @@ test("a peer whose archive has a new identity says so, with a manifest that the 
 });
 
 test(
-  "a peer that stands for an ArchiveNode follows its address and, when it is made anew, its key",
+  "a peer that references an ArchiveNode follows its address and, when that node is recreated, its key",
   async () => {
     await write("to-beta", { nodeRef: { name: "beta" } });
     const before = (await world.node("beta"))?.status?.nodeID ?? "";

@@ -1,4 +1,4 @@
-/** Which of several SyncPolicies counts, and how each says so, against a real API server. */
+/** Precedence among SyncPolicies, and how each reports it, against a real API server. */
 import type { SyncPolicy, SyncPolicyConditionType } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, type AdminPolicies, type FederationDocument } from "@archivestream/node/contract";
@@ -30,7 +30,7 @@ afterAll(async () => {
 
 const everywhere = { nodeSelector: {}, peerSelector: {}, interval: "10m" } as const;
 
-/** Names of the policies that the node was given, the first one counting most. */
+/** Names of the policies that the node was given, highest precedence first. */
 const order = async () => (await objects.federation("alpha")).policies.map(({ name }) => name);
 
 const ordered = (...names: readonly string[]) =>
@@ -58,7 +58,7 @@ async function younger(than: string): Promise<void> {
   await waitUntil("the next second", () => Date.now() >= Date.parse(made) + 1_000, DEADLINE);
 }
 
-test("the older of two policies counts, and each names the other", async () => {
+test("the older of two policies wins, and each names the other", async () => {
   await objects.policy("old", everywhere);
   await younger("old");
   await objects.policy("new", everywhere);
@@ -69,14 +69,14 @@ test("the older of two policies counts, and each names the other", async () => {
   expect((await conflict("old"))?.status).toBe("False");
 });
 
-test("a higher priority counts more than age, and the conflict changes sides", async () => {
+test("a higher priority takes precedence over age, and reverses the conflict", async () => {
   await world.edit("SyncPolicy", "new", { spec: { priority: 5 } });
   await ordered("new", "old");
   await says("old", "LowerPrecedence", "SyncPolicy new wins");
   await says("new", "HigherPrecedence", "SyncPolicy old");
 });
 
-test("of policies that were made in the same second the name decides", async () => {
+test("of policies that were created in the same second, the name decides", async () => {
   const twins = ["twin-b", "twin-a"];
   const sameSecond = async () => {
     for (const name of twins)
@@ -91,7 +91,7 @@ test("of policies that were made in the same second the name decides", async () 
   await says("twin-b", "LowerPrecedence", "it wins over SyncPolicy new, old");
 });
 
-test("policies for other collections are no rivals, and a suspended one is none either", async () => {
+test("policies for different collections do not conflict, and neither does a suspended one", async () => {
   await world.edit("SyncPolicy", "twin-a", { spec: { collections: { include: ["maps"] } } });
   await world.edit("SyncPolicy", "twin-b", { spec: { collections: { include: ["films"] } } });
   await world.edit("SyncPolicy", "new", { spec: { suspend: true } });
@@ -99,7 +99,7 @@ test("policies for other collections are no rivals, and a suspended one is none 
   for (const name of ["twin-a", "twin-b", "new", "old"]) await says(name, undefined);
 });
 
-test("a policy that tells peers of new files is given to nodes apart, and is no rival of one that copies", async () => {
+test("an Announce policy is listed separately in the document, and does not conflict with a Pull policy", async () => {
   await objects.policy("told", { ...everywhere, direction: "Announce" });
   await objects.policy("twofold", { ...everywhere, direction: "Both", priority: -1 });
   const lists = async () => {
@@ -115,7 +115,7 @@ test("a policy that tells peers of new files is given to nodes apart, and is no 
   await waitUntil("peers to be told", ready, DEADLINE);
 });
 
-test("a policy that is only tried is given to nodes apart, and its status says what it would copy", async () => {
+test("a DryRun policy is listed separately in the document, and its status says what it would copy", async () => {
   await objects.policy("tried", { ...everywhere, mode: "DryRun", priority: 100 });
   const told = async () => (await world.get<SyncPolicy & KubeObject>("SyncPolicy", "tried"))?.status?.dryRun;
   expect(await waitUntil("the count", told, DEADLINE)).toEqual({ files: 12, bytes: 18_000_000 });
@@ -144,7 +144,7 @@ test("a collection that no archive has is named, until one has it", async () => 
   await world.remove("SyncPolicy", "misspelt");
 });
 
-test("how many copies a policy asks for reaches the nodes, and nothing of it is without effect", async () => {
+test("the replication settings of a policy reach the nodes, and all of them take effect", async () => {
   await objects.policy("counting", { ...everywhere, replication: { targetCopies: 4 }, priority: 50 });
   const given = await waitUntil(
     "the policy",
@@ -167,7 +167,7 @@ function reportCopying({ policies }: FederationDocument): AdminPolicies {
   };
 }
 
-test("a new archive is filled from a peer before all policies, until everything is there", async () => {
+test("a new archive is restored from a peer ahead of all policies, until it has all files", async () => {
   operator.standIn.reports.set(ADMIN_PATHS.policies, reportCopying);
   await world.create("heir", { restoreFrom: { peerRef: { name: "ancestor" } } });
   await world.reason("heir", "Restored", "PeerNotFound");

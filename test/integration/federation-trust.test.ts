@@ -1,9 +1,9 @@
 /**
- * Whom a node trusts, against a real API server: allow lists in Secrets and approved peers become the entries of its trust
- * document, in seconds; a list that is lost shuts out nobody; a pod that lags is named.
+ * Which peers a node trusts, against a real API server: allow lists in Secrets and approved peers become the entries of its trust
+ * document, in seconds; a lost list removes no peer; a lagging pod is reported.
  *
- * The operator looks at everything again only every half an hour here, and pods are handed documents by nobody else: what
- * arrives in seconds has come by the watch of the Secret and by the admin port.
+ * Here the operator resyncs only every 30 minutes, and the pods' volumes are not updated. So a document that
+ * arrives within seconds came through the watch of the Secret and the admin port.
  */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
@@ -56,7 +56,7 @@ async function enforced(...ids: readonly string[]): Promise<void> {
   await waitUntil(`${ids.length} ids to be enforced`, isEnforced, SOON);
 }
 
-/** Waits for a reason of TrustSynced, and gives back the message. */
+/** Waits for a reason of TrustSynced, and returns the message. */
 async function trustMessage(reason: string): Promise<string> {
   await world.reason("alpha", "TrustSynced", reason);
   return (await world.condition("alpha", "TrustSynced"))?.message ?? "";
@@ -68,7 +68,7 @@ test("lists that overlap become one entry for each id", async () => {
   expect(await trustMessage("Synced")).toMatch(/^all pods have sequence \d+$/);
 });
 
-test("a change in a Secret reaches the pods in seconds; an id goes when no list has it any more", async () => {
+test("a change in a Secret reaches the pods in seconds; an id is removed when no list has it any more", async () => {
   await objects.allowList("partners", A);
   await world.quiet();
   expect(await entries()).toEqual([A, B, C]);
@@ -86,7 +86,7 @@ test("an approved peer's object narrows what a list says of the same id; a block
   await waitUntil("the pins", async () => ((await pinned())?.pins.length ?? 0) > 0, SOON);
   const uid = (await world.get<FederationPeer & KubeObject>("FederationPeer", "partner"))?.metadata.uid;
   expect(await pinned()).toEqual({ nodeID: A, pins, peerUID: uid });
-  // A pin that is replaced counts for a day beside the new one.
+  // A pin that is replaced stays valid for a day alongside the new one.
   const next = [`sha256:${"2".repeat(64)}`];
   await world.edit("FederationPeer", "partner", { spec: { trust: { pins: next } } });
   const both = async () => (await objects.trust("alpha")).entries.filter(({ nodeID }) => nodeID === A);
@@ -100,7 +100,7 @@ test("an approved peer's object narrows what a list says of the same id; a block
   await enforced(A, C, D);
 });
 
-test("a list that is damaged, of another type or gone is named, and shuts out nobody", async () => {
+test("a list that is damaged, of another type or gone is reported, and removes no peer", async () => {
   await objects.allowList("friends", `${C}\nnot a node id\n`);
   expect(await trustMessage("SecretInvalid")).toContain("friends: line 2 is not a node id");
   await world.remove("Secret", "friends");
@@ -111,7 +111,7 @@ test("a list that is damaged, of another type or gone is named, and shuts out no
   expect((await world.condition("alpha", "Ready"))?.reason).toBe("TrustNotSynced");
 });
 
-test("after a restart a lost list still shuts out nobody, and an id leaves with the list that is in order", async () => {
+test("after a restart a lost list still removes no peer, and an id is removed through the intact list", async () => {
   const writes = await world.quiet();
   await operator.restart();
   expect(await world.quiet()).toBe(writes);
@@ -125,7 +125,7 @@ test("after a restart a lost list still shuts out nobody, and an id leaves with 
   await world.until("alpha", "Ready", "True");
 });
 
-test("a pod that does not take the document is named until it does", async () => {
+test("a pod that does not load the document is reported until it does", async () => {
   operator.standIn.held.add(`${NAMESPACE}/alpha-0`);
   await objects.peer("newcomer", { nodeID: C, endpoints: [{ name: "main", url: "https://new.example.org" }] });
   const { sequence } = (await waitUntil(
@@ -172,7 +172,7 @@ test("authorities of a bundle reach the document at once, and so does each chang
   const first = (await testAuthority("first")).ca.trim();
   const second = (await testAuthority("second")).ca.trim();
   await world.edit("ArchiveNode", "alpha", { spec: { trust: { require: "KeyAndCA" } } });
-  expect(await trustMessage("NoAuthority")).toContain("name one in spec.trust.caBundleRefs");
+  expect(await trustMessage("NoAuthority")).toContain("add one to spec.trust.caBundleRefs");
   const caBundleRefs = [{ name: "roots", kind: "ConfigMap" }];
   await world.edit("ArchiveNode", "alpha", { spec: { trust: { caBundleRefs } } });
   expect(await trustMessage("SecretNotFound")).toContain("CA bundle ConfigMap roots is not there");
@@ -188,7 +188,7 @@ test("authorities of a bundle reach the document at once, and so does each chang
   await document(({ authorities }) => authorities?.join() === second, "the second alone");
 });
 
-test("a peer whose authority is not there is let in by nobody, and has an entry that older nodes do not see", async () => {
+test("a peer whose CA is missing is not admitted, and has an entry that older nodes ignore", async () => {
   const endpoints = [{ name: "main", url: "https://new.example.org" }];
   await objects.peer("newcomer", { nodeID: C, endpoints, trust: { caRef: { name: "theirs" }, minVersion: "1.0" } });
   const narrowed = await document(({ conditional }) => conditional !== undefined, "the entry with conditions");

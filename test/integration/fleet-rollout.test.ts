@@ -1,4 +1,4 @@
-/** What an upgrade of the operator does to archives whose specs nobody changed: they get their new pods one after the other. */
+/** After an operator upgrade, archives with unchanged specs are rolled out one at a time. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
@@ -34,7 +34,7 @@ test("one archive at a time gets the pods of a new release, the others serve as 
   const before = new Map(await Promise.all(NAMES.map(async (name) => [name, await podOf(name)] as const)));
   const isReplaced = async (name: string) => ![undefined, before.get(name)].includes(await podOf(name));
   for (const name of NAMES) operator.standIn.held.add(`${NAMESPACE}/${name}-0`);
-  // Pods that are about to end have to end, and new ones do not become ready.
+  // Terminating pods still terminate, and new ones do not become ready.
   await operator.restart({ nodeVersion: "0.2.0" });
   const [edited = "", patient = ""] = await waitUntil(
     "two archives to wait",
@@ -60,7 +60,7 @@ test("one archive at a time gets the pods of a new release, the others serve as 
   expect(await world.quiet()).toBe(writes);
 });
 
-test("a default image that does not exist takes away one archive and no more, also after a restart of the operator", async () => {
+test("a default image that does not exist breaks only one archive, also after a restart of the operator", async () => {
   await world.ready(...NAMES);
   await world.quiet();
   const before = new Map(await Promise.all(NAMES.map(async (name) => [name, await podOf(name)] as const)));

@@ -13,12 +13,12 @@ import { sharedApiServer } from "../testkit/shared-api-server.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 
 let folder: TempDir;
-/** Plays the cluster of a person. */
+/** Stands in for a developer's own cluster. */
 let server: ApiServer;
 
 beforeEach(async () => {
   folder = await tempDir("given-kubeconfig");
-  // The person's own: whoever reads it gets an address where nobody is.
+  // The developer's kubeconfig points to an address where nothing listens.
   const own = join(folder.path, "own");
   vi.stubEnv("KUBECONFIG", own);
   server = await sharedApiServer();
@@ -55,7 +55,7 @@ test("only tests that keep to namespaces of their own use the given cluster's AP
   expect(await readFile(ours.auditLogPath ?? "", "utf8")).toContain("/readyz");
 });
 
-test("a namespace that a test made in a given cluster goes with the test", async () => {
+test("a namespace that a test created in a given cluster is deleted after the test", async () => {
   vi.stubEnv("ARCHIVE_TEST_KUBECONFIG", server.kubeconfigPath);
   const { namespace } = await (async () => {
     await using world = await proxiedNamespace(server);

@@ -1,4 +1,4 @@
-/** A cluster without IPv4: the API server, Services, pods and what archives are given have addresses of IPv6 alone. */
+/** A cluster without IPv4: the API server, Services, pods and peers have only IPv6 addresses. */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
@@ -23,7 +23,7 @@ afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
-test("an archive becomes ready, and tells an address of IPv6 with brackets", async () => {
+test("an archive becomes ready, and advertises an IPv6 address in brackets", async () => {
   await world.create("alpha", { endpoint: { advertised: "https://[2001:2::7]:9443" } });
   await world.ready("alpha");
   expect((await world.get<Service>("Service", "alpha"))?.spec.clusterIP).toMatch(/^2001:2:0:1::/);
@@ -35,7 +35,7 @@ test("an archive becomes ready, and tells an address of IPv6 with brackets", asy
   expect(await world.quiet()).toBe(writes);
 });
 
-test("a peer at an address of IPv6 is given to the archive, and its port is open", async () => {
+test("a peer at an IPv6 address is passed to the archive, and its port is open", async () => {
   await objects.peer("six", { nodeID: PEER, endpoints: [{ name: "main", url: "https://[2001:2::9]:7443" }] });
   const peers = async () => (await objects.federation("alpha")).peers.flatMap(({ endpoints }) => endpoints);
   const isKnown = async () => (await peers()).some((endpoint) => JSON.stringify(endpoint).includes("[2001:2::9]:7443"));

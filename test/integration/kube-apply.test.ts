@@ -87,7 +87,7 @@ test("a change of the document and a drift of the object are each written once",
   expect((await world.configMap("child"))?.data).toEqual({ value: "two" });
 });
 
-test("fields of others are theirs: their change is no drift", async () => {
+test("a change to fields of other managers is not drift", async () => {
   await using world = await proxiedNamespace(server);
   const child = applying(world);
   await child.run(child.document("child", "one"));
@@ -113,7 +113,7 @@ test("drift is repaired though the cache never showed the version that we wrote"
   expect((await world.configMap("child"))?.data).toEqual({ value: "two" });
 });
 
-test("a child that was deleted before the cache ever showed it is made again", async () => {
+test("a child that was deleted before the cache ever showed it is recreated", async () => {
   await using world = await proxiedNamespace(server);
   const child = applying(world);
   const document = child.document("child", "one");
@@ -148,7 +148,7 @@ test("without force another manager's field is a typed conflict that names field
   expect((await world.configMap("child"))?.data).toEqual({ value: "theirs" });
 });
 
-test("what the server refuses is a typed error, and is not remembered as applied", async () => {
+test("a rejected apply is a typed error, and is not remembered as applied", async () => {
   await using world = await proxiedNamespace(server);
   const child = applying(world);
   const invalid = { ...child.document("child", "one"), data: { "not a key!": "x" } };
@@ -157,7 +157,7 @@ test("what the server refuses is a typed error, and is not remembered as applied
   expect(world.proxy.writes).toHaveLength(2);
 });
 
-test("in a cache of metadata alone, drift of the contents is seen by one read after a version not ours", async () => {
+test("with a metadata-only cache, drift is detected by one read after a foreign version", async () => {
   await using world = await proxiedNamespace(server);
   let shown: KubeObject | undefined;
   const apply = createApply({
@@ -187,7 +187,7 @@ test("in a cache of metadata alone, drift of the contents is seen by one read af
   expect([world.proxy.writes.length, reads()]).toEqual([2, 1]);
 });
 
-test("a delete hits the incarnation and the version that was meant, or nothing", async () => {
+test("a delete applies only to the given UID and resource version", async () => {
   await using world = await proxiedNamespace(server);
   const child = applying(world);
   const { object } = await child.run(child.document("child", "one"));

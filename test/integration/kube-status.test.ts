@@ -1,4 +1,4 @@
-/** A status is written when it says something new, and no sooner than it must; counted at the proxy before a real API server. */
+/** A status is written only when it changes, and is rate-limited; counted at the proxy before a real API server. */
 
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
@@ -92,7 +92,7 @@ test("a status that differs in times alone is not written, by a lagging, a fresh
   expect(world.proxy.writes.map(({ path }) => path.split("/").at(-1))).toEqual(["status"]);
 });
 
-test("changes within a second are gathered; a change of Ready is not held back", async () => {
+test("changes within a second are coalesced; a change of Ready is written immediately", async () => {
   await using world = await proxiedNamespace(server);
   const { clock, write, live, status } = await statusWorld(world);
   await write(await live(), status("False", "Starting", 1), world.signal);
@@ -109,7 +109,7 @@ test("changes within a second are gathered; a change of Ready is not held back",
   expect((await live()).status?.conditions?.[0]).toMatchObject({ status: "True", reason: "Busy" });
 });
 
-test("a status that somebody else changed is written again; one of an earlier incarnation is refused", async () => {
+test("a status that another writer changed is written again; one of an earlier incarnation is refused", async () => {
   await using world = await proxiedNamespace(server);
   const { clock, write, live, status } = await statusWorld(world);
   const before = await live();

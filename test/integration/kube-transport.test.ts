@@ -69,7 +69,7 @@ async function tokenFor(account: string): Promise<string> {
 
 const accountName = (account: string) => `system:serviceaccount:default:${account}`;
 
-test("429 with Retry-After is waited out and sent again, once, by the transport", async () => {
+test("the transport waits for Retry-After on a 429 and retries once", async () => {
   await using world = await proxiedNamespace(server);
   const registry = createRegistry();
   const transport = createTransport({
@@ -94,7 +94,7 @@ test("429 with Retry-After is waited out and sent again, once, by the transport"
   await transport.close();
 });
 
-test("429 without Retry-After, and any other failure, is the caller's: nothing is sent twice", async () => {
+test("429 without Retry-After, and any other failure, is left to the caller: nothing is sent twice", async () => {
   await using world = await proxiedNamespace(server);
   const read = async () => world.client.get(CONFIG_MAPS, { namespace: world.namespace, name: "a" }, world.signal);
   for (const [status, code] of [
@@ -120,7 +120,7 @@ test("waiting for Retry-After ends with the caller's signal", async () => {
   });
 });
 
-test("no answer within the deadline is a timeout, and an abort is told apart from it", async () => {
+test("no response within the deadline is a timeout, which is distinct from an abort", async () => {
   await using world = await proxiedNamespace(server);
   world.proxy.addFault({ matches: () => true, fault: { kind: "delay", ms: 20_000 }, times: 2 });
   const request = { method: "GET", path: "/version", timeoutMs: 300 } as const;
@@ -143,7 +143,7 @@ test(`${MANY_REQUESTS} requests leave the number of sockets flat`, async () => {
   expect(world.proxy.acceptedSockets).toBeLessThanOrEqual(3 * 8);
 });
 
-test("a storm is bounded by the sockets, and all of it is answered", async () => {
+test("a burst of requests uses a bounded number of sockets, and all of them complete", async () => {
   await using world = await proxiedNamespace(server);
   const key = { namespace: world.namespace, name: "absent" };
   await Promise.all(Array.from({ length: 500 }, () => world.client.get(CONFIG_MAPS, key, world.signal)));
@@ -154,7 +154,7 @@ test("neither requests nor renewals of the Lease wait for watches, however many 
   await using connection = connect(kubeconfigCredentials(server.kubeconfigPath));
   const end = new AbortController();
   const signal = AbortSignal.any([end.signal, AbortSignal.timeout(60_000)]);
-  // Each is answered when the server has begun it, and goes on after that.
+  // Each resolves when the server has started the watch, which then stays open.
   const watches = Array.from({ length: 200 }, () =>
     connection.client.watch(CONFIG_MAPS, { namespace: "default" }, signal),
   );
@@ -229,7 +229,7 @@ test("many requests refused together share one load", async () => {
   expect(loads).toBe(2);
 });
 
-test("missing credentials are a typed error that names the place", async () => {
+test("missing credentials are a typed error that names the path", async () => {
   await using folder = await tempDir("service-account");
   await using connection = connect(inClusterCredentials(server.url, folder.path));
   await expect(connection.whoAmI()).rejects.toMatchObject({
@@ -249,7 +249,7 @@ async function kubeconfigWith(path: string, user: object): Promise<void> {
   await writeFile(path, stringify({ ...config, users }));
 }
 
-test("an exec plug-in gives the token, and is asked again when the server refuses it", async () => {
+test("an exec plug-in gives the token, and is run again when the server refuses it", async () => {
   await using folder = await tempDir("exec-plugin");
   const [tokenFile, plugin, kubeconfig] = ["token", "plugin.sh", "kubeconfig"].map((name) =>
     join(folder.path, name),
@@ -297,7 +297,7 @@ printf '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential",
   expect(await readFile(runs, "utf8")).toBe("run\n");
 });
 
-test("a new client certificate is used once its file changed, and open requests end in peace", async () => {
+test("a new client certificate is used once its file changed, and open requests complete normally", async () => {
   await using folder = await tempDir("certificate");
   const clock = createFakeClock();
   const kubeconfig = join(folder.path, "kubeconfig");
@@ -311,7 +311,7 @@ test("a new client certificate is used once its file changed, and open requests 
   expect(await underWay).toBe("before-rotation");
 });
 
-test("a server that another authority vouches for is not talked to", async () => {
+test("a server with a certificate from another CA is rejected", async () => {
   await using connection = connect({
     load: async () => ({ server: server.url, tls: { ca: server.admin.cert }, authorization: "Bearer secret" }),
   });

@@ -32,14 +32,14 @@ async function archive(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-test("status lists all objects, and what each waits for", async () => {
+test("status lists all objects, and why they are not ready", async () => {
   const lines = (await archive("status")).split("\n");
   expect(lines).toContainEqual(expect.stringMatching(/^archivenode\/library +True$/));
   expect(lines).toContainEqual(expect.stringMatching(/^archivenode\/lost +False +\w+ /));
 });
 
-test("why names the pod behind an archive that is not ready, and the machine that it wants", async () => {
-  const cause = /archivenode\/lost\n.*→.*\n {2}pod\/lost-0\n {4}cannot be placed: .*node affinity\/selector/s;
+test("why names the pod behind an archive that is not ready, and why it cannot be scheduled", async () => {
+  const cause = /archivenode\/lost\n.*→.*\n {2}pod\/lost-0\n {4}cannot be scheduled: .*node affinity\/selector/s;
   const saysWhy = async () => cause.test(await archive("why", "lost"));
   await waitUntil("the cause to be known", saysWhy, WAIT);
   expect(await archive("why", "archivenode/library")).toBe("archivenode/library\n  is ready\n");
@@ -69,5 +69,5 @@ test("mistakes are explained in a line", async () => {
 test("promote says that an archive with a bucket has no promotion", async () => {
   const objectStore = { endpoint: "https://s3.example.org", bucket: "library" };
   await world.create("offloaded", { replicas: 2, storage: { objectStore } });
-  await expect(archive("promote", "offloaded")).rejects.toThrow("so it has no promotion");
+  await expect(archive("promote", "offloaded")).rejects.toThrow("so no pod can be promoted");
 });

@@ -1,4 +1,4 @@
-/** Pods that are not made or do not end: the cause is named, and its end is noticed. An ordinary restart is no Warning. */
+/** Pods that are not created or do not terminate: cause and recovery are reported. An ordinary restart is not a Warning. */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
@@ -15,7 +15,7 @@ const NAMESPACE = freshName("missing");
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
 let operator: RunningOperator;
-/** How much the operator's wall time is ahead of everybody else's. */
+/** How much the operator's wall time is ahead of all other clocks. */
 let aheadMs = 0;
 
 beforeAll(async () => {
@@ -49,7 +49,7 @@ const WEBHOOK: ResourceType = {
   namespaced: false,
 };
 
-/** Makes the object. @returns what deletes it again */
+/** Creates the object. @returns a function that deletes it */
 async function make(resource: ResourceType, content: Plain): Promise<() => Promise<unknown>> {
   const { group, version, kind, namespaced } = resource;
   const namespace = namespaced ? { namespace: NAMESPACE } : {};
@@ -64,7 +64,7 @@ async function make(resource: ResourceType, content: Plain): Promise<() => Promi
   return () => world.admin.delete({ resource, key: keyOf(made) }, { uid }, world.signal);
 }
 
-/** Makes the node, and waits until it names the cause. */
+/** Creates the node, and waits until it names the cause. */
 async function named(name: string, cause: RegExp, spec?: ArchiveNodeSpec): Promise<void> {
   if ((await world.node(name)) === undefined) await world.create(name, spec);
   const isNamed = async () => cause.test((await world.condition(name, "Available"))?.message ?? "");
@@ -84,21 +84,21 @@ async function warnings(name: string): Promise<readonly string[]> {
   return ours.filter(({ type }) => type === "Warning").map(({ note }) => note);
 }
 
-test("a PriorityClass that is missing is named, and the pod comes when it is there", async () => {
+test("a missing PriorityClass is reported, and the pod is created once it exists", async () => {
   await named("classy", /PriorityClass gold is missing; create it/, { podTemplate: { priorityClassName: "gold" } });
   const remove = await make(CLASS, { ...({ value: 1000 } as object), metadata: { name: "gold" } } as Plain);
   await world.ready("classy");
   await remove();
 });
 
-test("a quota without room is named, and the pod comes when there is room", async () => {
+test("an exhausted quota is reported, and the pod is created once the quota allows it", async () => {
   const quota = await setQuota(world.admin, { namespace: NAMESPACE, name: "few", hard: { pods: "0" } }, world.signal);
-  await named("crowded", /ResourceQuota few leaves no room for pods=1; raise that quota/);
+  await named("crowded", /ResourceQuota few is exceeded by the request for pods=1; raise that quota/);
   await quota.remove();
   await world.ready("crowded");
 });
 
-test("a limit that refuses the pod is named, and the pod comes with other resources", async () => {
+test("a LimitRange that refuses the pod is reported, and the pod is created with other resources", async () => {
   const limits = [{ type: "Container", max: { memory: "1Gi" } }];
   const remove = await make(LIMITS, { ...({ spec: { limits } } as object), metadata: { name: "small" } } as Plain);
   const memory = (amount: string) => ({ resources: { requests: { memory: amount }, limits: { memory: amount } } });
@@ -112,7 +112,7 @@ test("a limit that refuses the pod is named, and the pod comes with other resour
   await remove();
 });
 
-test("an admission webhook that does not answer is named", async () => {
+test("an admission webhook that does not respond is reported", async () => {
   const webhook = {
     name: "team.example.org",
     failurePolicy: "Fail",
@@ -123,12 +123,12 @@ test("an admission webhook that does not answer is named", async () => {
     rules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE"] }],
   };
   const remove = await make(WEBHOOK, { ...({ webhooks: [webhook] } as object), metadata: { name: "team" } } as Plain);
-  await named("judged", /admission webhook team\.example\.org does not answer/);
+  await named("judged", /admission webhook team\.example\.org does not respond/);
   await remove();
   await world.ready("judged");
 });
 
-test("a restart is no Warning, a pod that does not end is one, and so is a claim that does not go", async () => {
+test("a restart causes no Warning, but a pod or claim that is stuck terminating does", async () => {
   await world.ready("restarted");
   const uid = async () => (await world.get("Pod", "restarted-0"))?.metadata.uid;
   const before = await uid();
@@ -142,22 +142,22 @@ test("a restart is no Warning, a pod that does not end is one, and so is a claim
   await world.edit("Pod", "restarted-0", finalizers("example.org/hold"));
   await world.remove("Pod", "restarted-0");
   await operator.idle();
-  // It looks again when the pod is overdue.
+  // The operator reconciles again when the pod is overdue.
   aheadMs = 20_000;
   operator.skip(60_000);
-  await named("restarted", /pod restarted-0 should have ended by .* held by finalizer example\.org\/hold/);
+  await named("restarted", /pod restarted-0 should have terminated by .* held by finalizer example\.org\/hold/);
   await waitUntil("a Warning", async () => (await warnings("restarted")).some((note) => note.includes("hold")), WAIT);
   aheadMs = 0;
 
   await world.edit("PersistentVolumeClaim", "data-restarted-0", finalizers("example.org/keep"));
   await world.remove("PersistentVolumeClaim", "data-restarted-0");
   await world.edit("Pod", "restarted-0", finalizers());
-  await named("restarted", /no pod is made while claim data-restarted-0 is being deleted/);
+  await named("restarted", /no pod can be created while claim data-restarted-0 is being deleted/);
   await world.edit("PersistentVolumeClaim", "data-restarted-0", finalizers());
   await world.ready("restarted");
 });
 
-test("Events are asked for by the StatefulSet they are about, and never watched", async () => {
+test("Events are listed by the UID of their StatefulSet, and never watched", async () => {
   const aboutEvents = ({ objectRef, verb }: AuditedRequest) =>
     objectRef?.resource === "events" && ["get", "list", "watch"].includes(verb);
   const asked = (await world.requests()).filter(aboutEvents);

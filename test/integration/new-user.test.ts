@@ -1,4 +1,4 @@
-/** What somebody new gets wrong, on a real API server: every refusal and every condition names the next step. */
+/** Typical mistakes of a new user, on a real API server: every refusal and every condition names the next step. */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -28,12 +28,12 @@ afterAll(async () => {
 });
 
 it.each<[why: string, name: string, spec: ArchiveNodeSpec, answer: RegExp]>([
-  ["no address", "nowhere", { endpoint: { advertised: "https://" } }, /advertised takes https:\/\/, a host/],
+  ["no address", "nowhere", { endpoint: { advertised: "https://" } }, /advertised must consist of https:\/\/, a host/],
   [
     "no port",
     "beyond",
     { endpoint: { advertised: "https://archive.example:99999" } },
-    /advertised takes https:\/\/, a host/,
+    /advertised must consist of https:\/\/, a host/,
   ],
   ["a name that pods cannot carry", "n".repeat(41), {}, /metadata\.name must have at most 40 characters/],
 ])("%s is refused at once", async (_why, name, spec, answer) => {
@@ -42,19 +42,19 @@ it.each<[why: string, name: string, spec: ArchiveNodeSpec, answer: RegExp]>([
 });
 
 it.each<[why: string, name: string, spec: ArchiveNodeSpec, where: "free" | "full", message: RegExp]>([
-  ["a volume without room", "tiny", { storage: { size: "50Mi" } }, "free", /set spec\.storage\.size to 512Mi or more/],
-  ["a volume of a fraction", "crumb", { storage: { size: "1500m" } }, "free", /set spec\.storage\.size to 512Mi/],
   [
-    "a volume of less than nothing",
-    "minus",
-    { storage: { size: -5 } },
+    "a volume that is too small",
+    "tiny",
+    { storage: { size: "50Mi" } },
     "free",
-    /size is -5,.* set spec\.storage\.size/,
+    /set spec\.storage\.size to 512Mi or more/,
   ],
+  ["a volume of a fraction", "crumb", { storage: { size: "1500m" } }, "free", /set spec\.storage\.size to 512Mi/],
+  ["a negative volume size", "minus", { storage: { size: -5 } }, "free", /size is -5,.* set spec\.storage\.size/],
   ["a missing identity", "lone", { identity: { secretRef: { name: "mine" } } }, "free", /Secret mine, .* create it/],
   ["a suspended node", "asleep", { suspend: true }, "free", /spec\.suspend is true: set it to false/],
   ["a pod that does not start", "late", {}, "free", /0 of 1 pods ready; pod late-0: .*kubectl describe pod late-0/],
-  ["a full quota", "much", {}, "full", /ResourceQuota team leaves no room for .+; raise that quota/],
+  ["a full quota", "much", {}, "full", /ResourceQuota team is exceeded by .+; raise that quota/],
 ])("%s is not ready, and says what to do", async (_why, name, spec, where, message) => {
   const namespace = where === "full" ? full : world;
   await namespace.create(name, spec);
@@ -65,13 +65,13 @@ it.each<[why: string, name: string, spec: ArchiveNodeSpec, where: "free" | "full
   await waitUntil(`${name} to say ${message}`, isSaid, DEADLINE);
 });
 
-it("a size is taken in whatever form the API allows", async () => {
+it("a size is accepted in any form that the API allows", async () => {
   await world.create("odd", { storage: { size: "1.5Gi" } });
   await world.ready("odd");
   expect((await world.node("odd"))?.status?.storage).toMatchObject({ capacity: "1536Mi", resizing: false });
 });
 
-it("a volume without room is not made", async () => {
+it("a volume that is too small is not created", async () => {
   const { admin, namespace, signal } = world;
   const claims = await admin.list(RESOURCES.PersistentVolumeClaim, { namespace }, signal);
   expect(claims.items.map(({ metadata }) => metadata.name)).not.toContain("data-tiny-0");

@@ -1,4 +1,4 @@
-/** Certificates that people give to nodes, against a real API server. */
+/** User-provided certificates, against a real API server. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -47,7 +47,7 @@ const served = (pair: Data) =>
 const template = async () =>
   JSON.stringify((await world.get<KubeObject & { spec: { template: object } }>("StatefulSet", "alpha"))?.spec.template);
 
-test("a Secret that is not there is named; once it is, its certificate is served at once, as is the next", async () => {
+test("a missing Secret is reported; once it exists, its certificate and each renewal are served immediately", async () => {
   await world.reason("alpha", "CertificateValid", "SecretNotFound");
   expect((await world.condition("alpha", "CertificateValid"))?.message).toContain(
     "create it with type kubernetes.io/tls",

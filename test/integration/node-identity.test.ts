@@ -1,4 +1,4 @@
-/** Identities that people bring, lose, exchange and restore, against a real API server. */
+/** Identities that users provide, lose, replace and restore, against a real API server. */
 import { generateKeyPairSync } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -13,9 +13,9 @@ const AT_ONCE = { deadlineMs: 40_000 };
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
-/** The same namespace, without patience. */
+/** The same namespace, with a short deadline. */
 let atOnce: ArchiveNamespace;
-/** Another one, where nobody names a Secret. */
+/** Another one, in which no node references a Secret. */
 let plain: ArchiveNamespace;
 
 beforeAll(async () => {
@@ -31,7 +31,7 @@ afterAll(async () => {
 type Data = Readonly<Record<string, string>>;
 
 const secret = (name: string) => world.get<KubeObject & { readonly data?: Data }>("Secret", name);
-/** As `kubectl create secret generic` makes it: data, and no label of anybody. */
+/** As `kubectl create secret generic` creates it: data, and no labels. */
 const createSecret = (name: string, data: Data) =>
   world.admin.create<KubeObject & { readonly data: Data }>(
     RESOURCES.Secret,
@@ -89,7 +89,7 @@ test("a named Secret that is deleted is reported at once and never replaced", as
   expect((await world.node("named"))?.status?.nodeID).toBe(nodeID);
 });
 
-test("an identity restored by hand is noticed at once, and kept in sight by a label", async () => {
+test("an identity restored by hand is noticed at once, and labelled so that it is watched", async () => {
   await world.create("own");
   await world.ready("own");
   const nodeID = (await world.node("own"))?.status?.nodeID;
@@ -106,7 +106,7 @@ test("an identity restored by hand is noticed at once, and kept in sight by a la
   await atOnce.ready("own");
 });
 
-test("a node that is deleted with everything returns as itself from a saved identity", async () => {
+test("a node that is deleted with everything gets its node id back from a saved identity", async () => {
   await world.create("moved", { storage: { retention: "Delete" } });
   await world.ready("moved");
   const nodeID = (await world.node("moved"))?.status?.nodeID;
@@ -136,7 +136,7 @@ test("the recovery key can be taken out of the cluster and does not come back", 
   expect(await secret("offline-recovery")).toBeUndefined();
 });
 
-test("a recovery key whose private half was never in the cluster is taken", async () => {
+test("a recovery key whose private half was never in the cluster is accepted", async () => {
   const pem = generateKeyPairSync("ed25519").publicKey.export({ type: "spki", format: "pem" });
   const data = { "recovery.pub": Buffer.from(pem).toString("base64") };
   await createSecret("vault-recovery", data);
@@ -146,7 +146,7 @@ test("a recovery key whose private half was never in the cluster is taken", asyn
   expect((await secret("vault-recovery"))?.data).toEqual(data);
 });
 
-test("a recovery key that is none is reported until it is mended", async () => {
+test("an invalid recovery key is reported until it is fixed", async () => {
   await createSecret("odd-recovery", { "recovery.pub": Buffer.from("garbage").toString("base64") });
   await world.create("odd");
   await world.reason("odd", "Stalled", "SecretInvalid");
@@ -157,7 +157,7 @@ test("a recovery key that is none is reported until it is mended", async () => {
   await world.ready("odd");
 });
 
-test("a quota that leaves no room for keys is named, and the keys are made when there is room", async () => {
+test("a quota that blocks the key Secrets is reported, and they are created once it allows them", async () => {
   const { admin, signal } = world;
   const { namespace } = plain;
   const quota = await setQuota(admin, { namespace, name: "few", hard: { secrets: "0" } }, signal);
@@ -168,12 +168,12 @@ test("a quota that leaves no room for keys is named, and the keys are made when 
   expect(stalled.message).toMatch(/exceeded quota: few.*raise that quota/);
   await quota.remove();
   await untilAdmitted(admin, { kind: "Secret", namespace, admitted: true }, signal);
-  await plain.nudge("tight"); // a quota ends without an event
+  await plain.nudge("tight"); // removing a quota fires no event
   const isMade = async () => (await plain.get("Secret", "tight-admin-tls")) !== undefined;
   await waitUntil("the keys to be made", isMade, DEADLINE);
 });
 
-test("Secrets without our label are watched where somebody names one, and nowhere else", async () => {
+test("Secrets without our label are watched only in namespaces where a node references one", async () => {
   await plain.create("plain");
   const isMade = async () => (await plain.get("Secret", "plain-admin-tls")) !== undefined;
   await waitUntil("a node in another namespace", isMade, DEADLINE);
@@ -185,7 +185,7 @@ test("Secrets without our label are watched where somebody names one, and nowher
   expect(new Set(unlabelled.map(({ objectRef }) => objectRef?.namespace))).toEqual(new Set([world.namespace]));
 });
 
-test("a token that nobody can use is told within seconds, and so is its end", async () => {
+test("an unusable token is reported within seconds, and so is its correction", async () => {
   await world.create("guarded");
   await world.ready("guarded");
   await world.edit("Secret", "guarded-access", { stringData: { token: "too-short" } });

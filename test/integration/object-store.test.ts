@@ -7,7 +7,7 @@ import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
-/** Pods in which nothing seems to change are asked about once a minute. */
+/** Pods in which nothing seems to change are polled about once a minute. */
 const POD_LOOK_MS = 75_000;
 const PLACE = { endpoint: "https://s3.example.org:9000", bucket: "library", prefix: "north/" };
 const cleanUp = new AsyncDisposableStack();
@@ -24,7 +24,7 @@ afterAll(async () => {
 
 type ConfigMap = KubeObject & { readonly data: Readonly<Record<string, string>> };
 
-test("an archive gets a bucket while it runs: its pod is told, reaches it, and says whether it can be used", async () => {
+test("a bucket is added to a running archive: its pod is configured, may reach it, and reports its health", async () => {
   await world.create("alpha", {});
   await world.ready("alpha");
   expect(await world.condition("alpha", "ObjectStoreHealthy")).toBeUndefined();
@@ -34,7 +34,7 @@ test("an archive gets a bucket while it runs: its pod is told, reaches it, and s
   await world.edit("ArchiveNode", "alpha", { spec: { storage: { objectStore } } });
   await world.reason("alpha", "ObjectStoreHealthy", "Failed");
   expect((await world.condition("alpha", "ObjectStoreHealthy"))?.message).toContain(message);
-  // What is on the volume is there all the same.
+  // Files on the volume are still served.
   await world.ready("alpha");
   const config = await world.get<ConfigMap>("ConfigMap", "alpha-config");
   const credentials = "/etc/archive-node/object-store";
@@ -49,10 +49,10 @@ test("an archive gets a bucket while it runs: its pod is told, reaches it, and s
   expect(await world.quiet()).toBe(writes);
 });
 
-test("a bucket that may hold the only copies cannot be taken away", async () => {
+test("a bucket that may hold the only copies cannot be removed", async () => {
   for (const change of [null, { bucket: "another" }, { prefix: "south/" }]) {
     const edit = world.edit("ArchiveNode", "alpha", { spec: { storage: { objectStore: change } } });
-    await expect(edit).rejects.toThrow("files that are nowhere else");
+    await expect(edit).rejects.toThrow("the only copy of some files");
   }
   const endpoint = "https://s3.new.example.org:9001";
   await world.edit("ArchiveNode", "alpha", { spec: { storage: { objectStore: { endpoint } } } });

@@ -1,4 +1,4 @@
-/** The operator's CA in its Secret: rotated without a pod noticing, made again when damaged, named when it is refused. */
+/** The operator's CA in its Secret: rotated without a pod noticing, regenerated when damaged, reported when forbidden. */
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -54,14 +54,14 @@ async function damage({ past, namespace, signal }: ProxiedNamespace, data: Reado
   await past.patch(target(namespace), { data: Object.fromEntries(encoded) }, options, signal);
 }
 
-/** Whether who trusts this bundle believes that certificate. */
+/** Whether a client with this trust bundle accepts the certificate. */
 function isTrusted(certificate: string | undefined, bundle: string | undefined): boolean {
   const roots = bundle?.match(/-----BEGIN [^-]*-----[^-]*-----END [^-]*-----/g) ?? [];
   const shown = new X509Certificate(certificate ?? "");
   return roots.some((root) => shown.verify(new X509Certificate(root).publicKey));
 }
 
-test("after a rotation the operator shows what pods with the old bundle believe, and trusts old and new", async () => {
+test("after a rotation the operator presents a certificate that pods with the old bundle accept, and trusts old and new", async () => {
   await using world = await proxiedNamespace(archives.server);
   const { keeper, clock, seen, ensure } = startKeeper(world);
   await ensure();
@@ -87,7 +87,7 @@ test("after a rotation the operator shows what pods with the old bundle believe,
   expect(isTrusted(keeper.credentials?.certificate, keeper.authority?.bundle)).toBe(true);
 });
 
-test("a process that starts when the CA is due shows what pods with the old bundle believe", async () => {
+test("a process that starts when the CA is due presents a certificate that pods with the old bundle accept", async () => {
   await using world = await proxiedNamespace(archives.server);
   const { keeper: first, clock, ensure } = startKeeper(world);
   await ensure();
@@ -98,7 +98,7 @@ test("a process that starts when the CA is due shows what pods with the old bund
   expect(isTrusted(next.keeper.credentials?.certificate, first.authority?.bundle)).toBe(true);
 });
 
-test("a CA that may not be rotated is used on, and so is what it signs anew", async () => {
+test("a CA that may not be rotated stays in use, and still signs new client certificates", async () => {
   await using world = await proxiedNamespace(archives.server);
   const { keeper, clock, ensure } = startKeeper(world);
   await ensure();
@@ -117,10 +117,10 @@ const otherKey = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.e
 
 test.each([
   ["an emptied key", { "ca.key": "" }],
-  ["a key that is none", { "ca.key": "garbage" }],
+  ["an invalid key", { "ca.key": "garbage" }],
   ["another CA's key", { "ca.key": otherKey.toString() }],
   ["a bundle without the certificate", { "bundle.crt": "" }],
-])("%s makes a new CA once, and pods are still believed", async (_what, data) => {
+])("%s causes one new CA, and pods are still trusted", async (_what, data) => {
   await using world = await proxiedNamespace(archives.server);
   const { keeper, ensure } = startKeeper(world);
   await ensure();
@@ -138,7 +138,7 @@ test.each([
   expect(keeper.credentials).toEqual({ ...client, ca: made?.bundle });
 });
 
-test("an emptied certificate makes a new CA too", async () => {
+test("an emptied certificate also causes a new CA", async () => {
   await using world = await proxiedNamespace(archives.server);
   await startKeeper(world).ensure();
   await damage(world, { "ca.crt": "" });
@@ -147,7 +147,7 @@ test("an emptied certificate makes a new CA too", async () => {
   expect(isTrusted(keeper.credentials?.certificate, keeper.authority?.bundle)).toBe(true);
 });
 
-test("a refusal is tried again after a minute at the earliest and then more rarely, and is told of until it ends", async () => {
+test("a denied request is retried after a minute with back-off, and is reported until it succeeds", async () => {
   await using world = await proxiedNamespace(archives.server);
   const { keeper, clock, seen } = startKeeper(world);
   world.proxy.addFault({ matches: isForCa, fault: FORBIDDEN, times: 2 });
@@ -172,7 +172,7 @@ test("a refusal is tried again after a minute at the earliest and then more rare
   await running;
 });
 
-test("nodes say what the operator lacks to ask their pods", async () => {
+test("nodes report that the operator cannot read the CA that it needs to poll their pods", async () => {
   await using proxy = await startApiServerProxy(archives.server);
   const kubeconfigPath = await proxiedKubeconfig(archives.server, proxy.url);
   proxy.addFault({ matches: isForCa, fault: FORBIDDEN, times: 100 });
@@ -182,7 +182,7 @@ test("nodes say what the operator lacks to ask their pods", async () => {
   expect(stalled).toMatchObject({ reason: "Forbidden" });
   expect(stalled.message).toContain(`${archives.installation.namespace}/${AUTHORITY_SECRET}`);
   const looks = () => proxy.requests.filter(({ path }) => path.endsWith("/secrets/alpha-keys")).length;
-  /** What the node's status says after the next time that its keys are looked at. */
+  /** The node's resource version after the next check of its keys. */
   const nextLook = async () => {
     for (const before = looks(); looks() === before; await operator.idle()) operator.skip(10_000);
     return (await archives.get<KubeObject>("ArchiveNode", "alpha"))?.metadata.resourceVersion;

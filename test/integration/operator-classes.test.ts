@@ -35,7 +35,7 @@ test("nodes of both classes become ready, and no pod is dialled by the operator 
   await world.create("alpha");
   await world.create("beta", { className: CLASS });
   await world.ready("alpha", "beta");
-  // Whoever looks at the pods of these looks at those from before too.
+  // An operator that polls the pods of these nodes also polls the earlier ones.
   await world.create("alpha-later");
   await world.create("beta-later", { className: CLASS });
   await world.ready("alpha-later", "beta-later");
@@ -44,7 +44,7 @@ test("nodes of both classes become ready, and no pod is dialled by the operator 
   expect(special.standIn.dialled).toEqual(new Set([server("beta"), server("beta-later")]));
 });
 
-test("a second installation of one class stands by, is not ready and says why; the first one goes on", async () => {
+test("a second installation of one class stands by, is not ready and says why; the first one keeps working", async () => {
   const config = { className: "twice", leaderElection: true };
   await using first = await world.startOperator({ config });
   await world.create("gamma", { className: "twice" });

@@ -1,4 +1,4 @@
-/** What the operator's log and Events say: each change once, nothing while all is well, and what fails again and again. */
+/** The operator's log and Events: each change once, nothing in a steady state, and repeated failures. */
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
@@ -21,7 +21,7 @@ type Data = Readonly<Record<string, unknown>>;
 /** From `info` up. */
 const lines: { readonly level: string; readonly text: string; readonly data: Data }[] = [];
 const keep = (level: string) => (data: Data, text: string) => void lines.push({ level, text, data });
-/** Names of what the controller of ArchiveNodes looked at. */
+/** Names of the ArchiveNodes that were reconciled. */
 const looked: unknown[] = [];
 const debug = ({ controller, name }: Data, text: string) => {
   if (text === "reconciled" && controller === "archive-node") looked.push(name);
@@ -40,7 +40,7 @@ afterAll(async () => {
 
 const changes = () => lines.filter(({ text }) => text === "changed").map(({ data }) => data);
 
-test("each object that is made is one line with its uid; nothing is said while nothing changes", async () => {
+test("each created object is logged once with its uid; nothing is logged while nothing changes", async () => {
   await world.ready("alpha");
   const made = changes().filter(({ kind, name }) => kind === "StatefulSet" && name === "alpha");
   const uid = (await world.get<KubeObject>("StatefulSet", "alpha"))?.metadata.uid;
@@ -60,7 +60,7 @@ test("each object that is made is one line with its uid; nothing is said while n
   expect(lines.slice(said).filter(({ text }) => text === "changed")).toEqual([]);
 });
 
-test("what somebody changed is named by its field before it is put right", async () => {
+test("drift is logged with its field before it is reverted", async () => {
   await world.edit("Service", "alpha", { spec: { ports: [{ name: "http", port: 8080, targetPort: 9 }] } });
   const put = () => lines.find(({ text }) => text === "somebody changed a field of ours");
   const { data } = await waitUntil("the change to be named", put, WAIT);
@@ -74,7 +74,7 @@ interface StoredEvent extends KubeObject {
   readonly regarding: { readonly name?: string };
 }
 
-test("what fails five times in a row is warned of and told in one Event", async () => {
+test("five failures in a row cause a warning and one Event", async () => {
   const isService = ({ method, path }: LoggedRequest) => method === "PATCH" && path.endsWith("/services/beta");
   proxy.addFault({ matches: isService, fault: { kind: "answer", status: 500 }, times: 7 });
   await world.ready("beta");

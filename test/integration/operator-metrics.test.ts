@@ -1,4 +1,4 @@
-/** The operator's secure metrics port against a real API server, with the chart's rights for it and nothing else. */
+/** The operator's secure metrics port against a real API server, with only the permissions that the chart grants. */
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
@@ -8,7 +8,7 @@ import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = freshName("measured");
-/** The name that the bindings' ServiceAccount goes by; the certificate stands for its token. */
+/** The user name of the bindings' ServiceAccount; the certificate stands for its token. */
 const ACCOUNT = `system:serviceaccount:${NAMESPACE}:archive-operator`;
 const RBAC = "rbac.authorization.k8s.io";
 const cleanUp = new AsyncDisposableStack();
@@ -77,7 +77,7 @@ it("gives metrics to an account that may read them, and to no other, on leader a
   const stranger = await tokenOf("stranger");
   for (const operator of operators) {
     await waitUntil("the operator to listen", () => operator.securePort() !== undefined, { deadlineMs: 30_000 });
-    // Rights take a moment to reach the authorizer, and a verdict holds for a minute.
+    // Permissions take a moment to reach the authorizer, and a result is cached for a minute.
     const allowed = await waitUntil(
       "the reader to be let in",
       async () => {

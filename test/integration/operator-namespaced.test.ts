@@ -1,6 +1,6 @@
 /**
- * `rbac.scope: Namespaced` and a class: with the chart's Roles and nothing else, a whole life of a node in one namespace.
- * The chart's notes lead a person to it.
+ * `rbac.scope: Namespaced` and a class: with the chart's Roles and nothing else, the whole lifecycle of a node in one namespace.
+ * The chart's notes lead a user to it.
  */
 import { generateKeyPairSync } from "node:crypto";
 import type { KubeObject, ObjectKey, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
@@ -25,17 +25,17 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 /** Where the chart is installed. */
 const HOME = freshName("home");
-/** The name that the bindings' ServiceAccount goes by; the certificate stands for its token. */
+/** The user name of the bindings' ServiceAccount; the certificate stands for its token. */
 const ACCOUNT = `system:serviceaccount:${HOME}:archive-operator`;
 const WATCHED = freshName("watched");
 const CLASS = "blue";
 const VALUES = ["rbac.scope=Namespaced", `watchNamespaces={${WATCHED}}`, `className=${CLASS}`];
 const DEADLINE = { deadlineMs: 60_000 };
-/** Of the five that a CA lives: it is due. */
+/** A CA is valid for five years, so at this age it is due for rotation. */
 const FOUR_YEARS_MS = 4 * 365 * 24 * 3_600_000;
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
-/** Where the operator has no rights. */
+/** Where the operator has no permissions. */
 let other: ArchiveNamespace;
 let running: RunningOperator;
 let audit: AuditLog;
@@ -71,7 +71,7 @@ async function grantShippedRoles(): Promise<void> {
     await untilGranted(admin, { user: ACCOUNT, namespace: metadata.namespace, rules }, signal);
 }
 
-it("notices an identity Secret that a user brings later", async () => {
+it("notices an identity Secret that a user creates later", async () => {
   await world.create("brought", { className: CLASS, identity: { secretRef: { name: "mine" } } });
   await world.reason("brought", "CertificateValid", "SecretNotFound");
   const pem = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
@@ -82,7 +82,7 @@ it("notices an identity Secret that a user brings later", async () => {
   await world.within(40_000).ready("brought");
 });
 
-it("makes a node ready where it may, leaves the others alone, and is never refused", async () => {
+it("reconciles its own nodes, ignores the others, and is never denied", async () => {
   await other.create("foreign", { className: CLASS });
   await world.create("of-another-class");
   await world.create("own", { className: CLASS });
@@ -99,7 +99,7 @@ it("makes a node ready where it may, leaves the others alone, and is never refus
   expect(await world.node("of-another-class")).toHaveProperty("status", { observedGeneration: -1 });
 });
 
-it("the chart's notes, pasted into a shell, make an archive that becomes ready", async () => {
+it("the chart's notes, pasted into a shell, create an archive that becomes ready", async () => {
   const commands = firstArchive(await renderNotes(...VALUES));
   const shown = await output("bash", ["-euc", commands], { env: envFor(world.server.kubeconfigPath) });
   expect(shown).toContain("archivenode.archivestream.io/my-archive condition met");
@@ -136,7 +136,7 @@ it("replaces a CA that is due, keeps the former one in the bundle, and gives the
   await world.ready("own");
 });
 
-it("used every right in its own namespace", async () => {
+it("used every permission in its own namespace", async () => {
   const requests = await audit.requests();
   const own = requests.filter(({ objectRef }) => objectRef?.namespace === HOME);
   const rules = await ownNamespaceRules();

@@ -1,4 +1,4 @@
-/** Kinds of others that a cluster may get while the operator runs: certificates of cert-manager, and routes of the Gateway API. */
+/** Third-party kinds that may be installed while the operator runs: certificates of cert-manager, and routes of the Gateway API. */
 import { readFile } from "node:fs/promises";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -33,7 +33,7 @@ async function install(...kinds: readonly KubeObject[]): Promise<void> {
 
 type Secret = KubeObject & { readonly data?: Readonly<Record<string, string>> };
 
-test("cert-manager is asked where it is installed, and what it issues is served, until the node has a certificate of its own again", async () => {
+test("a certificate is requested from cert-manager once it is installed, and is served until spec.tls is removed", async () => {
   const certManager = { issuerRef: { name: "company", kind: "ClusterIssuer" } } as const;
   await world.create("issued", { tls: { certManager }, endpoint: { advertised: "https://archive.example.org" } });
   await world.reason("issued", "CertificateValid", "CertManagerNotFound");
@@ -65,14 +65,14 @@ test("cert-manager is asked where it is installed, and what it issues is served,
 
 type Route = KubeObject & { readonly spec: object };
 
-test("a node is routed to once the cluster has the kinds, as the Gateway API takes them, and not any more when it says so", async () => {
+test("routes are created once the Gateway API is installed, and deleted when spec.endpoint.gateway is removed", async () => {
   const gateway = { parentRefs: [{ name: "public" }, { name: "inner", sectionName: "web" }] };
   await world.create("routed", { endpoint: { gateway } });
   await world.reason("routed", "Accepted", "GatewayIncomplete");
   const manifests = (await gatewayKinds()).map(async (path) => parse(await readFile(path, "utf8")) as KubeObject);
   await install(...(await Promise.all(manifests)));
   const route = (kind: "HTTPRoute" | "TLSRoute") => world.get<Route>(kind, "routed");
-  // Without a host name, a route would take requests for other applications of the same Gateway.
+  // Without a host name, a route would match requests for other applications of the same Gateway.
   const lacksName = async () =>
     (await world.condition("routed", "Accepted"))?.message.includes("spec.endpoint.advertised");
   await waitUntil("the status to ask for a name", lacksName, DEADLINE);

@@ -52,7 +52,7 @@ async function expectServiceOn(ordinal: number): Promise<void> {
 
 test("the successor starts only when it has everything, also across a restart of the operator; no pod restarts", async () => {
   const pods = await Promise.all([0, 1, 2].map(uidOf));
-  await expect(promote("trio-7")).rejects.toThrow("trio-7 is no pod of this archive");
+  await expect(promote("trio-7")).rejects.toThrow("trio-7 is not a pod of this archive");
   operator.standIn.overrides.set("trio-0", ({ primary: given }) =>
     given?.state === "Released" ? { role: { term: 0, state: "Released", journalBytes: 500 } } : {},
   );
@@ -129,7 +129,7 @@ test("scaling down moves the role first, then removes the pod", async () => {
   await world.reason(NAME, "Promoted", "ScaleDown");
 });
 
-test("a replica takes over by itself when the primary cannot be scheduled, unless the mode is Manual", async () => {
+test("a replica takes over automatically when the primary cannot be scheduled, unless the mode is Manual", async () => {
   await world.edit("ArchiveNode", NAME, { spec: { failover: { mode: "Manual", delay: "1ms" } } });
   operator.standIn.unschedulable.add(key(0));
   await world.remove("Pod", "trio-0");

@@ -85,7 +85,7 @@ test("the primary is updated after the readers", async () => {
   await settled("alpha", 2);
 });
 
-test("readers come, get larger caches and go without a restart of any pod", async () => {
+test("readers are added, resized and removed without a restart of any pod", async () => {
   const className = world.namespace;
   const storageClass = {
     apiVersion: "storage.k8s.io/v1",
@@ -119,7 +119,7 @@ test("readers come, get larger caches and go without a restart of any pod", asyn
   expect(await uidOf("beta-0")).toBe(primary);
 });
 
-test("a slow bucket and a Redis that is away or empty are conditions", async () => {
+test("a slow bucket and an unavailable or emptied Redis are reported in conditions", async () => {
   const stringData = { url: "rediss+sentinel://a.example,b.example/main" };
   const secret = {
     apiVersion: "v1",

@@ -37,7 +37,7 @@ async function letsOut(port: number): Promise<void> {
   await waitUntil(`port ${port} in the NetworkPolicy`, has, DEADLINE);
 }
 
-test("a node runs with Redis alone; what its Secrets lack is said, and a change of them restarts no pod", async () => {
+test("problems with the Redis Secrets are reported, and a change to them restarts no pod", async () => {
   await world.create("alpha", { coordination: { redis: { urlRef: { name: "redis" }, caRef: { name: "redis-ca" } } } });
   await world.reason("alpha", "ConfigSynced", "SecretNotFound");
   expect((await world.condition("alpha", "Accepted"))?.reason).toBe("Accepted");
@@ -58,7 +58,7 @@ test("a node runs with Redis alone; what its Secrets lack is said, and a change 
   expect(await world.quiet()).toBe(writes);
 });
 
-test("Redis may go again, and its files go with it", async () => {
+test("removing Redis from the spec removes its mounts", async () => {
   await world.edit("ArchiveNode", "alpha", { spec: { coordination: null } });
   const hasRedis = async () => JSON.stringify(await world.get<StatefulSet>("StatefulSet", "alpha")).includes("redis");
   await waitUntil("pods without the Secrets", async () => !(await hasRedis()), DEADLINE);

@@ -65,7 +65,7 @@ test.each(SAMPLES)("%s: every object is accepted, and the archives become ready"
     const accepted = await waitUntil(`${object.metadata.name} to be accepted`, () => acceptedOf(place, object), WAIT);
     expect(accepted).toMatchObject({ status: "True", reason: "Accepted" });
   }
-  // The larger sample asks for a load balancer, which this cluster has not.
+  // The larger sample asks for a load balancer, which this cluster lacks.
   await place.until("my-archive", "Ready", "True");
   await place.until("library", "Available", "True");
 });

@@ -1,4 +1,4 @@
-/** After a restore of etcd versions begin again at older ones. Watches that went on from their last version would stay silent. */
+/** After a restore of etcd, resource versions go back. A watch that resumed from its last version would see nothing. */
 import { cp, rm } from "node:fs/promises";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
@@ -12,7 +12,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = "default";
-/** So many versions are lost. */
+/** Number of versions that are lost. */
 const LOST = 50;
 
 test("a cache follows the API server when etcd is restored from a backup", async () => {

@@ -79,9 +79,9 @@ test("a leader whose lease was deleted takes it again, unless another has it", a
 });
 
 test.each([
-  ["answered 500", { kind: "answer", status: 500 }],
-  ["broken off", { kind: "reset" }],
-  ["left without an answer", { kind: "delay", ms: 60_000 }],
+  ["rejected with 500", { kind: "answer", status: 500 }],
+  ["reset", { kind: "reset" }],
+  ["left without a response", { kind: "delay", ms: 60_000 }],
 ] as const)("renewals that are %s end leadership at the deadline; the run rejects", async (_name, fault) => {
   await using world = await electedWriter(server);
   const reconciling = Promise.withResolvers<AbortSignal>();

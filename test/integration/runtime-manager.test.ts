@@ -130,7 +130,7 @@ test("no key is reconciled before every cache has synced", async () => {
 test("a required cache that cannot be filled ends the run, naming kind and cause", async () => {
   await using world = await proxiedNamespace(server);
   const process = await startProcess(world, {
-    manager: { syncTimeoutMs: 5_000 }, // time to be told that there is no such kind
+    manager: { syncTimeoutMs: 5_000 }, // enough time for the response that there is no such kind
     reflector: { resource: { ...CONFIG_MAPS, plural: "nosuchthings", kind: "NoSuchThing" } },
   });
   await expect(process.run).rejects.toThrow(CacheSyncError);

@@ -89,8 +89,8 @@ test.each<[string, Fault]>([
   ["answered 429", { kind: "answer", status: 429, retryAfterSeconds: 1 }],
   ["answered 410", { kind: "answer", status: 410 }],
   ["reset", { kind: "reset" }],
-  ["told 410 in an event", { kind: "watchError", code: 410 }],
-  ["told 500 in an event", { kind: "watchError", code: 500 }],
+  ["sent a 410 error event", { kind: "watchError", code: 410 }],
+  ["sent a 500 error event", { kind: "watchError", code: 500 }],
   ["given a malformed line", { kind: "garbage" }],
 ])("a watch that is cut and then %s misses nothing", async (_name, fault) => {
   await using world = await setUp();
@@ -157,7 +157,7 @@ test("no watch continues after a stop, even in the middle of the list", async ()
   expect(world.reflector.cache.size).toBe(0);
 });
 
-test("metadata-only mode brings names and labels but no contents", async () => {
+test("metadata-only mode delivers names and labels but no contents", async () => {
   await using world = await setUp({ metadataOnly: true });
   await world.put("slim");
   await world.shows("slim");

@@ -1,4 +1,4 @@
-/** Events of an ArchiveNode tell each change once, also while the cache still shows the status from before. */
+/** Events of an ArchiveNode report each change once, even while the cache still has the previous status. */
 import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
