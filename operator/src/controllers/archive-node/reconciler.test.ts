@@ -171,7 +171,7 @@ test.each([
 ])("a collection that does not exist is named by the field of the spec: %o", async (spec, field) => {
   const { see, stalled } = setUp();
   await expect(see({ spec })).rejects.toThrow(TerminalError);
-  expect(stalled()?.message).toContain(`given ${field}: there is no collection "books"`);
+  expect(stalled()?.message).toContain(`the value of ${field}: there is no collection "books"`);
 });
 
 test("a failure that may pass is passed on", async () => {
