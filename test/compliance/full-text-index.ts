@@ -1,5 +1,5 @@
 /**
- * What every full-text index must do, whatever engine is behind it, seen through the search that asks it. Call it from the
+ * The contract of every full-text engine, tested through the search that uses it. Call it from the
  * test of an implementation. Ranking has a test of its own (`test/node/search/ranking.test.ts`).
  */
 import { expect, test } from "vitest";
@@ -20,7 +20,7 @@ const page = (path: string, text: string, more: Partial<ListedCapture> = {}): Li
 });
 const html = (title: string, body: string): string => `<html><title>${title}</title><p>${body}</p></html>`;
 
-/** A question asks for nothing but its words, in a collection without rules. */
+/** A query with nothing but its words, in a collection without rules. */
 const NOTHING_ELSE = {
   excluded: [],
   filters: [],
@@ -48,7 +48,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
   const urlsOf = async (archive: FullTextUnderTest, q: string, request = {}) =>
     (await archive.ask(q, request)).hits.map((hit) => new URL(hit.url).pathname).toSorted();
 
-  test(`${name}: words, phrases, prefixes, fields and exclusions find what they say`, async () => {
+  test(`${name}: words, phrases, prefixes, fields and exclusions find the right pages`, async () => {
     await using archive = await make();
     await archive.add([
       page("fruit", html("Orchard", "red apples and green pears")),
@@ -82,7 +82,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     }
   });
 
-  test(`${name}: captures of one text are one hit with a timeline; a revisit joins, whichever comes first`, async () => {
+  test(`${name}: captures of one text are one hit with a timeline, which includes revisits indexed before or after`, async () => {
     await using archive = await make();
     const text = html("News", "unchanged headline");
     const revisit = page("news", text, { timestamp: "20220101000000", revisit: true });
@@ -119,7 +119,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(await urlsOf(archive, "shared", { collections: ["unknown"] })).toEqual([]);
   });
 
-  test(`${name}: a withdrawn file takes its captures away, and its text unless another file has it`, async () => {
+  test(`${name}: withdrawing a file removes its captures, and its text unless another file has it`, async () => {
     await using archive = await make();
     const text = html("News", "shared headline");
     await archive.add([page("news", text), page("only", html("Only", "single headline"))]);
@@ -132,7 +132,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(await archive.ask("headline")).toMatchObject({ total: 0, documents: 0 });
   });
 
-  test(`${name}: withdrawn pages are hidden for their times, also by rules that overlap, and however many`, async () => {
+  test(`${name}: withdrawn pages are hidden for their periods, also with many or overlapping rules`, async () => {
     const withdrawn = [
       { address: "https://example.org/gone" },
       { address: "https://example.org/both", to: "2019" },
@@ -174,7 +174,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     }
   });
 
-  test(`${name}: further pages are of the list of the first, whatever was archived since`, async () => {
+  test(`${name}: further pages continue the list of the first, whatever was archived since`, async () => {
     await using archive = await make();
     await archive.add(["a", "b", "c"].map((path) => page(path, html(path, `apples ${path}`))));
     const first = await archive.ask("apples", { limit: 2 });
@@ -187,7 +187,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(second.facets.collection).toEqual([{ value: "web", count: 3 }]);
   });
 
-  test(`${name}: a word that no page has gets a suggestion, but never out of what is hidden`, async () => {
+  test(`${name}: an unknown word gets a suggestion, but never one from hidden pages`, async () => {
     const rule = { name: "web", cutoff: undefined, exclude: ["org,example)/hidden"] };
     await using archive = await make({ scopeOf: () => rule });
     await archive.add([
@@ -201,7 +201,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(await Promise.all(suggestions)).toEqual(["replication archives", undefined, undefined, undefined]);
   });
 
-  test(`${name}: words that a page hides find it, but behind every page that shows them`, async () => {
+  test(`${name}: hidden text matches, but ranks below all visible text`, async () => {
     await using archive = await make();
     const stuffed = `<div style="display:none"><h1>casino</h1>${"casino ".repeat(100)}</div>`;
     await archive.add([
@@ -229,7 +229,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(hit?.snippet.replaceAll(/<\/?mark>/g, "")).not.toMatch(/[<>"]/);
   });
 
-  test(`${name}: a question that was given up ends; a closed index says so`, async () => {
+  test(`${name}: an aborted query is rejected, and so is a query on a closed index`, async () => {
     const archive = await make();
     await archive.add([page("a", "word", { mime: "text/plain" })]);
     const question: Question = {

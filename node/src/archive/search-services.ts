@@ -1,6 +1,37 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
 import type { SearchAnswerMessage, SearchFilters } from "../protocol/search-messages.ts";
 
+export interface Clause {
+  /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
+  readonly kind: "words" | "prefix";
+  readonly field: "any" | "title";
+  readonly text: string;
+  /** True when the user asked for exactly this sequence: it is never relaxed. */
+  readonly exact: boolean;
+}
+
+export interface FacetFilter {
+  /**
+   * `urlkey`: one page, by its key (`captures/surt.ts`). `tag`: the key of a tagged page; tags of other archives match
+   * no page.
+   */
+  readonly field: "host" | "type" | "language" | "urlkey" | "tag";
+  readonly value: string;
+}
+
+/** The text and the time bounds of a search, as `search/query-parser.ts` parses them. */
+export interface ParsedQuery {
+  /** All groups must match; a group matches when any of its clauses does. */
+  readonly groups: readonly (readonly Clause[])[];
+  readonly excluded: readonly Clause[];
+  /** Filters of the same field are alternatives; filters of different fields must all match. */
+  readonly filters: readonly FacetFilter[];
+  readonly excludedFilters: readonly FacetFilter[];
+  /** Inclusive capture times, 14 digits as numbers. */
+  readonly from: number | undefined;
+  readonly to: number | undefined;
+}
+
 export interface SearchRequest {
   /** The user's words, phrases, prefixes and fields (`host:`, `title:`, `type:`, `lang:`). */
   readonly q: string;
@@ -10,6 +41,8 @@ export interface SearchRequest {
   /** Inclusive bounds, 4 to 14 digits. */
   readonly from: string | undefined;
   readonly to: string | undefined;
+  /** `q`, `from` and `to`, if the caller has already parsed them. */
+  readonly parsed?: ParsedQuery | undefined;
   /** From an earlier result for the same query. Excludes pages that were added since. */
   readonly snapshot?: string | undefined;
   /** Remaining time for the search, in milliseconds. Absent: the index's default limit. */
@@ -49,7 +82,7 @@ export interface SearchAnswer {
     readonly type: readonly Facet[];
     readonly language: readonly Facet[];
     readonly year: readonly Facet[];
-    /** Of this archive alone. */
+    /** Only if no other archive responded. */
     readonly collection?: readonly Facet[];
   };
   /** For further pages of the same result; absent if several archives responded. */
@@ -70,7 +103,7 @@ export interface SearchService {
 }
 
 /** A search as the HTTP layer receives it: of this archive, or of the federation. */
-export interface FederatedRequest extends SearchRequest {
+export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
   readonly scope: "federation" | "local";
   /** Time limit in milliseconds; absent: as set in the federation document. */
   readonly timeoutMs: number | undefined;
@@ -97,7 +130,7 @@ export interface AskedArchive {
   readonly reason?: string;
 }
 
-/** Names with underscores are those that the federation adds. */
+/** A hit of one or several archives. */
 export interface FederatedHit extends SearchHit {
   /** Ids of the nodes that have the page. */
   readonly sources: readonly string[];
@@ -125,7 +158,7 @@ export interface FederatedAnswer extends Omit<SearchAnswer, "hits" | "leftOut" |
   };
   /** `exact`: the hits and their order are the same as from a single index of all archives. */
   readonly ranking: "exact" | "approximate";
-  /** All peers that could have been asked, including those that were not. */
+  /** All peers that could have been queried, including those that were not. */
   readonly peers: readonly AskedArchive[];
   /** Human-readable reason why the result is incomplete. */
   readonly notice?: string;
@@ -136,12 +169,14 @@ export interface FederatedSearchService {
   search(request: FederatedRequest, signal: AbortSignal): Promise<FederatedAnswer>;
 }
 
-/** A peer's query for this node's own index. */
+/** A query for this node's own index, as part of a federated search. */
 export interface LeafQuestion {
-  readonly query: string;
+  /** The text that a peer sent, or the query that this node has already parsed. */
+  readonly query: string | ParsedQuery;
   /** The collections that the caller may read. */
   readonly collections: readonly string[];
-  readonly filters: Omit<SearchFilters, "collections">;
+  /** The filters that a peer sent with the text. A parsed query includes its own. */
+  readonly filters?: Omit<SearchFilters, "collections">;
   /** Number of results to return. */
   readonly size: number;
   readonly budgetMs: number;
@@ -152,7 +187,7 @@ export interface LeafQuestion {
   readonly languages?: readonly string[];
 }
 
-/** A summary of what collections hold, for peers (`asfp/profile.ts`). */
+/** A summary of what collections hold, for peers (`protocol/profile.ts`). */
 export interface ProfileDocument {
   /** JSON. */
   readonly text: string;

@@ -23,15 +23,13 @@ import { PeerCaptures } from "./captures/peer-capture.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
 import type { AnswerCache } from "./search/answer-cache.ts";
-import { Breakers } from "./search/breakers.ts";
 import { createFederatedSearch } from "./search/federated-search.ts";
 import { KnownStatistics } from "./search/known-statistics.ts";
 import { createFederatedMetrics } from "./search/metrics.ts";
-import { PeerPace } from "./search/peer-pace.ts";
+import { type AlternateAddresses, PeerClient } from "./search/peer-client.ts";
+import { PeerHealth } from "./search/peer-health.ts";
 import { PeerProfiles } from "./search/peer-profiles.ts";
-import { type OtherWays, withSecondAsks } from "./search/second-asks.ts";
 import { SpotChecks } from "./search/spot-checks.ts";
-import { TrackRecord } from "./search/track-record.ts";
 
 export interface SearchParts {
   readonly services: Pick<
@@ -44,7 +42,7 @@ export interface SearchParts {
   readonly identity: NodeIdentity;
   readonly registry: Registry;
   readonly logger: Logger;
-  readonly peers: { readonly calls: PeerCalls; readonly others: OtherWays; readonly directory: PeerDirectory };
+  readonly peers: { readonly calls: PeerCalls; readonly others: AlternateAddresses; readonly directory: PeerDirectory };
 }
 
 type OfTrustedPeers = (
@@ -67,37 +65,37 @@ export interface SearchComponents {
 
 export function createSearch(parts: SearchParts): SearchComponents {
   const { services, identity, registry, logger, peers } = parts;
-  const breakers = new Breakers(SYSTEM_CLOCK.monotonicMs);
-  const anonymous = new TokenBuckets(ANONYMOUS_RATE, SYSTEM_CLOCK.monotonicMs);
-  const known = new KnownStatistics(SYSTEM_CLOCK.monotonicMs);
-  const profiles = new PeerProfiles({ ...peers, clock: SYSTEM_CLOCK, learnt: known.noteProfile });
-  const metrics = createFederatedMetrics(registry, () => breakers.open);
-  const checks = new SpotChecks({ ...peers, scorePage, clock: SYSTEM_CLOCK, random: Math.random, metrics, logger });
+  const { calls, directory } = peers;
+  const clock = SYSTEM_CLOCK;
+  const health = new PeerHealth(clock.monotonicMs);
+  const anonymous = new TokenBuckets(ANONYMOUS_RATE, clock.monotonicMs);
+  const statistics = new KnownStatistics(clock.monotonicMs);
+  const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
+  const metrics = createFederatedMetrics(registry, () => health.openBreakers);
+  const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
   const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);
   const stop = async () => {
     profiles.close();
     checks.close();
   };
-  const record = new TrackRecord();
-  const pace = new PeerPace();
-  const calls = pace.counting(withSecondAsks({ ...peers, record, pace, clock: SYSTEM_CLOCK }));
   const service = createFederatedSearch({
     local: services.search,
     leaf: services.leaf,
-    peers: { calls, directory: checks, profiles, withheld },
+    client: new PeerClient({ calls, alternates: peers.others, health, withheld, clock, metrics }),
+    // The same peers, with those that failed a spot check demoted.
+    directory: checks,
     // Read for each query, because the node may move to another identity while it runs.
     get self() {
       return identity.keys().nodeId;
     },
     settings: () => identity.federation.current?.search ?? {},
     mayAskAnonymously: () => anonymous.take("anonymous") === 0,
-    breakers,
-    known,
-    record,
+    health,
+    statistics,
+    profiles,
     checks,
-    pace,
     cache: parts.cache,
-    clock: SYSTEM_CLOCK,
+    clock,
     metrics,
     random: Math.random,
     queryId: () => randomBytes(16).toString("hex"),
@@ -105,7 +103,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   return {
     service,
     ...createCaptureSearch(parts, { profiles, withheld }),
-    component: { name: "what is known of peers", start: async () => {}, stop },
+    component: { name: "peer summaries and spot checks", start: async () => {}, stop },
   };
 }
 
@@ -135,6 +133,6 @@ function createCaptureSearch(
   };
   return {
     mementos: createFederatedCaptures(deps),
-    ofTrustedPeers: (...asked) => nearestOfTrustedPeers(deps, ...asked),
+    ofTrustedPeers: (audience, capture, signal) => nearestOfTrustedPeers(deps, audience, capture, signal),
   };
 }

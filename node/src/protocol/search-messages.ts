@@ -25,9 +25,9 @@ export const SEARCH_LIMITS = {
   captureTimes: 32,
   /** Values of a facet. */
   facetValues: 50,
-  /** Characters of each, and of a media type. */
+  /** Characters of a facet value, and of a media type. */
   valueChars: 255,
-  /** Documents of one archive: more than any has. */
+  /** Upper bound for the documents of one archive. */
   documents: 100_000_000_000,
   leastTimeoutMs: 50,
   mostTimeoutMs: 10_000,

@@ -12,7 +12,7 @@ export type SearchErrorCode = keyof SearchErrorDetails;
 
 const MESSAGES: { readonly [C in SearchErrorCode]: (details: SearchErrorDetails[C]) => string } = {
   BAD_QUERY: ({ hint }) => hint,
-  DEADLINE_EXCEEDED: () => "try a narrower question",
+  DEADLINE_EXCEEDED: () => "try a narrower query",
   OVERLOADED: () => "too many searches at once: try again",
 };
 

@@ -1,4 +1,4 @@
-/** Text that real pages hide from a reader that takes their word for everything. */
+/** Text extraction from pages with wrong or unusual declarations of type and encoding. */
 
 import { expect, test } from "vitest";
 import { NOTHING_INDEXED } from "../../../test/testkit/quiet-thread.ts";
@@ -55,26 +55,32 @@ test.each([
   ["application/octet-stream", "text/plain", "<!doctype html><p>words", "text/html"],
   ["application/octet-stream", "", "words", "application/octet-stream"],
   ["text/plain", "text/html", "words", "text/plain"],
-])("a body sent as %j that a crawler took for %j is indexed as what it is", async (mime, identified, text, found) => {
-  expect((await typed(mime, identified, text))?.document?.mime).toBe(found);
-});
+])(
+  "a body sent as %j that a crawler identified as %j is indexed by its real type",
+  async (mime, identified, text, found) => {
+    expect((await typed(mime, identified, text))?.document?.mime).toBe(found);
+  },
+);
 
-test("a body without a type that a crawler took for a style sheet is no page", async () => {
+test("a body without a type that a crawler identified as a style sheet is not indexed", async () => {
   expect(await typed("", "text/css", "a{}")).toBeUndefined();
 });
 
-test("bytes of seven bits that change their character set are seen without a declaration", () => {
+test("7-bit encodings with escape sequences are detected without a declaration", () => {
   const [, hex = "", text = ""] = RARE[0] ?? [];
   const bytes = Buffer.from(hex, "hex");
   expect(decodeText(Buffer.concat([bytes, Buffer.from(" "), bytes]), undefined, false).text).toBe(`${text} ${text}`);
 });
 
-test.each(["\u00ad", "\u200b", "\u200d", "\u2060", "\ufeff"])("invisible %j splits no word", (invisible) => {
-  const body = Buffer.from(`<p>Donau${invisible}dampf${invisible}schiff`, "utf8");
-  const input = { url: "http://a.example/", mime: "text/html", contentType: "text/html; charset=utf-8", body };
-  expect(extractText(input, DEFAULT_CAPS, () => 0).body).toBe("Donaudampfschiff");
-  expect(queryForms(`donau${invisible}dampf`, [])).toEqual([["donaudampf"]]);
-});
+test.each(["\u00ad", "\u200b", "\u200d", "\u2060", "\ufeff"])(
+  "invisible %j does not split a word",
+  (invisible) => {
+    const body = Buffer.from(`<p>Donau${invisible}dampf${invisible}schiff`, "utf8");
+    const input = { url: "http://a.example/", mime: "text/html", contentType: "text/html; charset=utf-8", body };
+    expect(extractText(input, DEFAULT_CAPS, () => 0).body).toBe("Donaudampfschiff");
+    expect(queryForms(`donau${invisible}dampf`, [])).toEqual([["donaudampf"]]);
+  },
+);
 
 test.each(["<!DOCTYPE html><p>", "\n <HTML>", "\ufeff<body class=a>", "<!-- a --><p>", "<title>x"])(
   "%j begins as a page",
@@ -83,11 +89,11 @@ test.each(["<!DOCTYPE html><p>", "\n <HTML>", "\ufeff<body class=a>", "<!-- a --
   },
 );
 
-test.each(["", "%PDF-1.4", "<?xml version='1.0'?>", "html", "<pre>", "PK\u0003\u0004"])("%j does not", (text) => {
+test.each(["", "%PDF-1.4", "<?xml version='1.0'?>", "html", "<pre>", "PK\u0003\u0004"])("%j is not sniffed as HTML", (text) => {
   expect(beginsAsHtml(Buffer.from(text))).toBe(false);
 });
 
-test.each(["none", "UTF-8", "utf8", "text/html", "binary"])("Content-Encoding: %s codes nothing", async (coding) => {
+test.each(["none", "UTF-8", "utf8", "text/html", "binary"])("Content-Encoding: %s is ignored", async (coding) => {
   const block = `HTTP/1.1 200 OK\r\nContent-Encoding: ${coding}\r\n\r\nhello`;
   const file = memorySource(warcRecord({ uri: "http://a.example/", block }));
   await using opened = await readRecordAt(file, { offset: 0, skip: 0 });
@@ -111,7 +117,7 @@ test.each([
     Buffer.from(`<!-- <meta charset=big5> -->${PAGE}`, "latin1"),
     "text/html",
   ],
-])("%s is read as what it is", (_name, bytes, contentType) => {
+])("%s is decoded correctly", (_name, bytes, contentType) => {
   expect(decodeText(bytes, contentType, true).text).toContain("Häuser sind schön");
 });
 
@@ -131,7 +137,7 @@ test.each([
   ["text/x-markdown", "# words", "x", ["words"]],
   ["text/html", "<nav>menu<p>never closed", "x", ["menu", "never closed"]],
   ["text/html", "<select><option>choice</select><footer>imprint", "x", ["choice", "imprint"]],
-])("%s gives its words: %s", (mime, text, title, words) => {
+])("the words of %s are extracted: %s", (mime, text, title, words) => {
   const input = { url: "http://a.example/x", mime, contentType: mime, body: Buffer.from(text) };
   const page = extractText(input, DEFAULT_CAPS, () => 0);
   expect(page.title).toBe(title);
@@ -144,6 +150,6 @@ test.each([
   "application/force-download",
   "*/*",
   "binary/octet-stream",
-])("a page that is sent as %s is one", async (mime) => {
+])("a page that is sent as %s is indexed as a page", async (mime) => {
   expect((await typed(mime, "", "<!doctype html><p>words"))?.document?.mime).toBe("text/html");
 });

@@ -1,4 +1,4 @@
-/** What a node says of its own index is an answer that every peer takes, whatever was archived and asked. */
+/** A node's response is valid for every peer, whatever was archived and queried. */
 import { expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/index-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
@@ -50,7 +50,7 @@ test.each([
   expect(checked?.leaf.hits).toHaveLength(found);
 });
 
-test("a page is found by its address, however it is written, and no other", async () => {
+test("a page is found by any spelling of its URL, and no other page is", async () => {
   const pages = ["https://example.org/a?b=1", "https://example.org/a", "https://other.example/a"];
   const entries = pages.map((url) => entry({ url, body: "zebra" }));
   for (const query of ["url:https://example.org/a", "url:HTTP://www.example.org:80/A#top", "zebra url:example.org/a"]) {
@@ -64,7 +64,7 @@ test("a page is found by its address, however it is written, and no other", asyn
 /** It needs more pages than a sample has documents. */
 const MANY_PAGES_MS = 120_000;
 
-test("an answer to hundreds of common words is not longer than peers read", { timeout: MANY_PAGES_MS }, async () => {
+test("the response to hundreds of common words stays within the size limit", { timeout: MANY_PAGES_MS }, async () => {
   const words = Array.from({ length: 200 }, (_none, at) => (1_000 + at).toString(36));
   const page = entry({ url: "https://example.org/", body: words.join(" ") });
   const pages = Array.from({ length: 1_030 }, (_none, at) => ({ ...page, urlkey: `org,example)/${at}` }));
@@ -74,14 +74,14 @@ test("an answer to hundreds of common words is not longer than peers read", { ti
   expect(JSON.stringify(answer).length).toBeLessThan(SEARCH_LIMITS.answerBytes);
 });
 
-test("a long question of rare words can be ranked exactly", async () => {
+test("a long query of rare words can be ranked exactly", async () => {
   const words = Array.from({ length: 120 }, (_none, at) => (1_000 + at).toString(36));
   const clauses = Array.from({ length: 3 }, (_none, at) => words.slice(at * 40, at * 40 + 40).join("."));
   const { checked } = await ask(clauses.join(" "), [entry({ url: "https://example.org/", body: words.join(" ") })]);
   expect(checked?.leaf.stats?.samples?.units).toHaveLength(words.length);
 });
 
-test("an answer is the same whatever a collection holds that the asker may not see", async () => {
+test("a response does not depend on pages that the caller may not see", async () => {
   await using dir = await tempDir("leaf-search");
   using index: IndexInProcess = openIndexInProcess(`${dir.path}/fulltext.db`);
   const asked = { query: "zebra", collections: ["web"], filters: {}, size: 20, features: true, stats: true };

@@ -63,10 +63,9 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
       const startedMs = clock.monotonicMs();
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });
       const scopes = scopesOf(asked.collections);
-      const question = {
-        ...parseQuestion(asked.query, boundsOf(asked.filters), scopes),
-        languages: asked.languages ?? [],
-      };
+      const parsed =
+        typeof asked.query === "string" ? parseQuestion(asked.query, boundsOf(asked.filters)) : asked.query;
+      const question = { ...parsed, scopes, languages: asked.languages ?? [] };
       if (scopes.length === 0) return { ...nothing(asked), rest: 0, ...took(), timed_out: false };
       using deadline = new Deadline(clock, asked.budgetMs, signal);
       try {
@@ -94,7 +93,7 @@ async function answerOf(
   return found && { ...toMessage(asked, found), timed_out: found.isCut };
 }
 
-function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filters"]) {
+function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filters"] = {}) {
   const filters: FacetFilter[] = [
     ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
     ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
@@ -139,7 +138,7 @@ function toMessage(asked: LeafQuestion, found: CandidateAnswer): SearchAnswerMes
 }
 
 /**
- * Keeps the hits that peers accept, as long as there is room. Some archived pages have extremely long addresses. A
+ * Keeps the hits that peers accept, up to the size limit. Some archived pages have extremely long addresses. A
  * single hit beyond a limit of the protocol would invalidate the whole response, and a response that is too long would
  * make this node look broken.
  */

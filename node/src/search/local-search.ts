@@ -84,16 +84,17 @@ async function answer(
   const startedMs = deps.nowMs();
   const scopes = request.collections.flatMap((name) => deps.scopeOf(name) ?? []);
   const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
-  const parsed = parseQuestion(request.q, request, scopes);
+  const parsed = request.parsed ?? parseQuestion(request.q, request);
   const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
     field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
   const question = {
     ...parsed,
+    scopes,
     filters: parsed.filters.flatMap(keysOf),
     excludedFilters: parsed.excludedFilters.flatMap(keysOf),
     ...(upTo === undefined ? {} : { upTo }),
   };
-  if (request.offset + request.limit > MAX_PAGED) throw badQuery(`only the first ${MAX_PAGED} hits can be paged to`);
+  if (request.offset + request.limit > MAX_PAGED) throw badQuery(`only the first ${MAX_PAGED} hits are available`);
   if (scopes.length === 0) return nothing(deps.nowMs() - startedMs);
   const { offset, limit, budgetMs } = request;
   const time = budgetMs === undefined ? {} : { softMs: budgetMs * SCORING_SHARE };

@@ -1,4 +1,4 @@
-/** What an administrator sees of searches that go to several archives. */
+/** Metrics of federated searches. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
@@ -12,11 +12,11 @@ async function valuesOf(registry: Registry, name: string): Promise<Readonly<Reco
   return Object.fromEntries(told.filter(([, value]) => value !== 0));
 }
 
-/** A metric as it is read by machines, with a line for each value. */
+/** A metric in the exposition format, with a line for each value. */
 const linesOf = async (registry: Registry, name: string): Promise<readonly string[]> =>
   (await registry.getSingleMetricAsString(name)).split("\n");
 
-test("time, kept answers, coverage and exactness of searches are told by what came of them", async () => {
+test("duration, cache use, coverage and exactness of searches are counted by outcome", async () => {
   const clock = createFakeClock();
   const registry = new Registry();
   let isWell = true;
@@ -40,7 +40,7 @@ test("time, kept answers, coverage and exactness of searches are told by what ca
   const duration = "archivestream_search_federated_duration_seconds";
   expect(await linesOf(registry, duration)).toEqual(
     expect.arrayContaining([
-      // The kept answer took no time.
+      // The cached response took no time.
       `${duration}_bucket{le="0.01",outcome="ok"} 1`,
       `${duration}_sum{outcome="ok"} 0.3`,
       `${duration}_count{outcome="ok"} 2`,
@@ -55,7 +55,7 @@ test("time, kept answers, coverage and exactness of searches are told by what ca
   );
 });
 
-test("an answer that one index would give too is counted as exact", async () => {
+test("a response that equals that of a single index is counted as exact", async () => {
   const registry = new Registry();
   await federationOf(own, { registry }).search(asked("word"), new AbortController().signal);
   expect(await valuesOf(registry, "archivestream_search_ranking_total")).toEqual({ exact: 1 });

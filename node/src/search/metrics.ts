@@ -11,7 +11,7 @@ export interface SearchMetrics {
 export function createSearchMetrics(registry: Registry): SearchMetrics {
   const duration = new Histogram({
     name: "archivestream_search_local_duration_seconds",
-    help: "Time to answer a search from the local index",
+    help: "Duration of searches of the local index",
     buckets: [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2],
     registers: [registry],
   });

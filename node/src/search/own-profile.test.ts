@@ -1,8 +1,8 @@
-/** What strangers can make a node do by asking for its summary. */
+/** Requests for the summary cannot force a node to rebuild it. */
 import { expect, test } from "vitest";
 import { OwnProfile } from "./own-profile.ts";
 
-test("a summary is made once, also when the one who asked for it has gone", async () => {
+test("a summary is built once, even if the caller has disconnected", async () => {
   const profile = { documents: 1, sample: "" };
   const made = Promise.withResolvers<{ readonly epoch: string; readonly profile: typeof profile }>();
   let reads = 0;

@@ -169,7 +169,7 @@ function parseQuery(text: string): QueryBuilder {
   query.askForSomething();
   if (query.clauses > MAX_CLAUSES) throw badQuery(`use fewer words: at most ${MAX_CLAUSES}`);
   if (query.groups.length + query.filters.length === 0 && query.years === undefined) {
-    throw badQuery("give at least one word to look for");
+    throw badQuery("enter at least one word to search for");
   }
   return query;
 }

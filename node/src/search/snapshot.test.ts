@@ -1,20 +1,20 @@
 import { expect, test } from "vitest";
 import { SnapshotSeal } from "./snapshot.ts";
 
-test("a snapshot is opened by the seal that made it, and by no other", () => {
+test("a snapshot can be decrypted only with the key that encrypted it", () => {
   const seal = new SnapshotSeal();
   expect([1, 123_456_789].map((place) => seal.open(seal.seal(place)))).toEqual([1, 123_456_789]);
   expect(new SnapshotSeal().open(seal.seal(7))).toBeUndefined();
 });
 
-test("a snapshot tells neither its place nor whether two are the same", () => {
+test("a snapshot reveals neither its position nor whether two are equal", () => {
   const seal = new SnapshotSeal();
   const snapshots = [7, 7, 8, 1_000_000].map((place) => seal.seal(place));
   expect(new Set(snapshots).size).toBe(4);
   expect(new Set(snapshots.map((text) => text.length)).size).toBe(1);
 });
 
-test("nobody can choose a place", () => {
+test("a client cannot forge a position", () => {
   const seal = new SnapshotSeal();
   const sealed = Buffer.from(seal.seal(7), "base64url");
   sealed.writeUInt8(sealed.readUInt8(17) ^ 1, 17);

@@ -11,7 +11,7 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const PLACE_BYTES = 6;
 
-/** Opens only its own seals: the key is never stored. */
+/** Decrypts only its own snapshots: the key is never stored. */
 export class SnapshotSeal {
   readonly #random: (bytes: number) => Buffer;
   readonly #key: Buffer;

@@ -1,6 +1,6 @@
 /**
- * What a peer gains by lying to the archive that asks it. It is alive, proves who it is, and follows the protocol; in Public mode
- * anybody can be such a peer.
+ * What a malicious peer can gain with false claims. It is alive, authenticated, and follows the protocol; in Public mode
+ * anyone can run such a peer.
  */
 import { expect, test } from "vitest";
 import { asked, federationOf, type PeerAnswers } from "../../../../test/testkit/federation-in-process.ts";
@@ -10,7 +10,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
 const STRANGER = { liar: { isTrusted: false } };
-/** A hit as good as the protocol lets one be. */
+/** A hit with the best features that the protocol allows. */
 const perfect = (url: string, more: Partial<SearchResultMessage> = {}): SearchResultMessage => ({
   url,
   urlkey: surt(url),
@@ -56,13 +56,13 @@ test("a flood of pages with inflated scores takes two fifths of the first page a
   expect(ranking).toBe("approximate");
 });
 
-test("one text under a hundred addresses of a host does not fill the page", async () => {
+test("one text under a hundred URLs of a host does not fill the page", async () => {
   const copies = Array.from({ length: 100 }, (_none, at) => perfect(`https://spam.example/${at}`, { digest: "one" }));
   const { hits } = await ask({ liar: peerWith(copies), good: honest(9) });
   expect(hits.filter(isOfLiar).length).toBeLessThanOrEqual(4);
 });
 
-test("nobody puts a text of his own under the address of a page that a trusted archive has", async () => {
+test("an untrusted peer cannot replace the text of a page that a trusted archive has", async () => {
   const page = "https://honest0.example/";
   const { hits } = await ask({
     liar: peerWith([perfect(page), perfect(page, { digest: "honest0" })]),
@@ -72,16 +72,16 @@ test("nobody puts a text of his own under the address of a page that a trusted a
   expect(hit).toMatchObject({ title: "honest0", timestamp: "20240101000000" });
 });
 
-test("nobody pushes the page of another archive down by what he says of it", async () => {
+test("an untrusted peer cannot demote another archive's page with false features", async () => {
   const worst = perfect("https://honest0.example/", { digest: "honest0" });
   const features = { level: 2 as const, impacts: [1], depth: 255, simhash: "0".repeat(16) };
   const order = async (peers: Readonly<Record<string, PeerAnswers>>) => (await ask(peers)).hits.map(({ url }) => url);
-  // Node ids decide between equals: the liar's is the lower one.
+  // Node ids break ties: the malicious peer has the lower one.
   const lied = await order({ a: honest(3), liar: peerWith([{ ...worst, features }]), zeta: honest(3) });
   expect(lied).toEqual(await order({ a: honest(3), zeta: honest(3) }));
 });
 
-test("features that cannot be cost the hit its place, and scripts are text", async () => {
+test("a hit with impossible features is dropped, and scripts are escaped", async () => {
   const script = "<script>alert(1)</script>";
   const { hits, peers } = await ask({
     liar: peerWith([
@@ -93,7 +93,7 @@ test("features that cannot be cost the hit its place, and scripts are text", asy
   });
   const found = hits.filter(isOfLiar);
   expect(found.map(({ url }) => url)).toEqual(["https://script.example/"]);
-  // A title is text: whoever shows it escapes it. A snippet is HTML.
+  // A title is plain text, which the client escapes. A snippet is HTML.
   expect(found[0]?.title).toBe(script);
   expect(found[0]?.snippet).not.toMatch(/<(?!\/?mark>)/);
   expect(peers).toMatchObject([{ node_id: "liar", status: "partial", reason: expect.any(String) as string }]);

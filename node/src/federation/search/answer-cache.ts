@@ -23,7 +23,7 @@ export class AnswerCache {
    * The cache key of a request: everything that affects the response, except the timeout. Compute it before searching,
    * so that a response produced during a withdrawal is not reused.
    */
-  keyOf({ timeoutMs: _time, ...request }: FederatedRequest): string {
+  keyOf({ timeoutMs: _timeoutMs, ...request }: FederatedRequest): string {
     const members = Object.entries(request).toSorted(([a], [b]) => (a < b ? -1 : 1));
     // Hashed, so that listing the store's keys reveals no queries.
     return hash("sha256", JSON.stringify([this.#archive(), members]), "base64url");

@@ -27,7 +27,7 @@ const SLACK = { impact: 26, proximity: 0.1 } as const;
 /** Fraction of its words that a title must have in common with a line of its page. */
 const ALIKE = 0.75;
 
-/** @param found - by this node in the page itself; `undefined`: there is no text in it */
+/** @param found - what this node found in the page itself; `undefined` if it has no text */
 export function isTrue(claim: Claim, asked: AskedWords, found: ScoredPage | undefined): boolean {
   if (found?.hit === undefined || !isOfPage(claim, found)) return false;
   const { level, impacts, look } = found.hit;

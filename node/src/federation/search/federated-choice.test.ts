@@ -1,4 +1,4 @@
-/** Who is asked, how often, and what is answered again without asking. */
+/** Which peers are queried, how often, and which responses come from the cache. */
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import { asked, federationOf, type PeerAnswers } from "../../../../test/testkit/federation-in-process.ts";
@@ -6,7 +6,7 @@ import { answerWith, failing, never, own, quick, statuses } from "../../../../te
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
-test("no more peers are asked than the federation document says, the preferred ones first", async () => {
+test("at most maxPeers peers are queried, the preferred ones first", async () => {
   const peers = { far: quick, near: quick, light: quick, stranger: quick };
   const known = { far: { rttMs: 90 }, light: { weight: 1 }, stranger: { isTrusted: false } };
   const found = await federationOf(own, { peers, known, maxPeers: 2 }).search(
@@ -16,7 +16,7 @@ test("no more peers are asked than the federation document says, the preferred o
   expect(statuses(found)).toEqual({ near: "ok", far: "ok", light: "not_selected", stranger: "not_selected" });
 });
 
-test("a peer that failed three times is left alone for 5 s, then tried", async () => {
+test("a peer that failed three times is skipped for 5 s, then gets a trial", async () => {
   const clock = createFakeClock();
   let calls = 0;
   const peer: PeerAnswers = async () => {
@@ -31,7 +31,7 @@ test("a peer that failed three times is left alone for 5 s, then tried", async (
   expect([await once(), await once(), calls]).toEqual(["breaker_open", "breaker_open", 4]);
 });
 
-test("no question waits for a peer that failed before, and the next one has its hits if it is well again", async () => {
+test("a search does not wait for a peer that failed before, and the next one has its hits if it has recovered", async () => {
   const clock = createFakeClock();
   let state: "broken" | "silent" | "well" = "broken";
   let calls = 0;
@@ -58,7 +58,7 @@ test("no question waits for a peer that failed before, and the next one has its 
   expect([statuses(await once()), calls]).toEqual([{ peer: "ok", quick: "ok" }, 6]);
 });
 
-test("peers that keep everybody waiting lose their places to those that answer, however short the questions are", async () => {
+test("slow peers lose their slots to responsive ones, even with short timeouts", async () => {
   const clock = createFakeClock();
   const well = { far: quick, further: quick };
   const known = { far: { rttMs: 80 }, further: { rttMs: 90 } };
@@ -73,7 +73,7 @@ test("peers that keep everybody waiting lose their places to those that answer, 
   expect(await once()).toEqual({ hole: "not_selected", pit: "not_selected", far: "ok", further: "ok" });
 });
 
-test("a peer that missed a question with too little time gets its place back after five minutes", async () => {
+test("a peer that missed a query with a short timeout gets its slot back after five minutes", async () => {
   const clock = createFakeClock();
   let isSlow = true;
   const near: PeerAnswers = async () => (isSlow ? never() : { status: 200, body: answerWith("near") });
@@ -91,7 +91,7 @@ test("a peer that missed a question with too little time gets its place back aft
   expect(statuses(await ask())).toEqual({ near: "ok", far: "not_selected" });
 });
 
-test("a question with too little time for a trusted peer does not give its place to a stranger", async () => {
+test("a timeout that is too short for a trusted peer does not give its slot to an untrusted one", async () => {
   const clock = createFakeClock();
   let isSlow = true;
   const trusted: PeerAnswers = async () => (isSlow ? never() : { status: 200, body: answerWith("trusted") });
@@ -106,7 +106,7 @@ test("a question with too little time for a trusted peer does not give its place
   expect(statuses(next)).toEqual({ trusted: "ok", stranger: "not_selected" });
 });
 
-test("a busy peer is left alone for as long as it says, and that is no failure", async () => {
+test("an overloaded peer is skipped for its Retry-After, which does not count as a failure", async () => {
   const clock = createFakeClock();
   let calls = 0;
   const peer: PeerAnswers = async () => {
@@ -120,7 +120,7 @@ test("a busy peer is left alone for as long as it says, and that is no failure",
   expect([await once(), calls]).toEqual(["refused", 2]);
 });
 
-test("a complete answer is given again for as long as the settings say, one with somebody missing never", async () => {
+test("a complete response is cached for the configured time, an incomplete one never", async () => {
   const clock = createFakeClock();
   let calls = 0;
   let isWell = true;
@@ -134,9 +134,9 @@ test("a complete answer is given again for as long as the settings say, one with
   const once = async (more: Parameters<typeof asked>[1] = {}) =>
     (await federation.search(asked("word", more), new AbortController().signal)).hits.length;
   expect([await once(), await once({ timeoutMs: 77 }), calls]).toEqual([2, 2, 1]);
-  // Another question, and one for somebody else.
+  // Another query, and one for another audience.
   expect([await once({ limit: 3 }), await once({ audience: "member" }), calls]).toEqual([2, 2, 3]);
-  // What was kept may show a file that is withdrawn meanwhile.
+  // A cached response may show a file that has been withdrawn since.
   withdrawn = 7;
   expect([await once(), await once(), calls]).toEqual([2, 2, 4]);
   clock.advance(1_000);
@@ -144,7 +144,7 @@ test("a complete answer is given again for as long as the settings say, one with
   expect([await once(), await once(), calls]).toEqual([1, 1, 6]);
 });
 
-test("no more questions at once than the settings say", async () => {
+test("concurrent searches are limited as configured", async () => {
   const federation = federationOf(own, { peers: { hole: never }, settings: { maxConcurrent: 1 } });
   const signal = AbortSignal.timeout(50);
   const first = federation.search(asked("word"), signal);
@@ -152,7 +152,7 @@ test("no more questions at once than the settings say", async () => {
   await expect(first).rejects.toMatchObject({ name: "TimeoutError" });
 });
 
-test("of a peer that takes url: for words, only the page that was asked for is shown", async () => {
+test("from a peer that does not support url:, only the requested page is shown", async () => {
   const older =
     (name: string): PeerAnswers =>
     async () => {
@@ -165,7 +165,7 @@ test("of a peer that takes url: for words, only the page that was asked for is s
   expect([found.hits.map(({ title }) => title), found.total]).toEqual([["own", "page"], 2]);
 });
 
-test("a peer that did not look for a word of the question has answered in part only", async () => {
+test("a peer that ignored a word of the query has the status partial", async () => {
   const large: PeerAnswers = async () => ({ status: 200, body: { ...answerWith("large"), left_out: ["word"] } });
   const federation = federationOf(own, { peers: { large, quick } });
   const found = await federation.search(asked("word"), new AbortController().signal);
@@ -186,7 +186,7 @@ function firstPages(size: number) {
 
 const SIX_OTHERS = Object.fromEntries(Array.from({ length: 6 }, (_none, at) => [`other${at}`, quick]));
 
-test("an archive that has most of the first hits is asked again for those that it did not show", async () => {
+test("an archive that has most of the top hits gets a follow-up request for their titles and snippets", async () => {
   const sizes: number[] = [];
   const rich: PeerAnswers = async ({ size = 0 }) => {
     sizes.push(size);
@@ -198,7 +198,7 @@ test("an archive that has most of the first hits is asked again for those that i
   expect(hits.map(({ title }) => title)).toEqual(PAGES.slice(0, 10).map(({ title }) => title));
 });
 
-test("an archive that has too little time when it is asked again loses no hit that it showed before", async () => {
+test("a follow-up request that times out loses no hit of the first response", async () => {
   let calls = 0;
   const rich: PeerAnswers = async ({ size = 0 }) => {
     calls += 1;
@@ -211,7 +211,7 @@ test("an archive that has too little time when it is asked again loses no hit th
   expect([calls, statuses(found)["rich"]]).toEqual([2, "partial"]);
 });
 
-test("all are asked again when a new archive has pages in another language, and never for that reason later", async () => {
+test("all archives are queried again when a new archive has pages in another language, but only once", async () => {
   const asks: (readonly string[] | undefined)[] = [];
   let language = "de";
   const peer: PeerAnswers = async ({ languages }) => {
@@ -229,7 +229,7 @@ test("all are asked again when a new archive has pages in another language, and 
   expect(asks.slice(2)).toEqual([["de"], ["fr"]]);
 });
 
-test("a peer that never sends its further hits holds up one question, and then none for ten minutes", async () => {
+test("a peer that stalls on a follow-up request delays one search, and then none for ten minutes", async () => {
   const clock = createFakeClock();
   let calls = 0;
   const stalling: PeerAnswers = async ({ size = 0 }) => {
@@ -249,7 +249,7 @@ test("a peer that never sends its further hits holds up one question, and then n
   expect(await once()).toBe(2_000);
 });
 
-test("that a peer cannot be reached is counted by the way to it, and by nobody else", async () => {
+test("connection failures are counted only by the breaker of the connection", async () => {
   const peer = failing(new PeerError("UNREACHABLE", { endpoint: "https://peer.example", reason: "refused" }));
   const federation = federationOf(own, { peers: { peer } });
   const once = async () => statuses(await federation.search(asked("word"), new AbortController().signal))["peer"];

@@ -1,4 +1,4 @@
-/** The coordinator decides by a clock that the test moves: whatever peers do, the answer is there when the time is over. */
+/** Deadlines of a federated search, with a fake clock: whatever peers do, the response is ready on time. */
 import { expect, test } from "vitest";
 import { createFakeClock, type FakeClock } from "../../../../test/testkit/fake-clock.ts";
 import {
@@ -20,7 +20,7 @@ const status =
 interface Asked {
   readonly answer: Promise<FederatedAnswer>;
   readonly clock: FakeClock;
-  /** Lets everything that is ready happen. */
+  /** Runs all pending callbacks. */
   readonly settle: () => Promise<void>;
 }
 
@@ -35,7 +35,7 @@ function ask(options: FederationOptions, services = own, timeoutMs = BUDGET_MS):
   return { answer, clock, settle };
 }
 
-test("a peer that never answers costs the whole time and no more, though it hears no abort", async () => {
+test("a peer that never responds delays a search until its deadline and no longer, even if it ignores the abort", async () => {
   const { answer, clock, settle } = ask({ peers: { quick, hole: never } });
   let isAnswered = false;
   void answer.then(() => {
@@ -54,7 +54,7 @@ test("a peer that never answers costs the whole time and no more, though it hear
   expect(found.totalIsLowerBound).toBe(true);
 });
 
-test("a call that is given up for lack of time is no timeout to those who judge the connection", async () => {
+test("a call that is aborted at the deadline does not count as a timeout of the connection", async () => {
   let heard: AbortSignal | undefined;
   const hole: PeerAnswers = (_message, signal) => {
     heard = signal;
@@ -67,14 +67,14 @@ test("a call that is given up for lack of time is no timeout to those who judge 
   expect(heard?.reason).toMatchObject({ name: "AbortError" });
 });
 
-test("nobody is waited for who is not connected, dead, or left alone", async () => {
+test("a search does not wait for peers that are disconnected, dead or skipped", async () => {
   const known = { off: { isConnected: false }, dead: { state: "dead" }, idle: { capabilities: ["store"] } } as const;
   const { answer, clock } = ask({ peers: { quick, off: never, dead: never, idle: never }, known });
   expect(statuses(await answer)).toEqual({ quick: "ok", off: "unreachable", dead: "dead" });
   expect(clock.monotonicMs()).toBe(0);
 });
 
-test("every way to fail has its status", async () => {
+test("each kind of failure has its status", async () => {
   const peers = {
     refusing: status(403),
     busy: status(429),
@@ -105,17 +105,17 @@ test("every way to fail has its status", async () => {
     late: "partial",
     simple: "incompatible",
   });
-  // What a peer that knows only the document found comes last.
+  // Hits of a peer that supports only the original protocol come last.
   expect(found.hits.at(-1)?.sources).toEqual(["simple"]);
 });
 
-test("the own index has the same time; what peers found is answered without it", async () => {
+test("the local index has the same deadline; if it is late, the hits of peers are returned", async () => {
   const { answer, clock, settle } = ask({ peers: { quick } }, { ...own, leaf: { ...own.leaf, ask: never } });
   await settle();
   clock.advance(BUDGET_MS);
   const found = await answer;
   expect(found.hits.map(({ title }) => title)).toEqual(["quick"]);
-  expect(found.notice).toContain("did not answer in time");
+  expect(found.notice).toContain("did not respond in time");
   expect(found.totalIsLowerBound).toBe(true);
   expect(found.coverage.local).toEqual({
     node_id: "self",
@@ -123,11 +123,11 @@ test("the own index has the same time; what peers found is answered without it",
     took_ms: BUDGET_MS,
     returned: 0,
     used: 0,
-    reason: "it did not answer in the time of this question",
+    reason: "it did not respond in time",
   });
 });
 
-test("when nobody answers in time, that is the answer, and everybody is named", async () => {
+test("when no archive responds in time, the response is empty and lists them all", async () => {
   const { answer, clock, settle } = ask({ peers: { hole: never } }, { ...own, leaf: { ...own.leaf, ask: never } });
   await settle();
   clock.advance(BUDGET_MS);
@@ -145,7 +145,7 @@ const slow: typeof own = {
   },
 };
 
-test("an index that is alone and late is an answer of the federation, and a failure of that archive", async () => {
+test("a timeout of the local index without peers is a status with scope=federation, and an error with scope=local", async () => {
   const { answer, clock, settle } = ask({ peers: { dead: never }, known: { dead: { state: "dead" } } }, slow);
   await settle();
   clock.advance(BUDGET_MS);
@@ -167,7 +167,7 @@ test("an index that is alone and late is an answer of the federation, and a fail
   await expect(alone).rejects.toMatchObject({ name: "TimeoutError" });
 });
 
-test("a spelling is suggested only in the time that is left of the question", async () => {
+test("a spelling is suggested only within the remaining time", async () => {
   const clock = createFakeClock();
   const none: typeof own.leaf = {
     ...own.leaf,
@@ -186,7 +186,7 @@ test("a spelling is suggested only in the time that is left of the question", as
   const profiles = { idle: () => ({ documents: 1, sample: "", years: [] }) };
   const federation = federationOf({ leaf: none, search }, { peers: { idle: quick }, profiles, clock });
   const ask = () => federation.search(asked("word", { timeoutMs: undefined }), new AbortController().signal);
-  // With the first question, the archive learns that its peer has nothing.
+  // With the first query, the archive learns that its peer has nothing.
   expect(statuses(await ask())).toEqual({ idle: "ok" });
   const answer = ask();
   await expect.poll(() => given).toEqual([BUDGET_MS / 2]);
@@ -198,7 +198,7 @@ test("a spelling is suggested only in the time that is left of the question", as
   });
 });
 
-test("documents of archives that do not answer count as they said last, and only to those who ask alike", async () => {
+test("archives that do not respond count with their last statistics for the same audience and collections", async () => {
   const clock = createFakeClock();
   let isWell = true;
   const moody: PeerAnswers = async () =>
@@ -221,7 +221,7 @@ test("documents of archives that do not answer count as they said last, and only
   expect(documents(await search())).toMatchObject({ covered: 1, moody: undefined });
 });
 
-test("peers are told what is left of the time, and for whom is asked", async () => {
+test("peers are sent the remaining time and the audience", async () => {
   const seen: unknown[] = [];
   const peer: PeerAnswers = async (message) => {
     seen.push(message);
@@ -231,16 +231,16 @@ test("peers are told what is left of the time, and for whom is asked", async () 
   expect(seen).toMatchObject([{ query: "word", timeout_ms: 1_850, hops: 0, size: 14, audience: "public" }]);
 });
 
-test("beyond their rate, people without the token get the answer of this archive alone, and are told", async () => {
+test("anonymous users over the rate limit get local results with a notice", async () => {
   const federation = federationOf(own, { peers: { quick }, mayAskAnonymously: () => false });
   const signal = new AbortController().signal;
   const alone = await federation.search(asked("word"), signal);
-  expect([alone.peers, alone.notice]).toEqual([[], expect.stringContaining("this archive alone")]);
+  expect([alone.peers, alone.notice]).toEqual([[], expect.stringContaining("only this archive was searched")]);
   const member = await federation.search(asked("word", { audience: "member" }), signal);
   expect([statuses(member), member.notice]).toEqual([{ quick: "ok" }, undefined]);
 });
 
-test("what cannot be asked is refused before anybody is asked", async () => {
+test("an invalid query is rejected before any archive is queried", async () => {
   const federation = federationOf(own, { peers: { never } });
   const signal = new AbortController().signal;
   await expect(federation.search(asked('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });

@@ -1,39 +1,23 @@
 /**
- * Runs a user's query on this node's index and those of any peers. It decides which peers are queried and when a cached
- * response is used. Peers search only their own index and do not forward the query.
+ * Runs a user's search: takes the response from the cache, or parses the query, selects the peers, and searches with
+ * them (`fan-out.ts`) or without them (`local-only-search.ts`). Peers search only their own index and do not forward
+ * the query.
  */
-import type {
-  AskedArchive,
-  FederatedAnswer,
-  FederatedRequest,
-  FederatedSearchService,
-  LeafSearchService,
-  SearchService,
-} from "../../archive/archive.ts";
-import type { Withheld } from "../../archive/withheld.ts";
-import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
+import type { FederatedAnswer, FederatedRequest, FederatedSearchService } from "../../archive/archive.ts";
+import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import type { Profile } from "../../protocol/profile.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { badQuery, SearchError } from "../../search/errors.ts";
 import { parseQuestion } from "../../search/query-parser.ts";
-import type { KnownPeer, PeerCalls, PeerDirectory } from "../peers/peer-calls.ts";
+import type { PeerDirectory } from "../peers/peer-calls.ts";
 import type { AnswerCache } from "./answer-cache.ts";
-import { messageFor } from "./ask-archives.ts";
-import type { Breakers } from "./breakers.ts";
-import { archiveLine } from "./federated-answer.ts";
-import { jointAnswer } from "./joint-answer.ts";
-import type { KnownStatistics } from "./known-statistics.ts";
-import { type LocalReason, localAnswer } from "./local-answer.ts";
+import { type FanOutDeps, fanOut, requestMessage, type SearchPlan } from "./fan-out.ts";
+import { archiveReport, collapseSimilar, NOTICES } from "./federated-response.ts";
+import { type LocalOnlyDeps, searchLocalOnly } from "./local-only-search.ts";
 import { mayMatch, type Wanted, wantedBy } from "./may-match.ts";
 import type { FederatedMetrics } from "./metrics.ts";
-import type { PeerPace } from "./peer-pace.ts";
 import type { PeerProfiles } from "./peer-profiles.ts";
-import { type Selection, selectPeers } from "./peer-selection.ts";
-import { foldSimilar } from "./similar-pages.ts";
-import type { SpotChecks } from "./spot-checks.ts";
-import type { TrackRecord } from "./track-record.ts";
-import { Trials } from "./trials.ts";
+import { expectedGain, type Selection, selectPeers, withoutSummaryChecks } from "./peer-selection.ts";
 
 /** The settings in the federation document. */
 export interface FederatedSettings {
@@ -43,44 +27,27 @@ export interface FederatedSettings {
   readonly cacheMs?: number | undefined;
 }
 
-export interface FederatedSearchDeps {
-  readonly local: SearchService;
-  readonly leaf: LeafSearchService;
-  /** Absent when this node has no peers to query. */
-  readonly peers:
-    | {
-        readonly calls: Pick<PeerCalls, "json">;
-        readonly directory: PeerDirectory;
-        readonly profiles: Pick<PeerProfiles, "want" | "of" | "disproved">;
-        readonly withheld: Withheld;
-      }
-    | undefined;
-  /** This node's id. */
-  readonly self: string;
+export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps {
+  readonly directory: PeerDirectory;
+  readonly profiles: Pick<PeerProfiles, "want" | "of" | "disproved">;
   /** The current settings. */
   readonly settings: () => FederatedSettings;
   /** Whether another anonymous query may be sent to peers now. */
   readonly mayAskAnonymously: () => boolean;
-  readonly breakers: Breakers;
-  readonly known: KnownStatistics;
-  readonly record: TrackRecord;
-  readonly checks: Pick<SpotChecks, "offer">;
-  readonly pace: Pick<PeerPace, "isFull" | "keepOnly">;
   readonly cache: AnswerCache;
-  readonly clock: Clock;
   readonly metrics: FederatedMetrics;
-  readonly queryId: () => string;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
 }
 
 const MAX_CONCURRENT = 64;
 /** Timeout for reading a cached response from memory or Redis. */
-const RECALL_MS = 20;
+const CACHE_READ_MS = 20;
+/** With less time left than this, no spelling is suggested. */
+const MIN_SUGGESTION_MS = 20;
 
 export function createFederatedSearch(deps: FederatedSearchDeps): FederatedSearchService {
   const { settings, metrics, clock } = deps;
-  const trials = new Trials();
   let running = 0;
   return {
     search: async (request, signal) => {
@@ -92,15 +59,10 @@ export function createFederatedSearch(deps: FederatedSearchDeps): FederatedSearc
       }
       running += 1;
       try {
-        const answer = await cachedOr(deps, request, signal, async () => {
-          const found = await route(deps, trials, request, signal);
-          return request.collapse === "similar"
-            ? { ...found, hits: foldSimilar(found.hits, strangersOf(deps)) }
-            : found;
-        });
-        metrics.observe(outcomeOf(answer), seconds());
-        metrics.answered(answer);
-        return answer;
+        const response = await searchCached(deps, request, signal);
+        metrics.observe(outcomeOf(response), seconds());
+        metrics.answered(response);
+        return response;
       } catch (error) {
         metrics.observe("failed", seconds());
         throw error;
@@ -111,163 +73,123 @@ export function createFederatedSearch(deps: FederatedSearchDeps): FederatedSearc
   };
 }
 
-function strangersOf({ peers }: FederatedSearchDeps): ReadonlySet<string> {
-  const known = peers?.directory.known() ?? [];
-  return new Set(known.filter(({ isTrusted }) => !isTrusted).map(({ nodeId }) => nodeId));
-}
-
-async function cachedOr(
-  { settings, cache, metrics, clock }: FederatedSearchDeps,
+async function searchCached(
+  deps: FederatedSearchDeps,
   request: FederatedRequest,
   signal: AbortSignal,
-  answer: () => Promise<FederatedAnswer>,
 ): Promise<FederatedAnswer> {
+  const { settings, cache, metrics, clock } = deps;
   const { cacheMs = 0 } = settings();
-  if (cacheMs === 0 || request.scope === "local") return answer();
+  if (cacheMs === 0 || request.scope === "local") return collapse(deps, request, await search(deps, request, signal));
   const startedMs = clock.monotonicMs();
   const key = cache.keyOf(request);
-  using deadline = new Deadline(clock, RECALL_MS, signal);
-  const kept = await untilAborted(cache.get(key), deadline.signal);
-  metrics.cache(kept === undefined ? "miss" : "hit");
-  if (kept !== undefined) return { ...kept, tookMs: Math.round(clock.monotonicMs() - startedMs) };
-  const fresh = await answer();
-  cache.offer(key, fresh, cacheMs);
-  return fresh;
+  using deadline = new Deadline(clock, CACHE_READ_MS, signal);
+  const cached = await untilAborted(cache.get(key), deadline.signal);
+  metrics.cache(cached === undefined ? "miss" : "hit");
+  if (cached !== undefined) return { ...cached, tookMs: Math.round(clock.monotonicMs() - startedMs) };
+  const response = collapse(deps, request, await search(deps, request, signal));
+  cache.offer(key, response, cacheMs);
+  return response;
 }
 
-/** The states of peers in a complete response. */
-const ALL_IS_WELL: ReadonlySet<string> = new Set(["ok", "not_selected", "not_needed"]);
-
-function outcomeOf(answer: FederatedAnswer): "ok" | "partial" | "local" {
-  if (answer.coverage.local.status !== "ok") return "partial";
-  if (answer.coverage.peers.selected === 0) return "local";
-  return answer.peers.every(({ status }) => ALL_IS_WELL.has(status)) ? "ok" : "partial";
-}
-
-async function route(
+async function search(
   deps: FederatedSearchDeps,
-  trials: Trials,
   request: FederatedRequest,
   signal: AbortSignal,
 ): Promise<FederatedAnswer> {
-  if (request.scope === "local") return localAnswer(deps, request, { signal });
+  if (request.scope === "local") return searchLocalOnly(deps, request, { signal });
+  const { statistics, profiles, settings } = deps;
   // This throws for an invalid query, before any peer is contacted.
-  const wanted = wantedBy(parseQuestion(request.q, request), deps.known.languagesFor(request));
-  if (deps.peers === undefined) return localAnswer(deps, request, { signal });
-  const { calls, profiles, withheld } = deps.peers;
+  const query = parseQuestion(request.q, request);
+  const analyzed = wantedBy(query, statistics.languagesFor(request));
   profiles.want(request.audience);
-  const selected = select(deps, deps.peers, (peer) =>
-    gainOf(deps, profiles.of(request.audience, peer.nodeId), wanted, peer),
+
+  const selected = select(deps, request, analyzed);
+  const isDeepPage = request.offset + request.limit > SEARCH_LIMITS.size;
+  const { asked, tried, others } = isDeepPage ? withoutSummaryChecks(selected) : selected;
+  const skipped = others.map(({ peer: { nodeId }, status }) =>
+    archiveReport({ nodeId, status, documents: statistics.documentsOf(request, nodeId) }),
   );
-  const isBeyond = request.offset + request.limit > SEARCH_LIMITS.size;
-  const selection = isBeyond ? withoutDoubts(selected) : selected;
-  const unasked = unaskedLines(deps, request, selection);
-  const { asked, tried } = selection;
-  const isAlone = asked.length + tried.length === 0;
+  const hasPeers = asked.length + tried.length > 0;
   // Peers' documents count in the ranking even if no peer has a hit.
-  const isCovered = unasked.some(({ status }) => status === "not_needed");
-  if (isAlone && (isBeyond || !isCovered)) return localAnswer(deps, request, { signal, unasked });
-  if (isBeyond) {
-    throw badQuery(`only the first ${SEARCH_LIMITS.size} hits of a federation can be paged to: add scope=local`);
+  const needsPeerStatistics = !isDeepPage && skipped.some(({ status }) => status === "not_needed");
+  if (!hasPeers && !needsPeerStatistics) return searchLocalOnly(deps, request, { query, skipped, signal });
+  if (isDeepPage) {
+    throw badQuery(`a federated search returns only the first ${SEARCH_LIMITS.size} hits: add scope=local`);
   }
-  const notice = isAlone ? undefined : obstacle(deps, request);
-  if (notice !== undefined) return localAnswer(deps, request, { signal, notice });
-  const budgetMs = request.timeoutMs ?? deps.settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
-  const round = { asked, tried, unasked, wanted, budgetMs, signal };
-  const answer = await jointAnswer({ ...deps, calls, profiles, withheld, trials }, request, round);
-  return isAlone && answer.total === 0 ? withSuggestion(deps, request, answer, { signal, unasked, budgetMs }) : answer;
+  const notice = hasPeers ? whyLocalOnly(deps, request) : undefined;
+  if (notice !== undefined) return searchLocalOnly(deps, request, { query, notice, signal });
+
+  const budgetMs = request.timeoutMs ?? settings().timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs;
+  const plan = { request, query, analyzed, asked, tried, skipped, budgetMs, signal };
+  const response = await fanOut(deps, plan);
+  return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
 }
 
-/** With less time left than this, no further search is started. */
-const LEAST_MS = 20;
+function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analyzed: Wanted): Selection {
+  const { self, directory, health, statistics, profiles, settings, random } = deps;
+  const peers = directory.known();
+  const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
+  health.keepOnly(nodeIds);
+  statistics.keepOnly(new Set([...nodeIds, self]));
+  return selectPeers(peers, {
+    self,
+    maxPeers: settings().maxPeers,
+    random,
+    gainOf: (peer) => {
+      const profile = profiles.of(audience, peer.nodeId);
+      return expectedGain(peer, profile === undefined ? 1 : mayMatch(profile, analyzed), health);
+    },
+    isOpen: (nodeId) => health.isBreakerOpen(nodeId),
+    isTrialDue: (nodeId) => health.isTrialDue(nodeId),
+    isResting: (nodeId) => health.isThrottled(nodeId),
+    missesOf: (nodeId) => health.missesOf(nodeId),
+  });
+}
+
+/** Why the query cannot be sent to peers, as a notice for the user. */
+function whyLocalOnly(
+  { mayAskAnonymously, statistics }: FederatedSearchDeps,
+  request: FederatedRequest,
+): string | undefined {
+  const message = requestMessage(request, "", {
+    languages: statistics.languagesFor(request),
+    size: SEARCH_LIMITS.size,
+  });
+  const isTooLong =
+    Buffer.byteLength(JSON.stringify(message)) > SEARCH_LIMITS.requestBytes ||
+    Buffer.byteLength(request.q) > SEARCH_LIMITS.queryBytes;
+  if (isTooLong) return NOTICES.queryTooLong;
+  return request.audience === "public" && !mayAskAnonymously() ? NOTICES.rateLimited : undefined;
+}
 
 /** If no archive has a hit, this one can suggest another spelling, time permitting. */
 async function withSuggestion(
   deps: FederatedSearchDeps,
-  request: FederatedRequest,
-  answer: FederatedAnswer,
-  { budgetMs, ...reason }: LocalReason & { readonly budgetMs: number },
+  { request, query, skipped, budgetMs, signal }: SearchPlan,
+  empty: FederatedAnswer,
 ): Promise<FederatedAnswer> {
-  const leftMs = budgetMs - answer.tookMs;
-  if (answer.coverage.local.status !== "ok" || leftMs < LEAST_MS) return answer;
-  const found = await localAnswer(deps, { ...request, timeoutMs: leftMs }, reason);
-  return found.coverage.local.status === "timeout" ? answer : { ...found, tookMs: answer.tookMs + found.tookMs };
+  const leftMs = budgetMs - empty.tookMs;
+  if (empty.coverage.local.status !== "ok" || leftMs < MIN_SUGGESTION_MS) return empty;
+  const local = await searchLocalOnly(deps, { ...request, timeoutMs: leftMs }, { query, skipped, signal });
+  return local.coverage.local.status === "timeout" ? empty : { ...local, tookMs: empty.tookMs + local.tookMs };
 }
 
-/**
- * Leaves out peers whose summaries show no hits. Deeper result pages are available only from a local search, and would
- * otherwise be refused intermittently because of those peers.
- */
-function withoutDoubts({ asked, tried, others }: Selection): Selection {
-  const isDoubted = ({ status }: Selection["tried"][number]): boolean => status === "not_needed";
-  return {
-    asked,
-    tried: tried.filter((one) => !isDoubted(one)),
-    others: [...others, ...tried.filter(isDoubted)],
-  };
-}
-
-/** Gives peers that were never useful a non-zero gain. */
-const LEAST_USE = 0.05;
-/** Response time in addition to the round trip. */
-const ANSWER_MS = 10;
-/** Assumed latency of unknown peers. */
-const FAR_MS = 1_000;
-
-/** How much a peer is expected to add to the response, for each millisecond that it takes; 0: certainly nothing. */
-function gainOf(
-  { record }: FederatedSearchDeps,
-  profile: Profile | undefined,
-  wanted: Wanted,
-  { nodeId, rttMs }: KnownPeer,
-): number {
-  const share = profile === undefined ? 1 : mayMatch(profile, wanted);
-  const tookMs = record.usualMs(nodeId) ?? 0;
-  return (share * (LEAST_USE + record.useOf(nodeId))) / (ANSWER_MS + Math.max(tookMs, rttMs ?? FAR_MS));
-}
-
-function select(
-  { self, settings, breakers, known, record, pace, random }: FederatedSearchDeps,
-  { directory }: { readonly directory: PeerDirectory },
-  gainOfPeer: (peer: KnownPeer) => number,
-): Selection {
-  const listed = directory.known();
-  const nodeIds = new Set(listed.map(({ nodeId }) => nodeId));
-  breakers.keepOnly(nodeIds);
-  known.keepOnly(new Set([...nodeIds, self]));
-  record.keepOnly(nodeIds);
-  pace.keepOnly(nodeIds);
-  return selectPeers(listed, {
-    self,
-    maxPeers: settings().maxPeers,
-    gainOf: gainOfPeer,
-    random,
-    isOpen: (nodeId) => breakers.isOpen(nodeId),
-    isTrialDue: (nodeId) => breakers.isTrialDue(nodeId),
-    isResting: (nodeId) => breakers.isResting(nodeId) || pace.isFull(nodeId),
-    missesOf: (nodeId) => breakers.missesOf(nodeId),
-  });
-}
-
-/** Why the query is not sent to peers, as a message for the user. */
-function obstacle({ mayAskAnonymously, known }: FederatedSearchDeps, request: FederatedRequest): string | undefined {
-  const isLong =
-    Buffer.byteLength(
-      JSON.stringify(messageFor(request, "", { languages: known.languagesFor(request), size: SEARCH_LIMITS.size })),
-    ) > SEARCH_LIMITS.requestBytes || Buffer.byteLength(request.q) > SEARCH_LIMITS.queryBytes;
-  if (isLong) return "this is the answer of this archive alone: for its peers the query is too long";
-  if (request.audience === "public" && !mayAskAnonymously()) {
-    return "this is the answer of this archive alone: too many ask the federation now; try again in a second or send the token";
-  }
-  return undefined;
-}
-
-function unaskedLines(
-  { known }: FederatedSearchDeps,
+function collapse(
+  { directory }: FederatedSearchDeps,
   request: FederatedRequest,
-  { others }: Selection,
-): readonly AskedArchive[] {
-  return others.map(({ peer: { nodeId }, status }) =>
-    archiveLine({ nodeId, status, documents: known.documentsOf(request, nodeId) }),
-  );
+  response: FederatedAnswer,
+): FederatedAnswer {
+  if (request.collapse !== "similar") return response;
+  const untrusted = directory.known().filter(({ isTrusted }) => !isTrusted);
+  return { ...response, hits: collapseSimilar(response.hits, new Set(untrusted.map(({ nodeId }) => nodeId))) };
+}
+
+/** The statuses of peers that do not make a search count as partial. */
+const HEALTHY_STATUSES: ReadonlySet<string> = new Set(["ok", "not_selected", "not_needed"]);
+
+function outcomeOf({ coverage, peers }: FederatedAnswer): "ok" | "partial" | "local" {
+  if (coverage.local.status !== "ok") return "partial";
+  if (coverage.peers.selected === 0) return "local";
+  return peers.every(({ status }) => HEALTHY_STATUSES.has(status)) ? "ok" : "partial";
 }

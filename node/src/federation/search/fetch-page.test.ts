@@ -1,4 +1,4 @@
-/** Pages that peers are asked for when a hit of theirs is checked. */
+/** Fetching the page of a peer's hit for a spot check. */
 import { expect, test } from "vitest";
 import { surt } from "../../archive/captures/surt.ts";
 import { scorePage } from "../../search/query/score-page.ts";
@@ -21,7 +21,7 @@ const peerWith = (url: string, contentType: string, body: string) => ({
 });
 
 test(
-  "a hit by what a browser showed is checked by that text",
+  "a hit in browser-rendered text is checked against that text",
   async () => {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const peer = peerWith(`urn:text:${URL_OF_PAGE}`, "text/plain", "The seahorse swims");
@@ -42,7 +42,7 @@ test(
   DEADLINE_MS,
 );
 
-test("a peer that has neither the page nor its text shows nothing", async () => {
+test("nothing is returned if the peer has neither the page nor its rendered text", async () => {
   const peer = peerWith("https://other.example/", "text/html", "x") as unknown as Pick<PeerCalls, "stream">;
   expect(await fetchPage(peer, "a", HIT, AbortSignal.timeout(DEADLINE_MS))).toBeUndefined();
 });

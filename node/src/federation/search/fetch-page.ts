@@ -26,7 +26,7 @@ export interface FetchedPage {
 
 /**
  * @param signal - aborts when the caller is done, so that nothing more is sent
- * @returns `undefined` when the peer does not show this capture
+ * @returns `undefined` when the peer does not serve this capture
  * @throws whatever the call throws
  */
 export async function fetchPage(

@@ -9,11 +9,11 @@ import { SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages
 import { SCORER } from "../../search/query/ranking.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 
-/** Statistics that were not renewed for this time are forgotten. */
+/** Statistics that were not refreshed for this long expire. */
 const REMEMBERED_MS = 24 * 3_600_000;
 /** Maximum number of query kinds cached. The least recently used is evicted first. */
 const MOST_KINDS = 64;
-/** At most this many words of archives are remembered, each with up to 5 kB. */
+/** Maximum number of cached word samples, each of up to 5 kB. */
 const MOST_WORDS = 4_000;
 
 export type AskedFor = Pick<FederatedRequest, "audience" | "named">;
@@ -36,7 +36,7 @@ export class KnownStatistics {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** @param words - of the query, as `wordsOf` names them */
+  /** @param words - the words of the query, from `wordsOf` */
   note(
     asked: AskedFor,
     nodeId: string,

@@ -1,4 +1,4 @@
-/** What a peer may send that is not believed. */
+/** Validation of responses from peers. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { SearchAnswerMessage, SearchResultMessage } from "../../protocol/search-messages.ts";
@@ -34,11 +34,11 @@ test.each([
   ["https://www.example.org/", "org,example,www)/"],
   ["http://Example.org:8080/a?b=1", "org,example:8080)/a?b=1"],
   ["ftp://example.org/a", "org,example)/a"],
-])("a hit is taken: %s as %s", (url, urlkey) => {
+])("a hit is accepted: %s as %s", (url, urlkey) => {
   expect(checkAnswer(answer({ url, urlkey }), EXPECTED)).toMatchObject({ dropped: 0, leaf: { hits: [{ urlkey }] } });
 });
 
-test("a sound answer is taken", () => {
+test("a valid response is accepted", () => {
   expect(hits(answer({}))).toMatchObject([{ host: "example.org", shown: { title: "A title" } }]);
 });
 
@@ -50,7 +50,7 @@ test.each([
   ["proximity beyond 1", answer(features({ proximity: 2, title: { units: [], length: 1 } }))],
   ["a score that is text", answer({ score: "9" as unknown as number })],
   ["more documents than there are", answer({}, { stats: { ...STATS, docs: 1e15 } })],
-])("is no answer: %s", (_name, body) => {
+])("a response is rejected: %s", (_name, body) => {
   expect(checkAnswer(body, EXPECTED)).toBeUndefined();
 });
 
@@ -62,7 +62,7 @@ test.each([
   ["a match that matches nothing", answer(features({ impacts: [0, 0] }))],
   ["a title with more matches than words", answer(features({ proximity: 1, title: { units: [0, 1], length: 1 } }))],
   ["a title with a word that nobody asked for", answer(features({ proximity: 1, title: { units: [2], length: 3 } }))],
-])("a hit is left out: %s", (_name, body) => {
+])("a hit is dropped: %s", (_name, body) => {
   expect(checkAnswer(body, EXPECTED)).toMatchObject({ dropped: 1, leaf: { hits: [] } });
 });
 
@@ -72,23 +72,23 @@ test.each([
   ["more documents with a word than documents", { ...STATS, units: [[{ term: "a", df: 10 }], []] }],
   ["statistics of another question", { ...STATS, units: [[]] }],
   ["no statistics", undefined],
-])("hits are not scored beside others: %s", (_name, stats) => {
+])("hits are not ranked with those of other archives: %s", (_name, stats) => {
   const { results } = answer({});
   const body = stats === undefined ? { results } : { results, stats };
   const leaf = checkAnswer(body, EXPECTED)?.leaf;
   expect([leaf?.stats, leaf?.hits[0]?.features, leaf?.hits.length]).toEqual([undefined, undefined, 1]);
 });
 
-test("no more hits are taken than were asked for", () => {
+test("no more hits are accepted than were requested", () => {
   expect(hits({ stats: STATS, results: Array.from({ length: 60 }, () => RESULT) })).toHaveLength(10);
 });
 
-test("long texts are cut", () => {
+test("long texts are truncated", () => {
   const [hit] = hits(answer({ title: "t".repeat(4_000), snippet: "s".repeat(4_000) })) ?? [];
   expect([hit?.shown?.title.length, hit?.shown?.snippet.length]).toEqual([300, 600]);
 });
 
-test("of any snippet only marks survive", () => {
+test("the only markup left in a snippet is <mark>", () => {
   const part = fc.constantFrom("<mark>", "</mark>", "<", ">", "&lt;", "&amp;", '"', "<script>", "<b onclick=x>", "a");
   fc.assert(
     fc.property(fc.array(part, { maxLength: 30 }), (parts) => {

@@ -1,9 +1,11 @@
 /**
  * Validates a peer's response before anything in it is used. Texts are shortened and escaped again, URLs must be web
- * addresses, and the features of a hit must fit the query. Hits that do not pass are left out.
+ * addresses, and the features of a hit must fit the query. Hits that do not pass are dropped, and so are those that this
+ * archive withholds.
  */
 import { Compile } from "typebox/compile";
 import { surt } from "../../archive/captures/surt.ts";
+import type { Withheld } from "../../archive/withheld.ts";
 import {
   type FeaturesMessage,
   type LevelMessage,
@@ -68,7 +70,7 @@ export interface Leaf {
    * Absent when not known.
    */
   readonly rest?: number | undefined;
-  /** False when it does not show its captures to other archives, as with earlier versions. */
+  /** False when it does not serve its captures to other archives, as with earlier versions. */
   readonly showsCaptures: boolean;
   /** Parts of the query that it did not search for. */
   readonly leftOut?: readonly string[] | undefined;
@@ -126,7 +128,7 @@ export function checkAnswer(body: unknown, expected: Expected): CheckedAnswer | 
   };
 }
 
-/** Archives that show captures to others list all capture times of a page, unless there are too many. */
+/** Archives that serve captures to others list all capture times of a page, unless there are too many. */
 function showsCaptures({ results }: SearchAnswerMessage): boolean {
   return results.some(
     ({ captures }) =>
@@ -225,4 +227,35 @@ export function cleanSnippet(html: string): string {
       return isMark ? `<mark>${escapeHtml(text)}</mark>` : escapeHtml(text);
     })
     .join("");
+}
+
+/** Removes the hits that this archive does not show from a peer's response and its counts. */
+export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: AbortSignal): Promise<Leaf> {
+  // The peer may have given the hit the key of another page.
+  const pages = leaf.hits.map((hit) => ({
+    hit,
+    file: hit.file,
+    timestamp: hit.shown?.timestamp,
+    urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
+  }));
+  const found = await withheld(pages, signal);
+  if (found.size === 0) return leaf;
+  const out = new Set([...found].map(({ hit }) => hit));
+  return {
+    ...leaf,
+    hits: leaf.hits.filter((hit) => !out.has(hit)),
+    levels: leaf.levels.map((entry) => lowered(entry, [...out])),
+    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - out.size) },
+  };
+}
+
+/** Subtracts the withheld hits from this level, so that neither totals nor the list of sites reveal them. */
+function lowered(entry: LevelMessage, out: readonly LeafHit[]): LevelMessage {
+  const counted = out.filter(({ features }) => (features?.level ?? 0) <= entry.level);
+  const host = entry.facets.host.flatMap(({ value, count }) => {
+    const left = count - counted.filter((hit) => hit.host === value).length;
+    return left > 0 ? { value, count: left } : [];
+  });
+  const value = Math.max(0, entry.total.value - counted.length);
+  return { ...entry, total: { ...entry.total, value }, facets: { ...entry.facets, host } };
 }

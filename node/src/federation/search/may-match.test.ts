@@ -1,4 +1,4 @@
-/** Whom a question need not be sent to: what the archive's own summary rules out, and nothing else. */
+/** Peers are skipped only if their summary rules out all hits. */
 import { expect, test } from "vitest";
 import { hostFilterOf } from "../../protocol/host-filter.ts";
 import { NameFilterWriter } from "../../protocol/name-filter.ts";
@@ -34,11 +34,13 @@ test.each([
   // Pages with one of the words are hits too when few have both.
   ["mountain harbour", 0.5],
   ["mountain OR harbour", 1],
-  // As copied from a page that says where the word may be broken.
+  // As copied from a page with soft hyphens.
   ["moun\u00adtain", 1],
   ["har\u00adbour", 0],
   ['mountain "old harbour"', 0],
   ["mountain title:harbour", 0],
+  // Summaries of earlier versions have another term for this ligature.
+  ["\ufdfa", 1],
   ["har*", 1],
   ["mountain -harbour", 1],
   ["host:alps.example", 1],
@@ -53,6 +55,6 @@ test.each([
   expect(share(q)).toBe(expected);
 });
 
-test("words are compared only when they are made by the same rules", () => {
+test("terms are compared only if they come from the same analyser", () => {
   expect(share("harbour", { terms: { analyzer: "other", filter: termsOf("") } })).toBe(1);
 });

@@ -1,11 +1,11 @@
 /** Decides from an archive's summary whether it can have any hits. Pure. */
+import type { Clause, ParsedQuery } from "../../archive/archive.ts";
 import { mayHold } from "../../protocol/host-filter.ts";
 import type { Profile } from "../../protocol/profile.ts";
-import type { Clause, Question } from "../../search/query/question.ts";
 import { analyse } from "../../search/text/analyzer.ts";
 import { spellingsOf } from "../../search/text/spellings.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import { withoutInvisible } from "../../search/text/tokens.ts";
+import { hasPhraseLigature, withoutInvisible } from "../../search/text/tokens.ts";
 
 /**
  * The term of a word in pages of a language, or in pages without a stemmer. It is computed only for languages that an
@@ -15,7 +15,7 @@ type Word = (language: string | undefined) => string | undefined;
 
 const ALL_LANGUAGES: ReadonlySet<string> = new Set(STEMMERS.keys());
 
-export interface Wanted extends Pick<Question, "groups" | "filters" | "from" | "to"> {
+export interface Wanted extends Pick<ParsedQuery, "groups" | "filters" | "from" | "to"> {
   readonly words: ReadonlyMap<Clause, readonly Word[]>;
   readonly languages: ReadonlySet<string>;
 }
@@ -25,7 +25,7 @@ export interface Wanted extends Pick<Question, "groups" | "filters" | "from" | "
  *
  * @param languages - languages whose word forms every archive searches for, in addition to its own
  */
-export function wantedBy({ groups, filters, from, to }: Question, languages: readonly string[]): Wanted {
+export function wantedBy({ groups, filters, from, to }: ParsedQuery, languages: readonly string[]): Wanted {
   const words = new Map(groups.flat().map((clause) => [clause, wordsOfClause(clause)]));
   return { groups, filters, from, to, words, languages: new Set(languages) };
 }
@@ -33,8 +33,9 @@ export function wantedBy({ groups, filters, from, to }: Question, languages: rea
 function wordsOfClause({ kind, text }: Clause): readonly Word[] {
   if (kind === "prefix") return [() => undefined];
   const asked = withoutInvisible(text);
-  // Archives search for all spelling variants, which are too many to test here.
-  if (spellingsOf(asked).length > 1) return analyse(text, undefined).map(() => () => undefined);
+  // Archives search for all spelling variants, which are too many to test here, and for both terms of a ligature.
+  if (spellingsOf(asked).length > 1 || hasPhraseLigature(asked))
+    return analyse(text, undefined).map(() => () => undefined);
   const forms = new Map<string | undefined, readonly string[]>();
   const formIn = (language: string | undefined): readonly string[] => {
     const form = forms.get(language) ?? analyse(asked, language);
@@ -61,8 +62,8 @@ export function mayMatch(profile: Profile, wanted: Wanted): number {
   return groups.length === 0 ? 1 : (found + fixed.length) / groups.length;
 }
 
-/** Names the words of a query, in the same way and order in every index with this analyser. */
-export function wordsOf(groups: Question["groups"]): readonly string[] {
+/** The words of a query, in the same form and order in every index with this analyser. */
+export function wordsOf(groups: ParsedQuery["groups"]): readonly string[] {
   return groups.flat().flatMap(({ kind, text }) => (kind === "prefix" ? [`${text}*`] : analyse(text, undefined)));
 }
 

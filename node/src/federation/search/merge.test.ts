@@ -67,7 +67,7 @@ const pages = fc.uniqueArray(
   { selector: ({ name }) => name, maxLength: 40 },
 );
 
-test("disjoint parts come in the order of the whole, whichever answers first", () => {
+test("hits of disjoint archives are in the order of a single index, whichever responds first", () => {
   const parts = fc.tuple(pages, fc.array(fc.nat(2), { minLength: 40, maxLength: 40 }));
   fc.assert(
     fc.property(parts, ([all, places]) => {
@@ -86,7 +86,7 @@ test("disjoint parts come in the order of the whole, whichever answers first", (
   );
 });
 
-test("hits of the same score are in one order, whatever order they come in", () => {
+test("hits with equal scores have one order, whatever order they arrive in", () => {
   const equal = ["c", "a", "b"].map((name): Page => ({ name, host: `${name}.example`, impacts: [9, 9], level: 0 }));
   const far = equal.map((page, at) => {
     const hit = hitOf(page);
@@ -98,7 +98,7 @@ test("hits of the same score are in one order, whatever order they come in", () 
   expect(titles(far.toReversed())).toEqual(titles(far));
 });
 
-test("one page of several nodes is one hit, as its newest capture shows it", () => {
+test("a page of several nodes is one hit, presented by its newest capture", () => {
   const page: Page = { name: "a", host: "one.example", impacts: [9, 9], level: 0 };
   const leaves = [leafOf("x", [page]), leafOf("y", [page], [hitOf(page, "20250101000000")])];
   const { hits, total } = mergeLeaves(leaves);
@@ -112,7 +112,7 @@ test("one page of several nodes is one hit, as its newest capture shows it", () 
   ]);
 });
 
-test("captures that several archives have count once, and are the least that there can be when not all are told", () => {
+test("captures of several archives count once; the count is a lower bound if not all times are listed", () => {
   const captures = (...times: string[]) => ({
     count: times.length,
     first: times[0] ?? "",
@@ -125,7 +125,7 @@ test("captures that several archives have count once, and are the least that the
   expect(joinCaptures(both, { count: 3, first: "2001", last: "2022" })).toMatchObject({ count: 6, times: undefined });
 });
 
-test("copies are taken out of total and facets, also when most matches were not sent", () => {
+test("duplicates are subtracted from total and facets, even when most matches were not sent", () => {
   const shared = ["a", "b", "c", "d"].map((name): Page => ({ name, host: "h.example", impacts: [9, 9], level: 0 }));
   const large = (nodeId: string): Leaf => {
     const leaf = leafOf(nodeId, shared);
@@ -139,7 +139,7 @@ test("copies are taken out of total and facets, also when most matches were not 
   });
 });
 
-test("looser hits give way once all together have enough strict ones", () => {
+test("relaxed matches are dropped when the archives together have enough strict ones", () => {
   const named = (from: number, count: number, level: 0 | 2): Page[] =>
     Array.from({ length: count }, (_none, at) => ({
       name: `${level}-${from + at}`,
@@ -154,7 +154,7 @@ test("looser hits give way once all together have enough strict ones", () => {
   expect(urls(enough)).toHaveLength(10);
 });
 
-test("hits that cannot be scored come last, in their own order, and only add themselves to a page that is there", () => {
+test("hits that cannot be scored come last, in their own order, and only add a source to a page that is already listed", () => {
   const page: Page = { name: "a", host: "one.example", impacts: [9, 9], level: 0 };
   const own = ["z", "a", "y"].map((name, rank) => ({
     ...hitOf({ name, host: "other.example", impacts: [], level: 0 }),

@@ -3,17 +3,23 @@
  * far as the results allow. Word frequencies are added up, every hit is scored again, and a page appears once. The
  * order in which responses arrive does not matter. Pure.
  */
-import type { FeaturesMessage, StatsMessage } from "../../protocol/search-messages.ts";
+
+import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
+import type { FeaturesMessage, LevelMessage, StatsMessage } from "../../protocol/search-messages.ts";
 import { tieOf } from "../../search/index/tie.ts";
-import { diversify } from "../../search/query/diversify.ts";
+import { type Diverse, diversify } from "../../search/query/diversify.ts";
 import type { Level } from "../../search/query/question.ts";
-import { compareKeys, rankHits, type Statistics } from "../../search/query/ranking.ts";
+import {
+  CLOSE_LOOKS,
+  compareKeys,
+  MOST_RAISED,
+  rankHits,
+  roughScore,
+  type Statistics,
+  weightsOf,
+} from "../../search/query/ranking.ts";
 import { ENOUGH_MATCHES } from "../../search/query/relaxation.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import { countPages, type PageCounts } from "./count-pages.ts";
-import { isExact } from "./exactness.ts";
-import { shareOut } from "./fair-share.ts";
-import { joinStatistics } from "./joint-statistics.ts";
 import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-answer.ts";
 
 export interface MergedHit extends LeafPresentation {
@@ -107,7 +113,7 @@ export function mergeLeaves(
  * Finds the languages in which some archive has pages, but whose word forms another archive did not search for. Its
  * hits and its counts can lack pages then.
  *
- * @param asked - languages that every archive was told to search for, in addition to its own
+ * @param asked - languages that every archive was asked to search for, in addition to its own
  */
 export function missedLanguages(leaves: readonly Leaf[], asked: readonly string[]): readonly string[] {
   const own = leaves.map(({ stats }) => new Set(stats?.languages));
@@ -255,4 +261,199 @@ function withSources(ordered: readonly Page[]): readonly Page[] {
     pages.set(page.urlkey, known === undefined ? page : { ...known, sources: union(known.sources, page.sources) });
   }
   return [...pages.values()];
+}
+
+// Statistics
+
+export interface JointStatistics extends Statistics {
+  /** The numbers that one index with all these documents would have. */
+  readonly isExact: boolean;
+}
+
+/** How many documents the archives have together, and how many of them contain each word. Copies count once. */
+export function joinStatistics(stats: readonly StatsMessage[]): JointStatistics {
+  const samples = stats.flatMap((one) => one.samples ?? []);
+  const units = Math.max(0, ...stats.map((one) => one.units.length));
+  const isTold =
+    samples.length === stats.length && stats.every((one) => one.samples?.units.length === one.units.length);
+  if (!isTold) return addUp(stats, units);
+  return {
+    documents: countOf(joinSamples(samples.map(({ docs }) => unpackSample(docs)))),
+    frequencies: Array.from({ length: units }, (_none, unit) =>
+      countOf(joinSamples(samples.flatMap((one) => one.units[unit] ?? []).map(unpackSample))),
+    ),
+    // With a single word, its frequency changes all scores alike.
+    isExact: units < 2 || stats.every(({ estimated }) => estimated !== true),
+  };
+}
+
+/**
+ * Adds up plain numbers when some archive sent no samples. Copies then count as often as they are held, and a word is
+ * as common as the commonest of its terms.
+ */
+function addUp(stats: readonly StatsMessage[], units: number): JointStatistics {
+  const frequencies = Array.from({ length: units }, (_none, unit) => {
+    const byTerm = new Map<string, number>();
+    for (const { term, df } of stats.flatMap((one) => one.units[unit] ?? [])) {
+      byTerm.set(term, (byTerm.get(term) ?? 0) + df);
+    }
+    return Math.max(0, ...byTerm.values());
+  });
+  return { documents: stats.reduce((sum, { docs }) => sum + docs, 0), frequencies, isExact: stats.length < 2 };
+}
+
+// Share of untrusted archives
+
+/** Fraction of the first page that hits of a single untrusted archive may take. */
+const UNTRUSTED_SHARE = 0.4;
+
+interface Sourced {
+  /** Node ids. */
+  readonly sources: readonly string[];
+}
+
+/**
+ * Keeps untrusted archives from filling the first page, so that flooding the federation with pages gains nothing.
+ * Returns the same hits; those over the share of their archive move to just after the first page.
+ *
+ * @param shown - number of hits on the first page
+ */
+export function shareOut<H extends Sourced>(hits: readonly H[], strangers: ReadonlySet<string>, shown: number): H[] {
+  const most = Math.max(1, Math.floor(UNTRUSTED_SHARE * shown));
+  const perStranger = new Map<string, number>();
+  const first: H[] = [];
+  const waiting: H[] = [];
+  let at = 0;
+  for (; at < hits.length && first.length < shown; at += 1) {
+    const hit = hits[at];
+    if (hit === undefined) break;
+    const [only = "", ...others] = hit.sources;
+    const isAlone = others.length === 0 && strangers.has(only);
+    const before = perStranger.get(only) ?? 0;
+    if (isAlone) perStranger.set(only, before + 1);
+    (isAlone && before >= most ? waiting : first).push(hit);
+  }
+  return [...first, ...waiting, ...hits.slice(at)];
+}
+
+// Totals and facets
+
+const FACET_VALUES = 10;
+
+interface PageCounts {
+  readonly total: number;
+  /** False: the total is exact. */
+  readonly totalIsLowerBound: boolean;
+  readonly facets: LevelMessage["facets"];
+}
+
+interface SentHits {
+  /** Strictest level with enough hits. */
+  readonly level: Level;
+  /** Number of distinct pages among the hits. */
+  readonly pages: number;
+  /** Hits that can be ranked, each with the archives that have it. */
+  readonly matching: readonly { readonly urlkey: string; readonly sources: readonly string[] }[];
+}
+
+/**
+ * Counts the pages that the archives found together, in total and per facet. The total is exact when every index sent
+ * all its matches, or when only one has any. Otherwise all numbers are lowered by the share of duplicates among the
+ * hits that were sent.
+ */
+function countPages(leaves: readonly Leaf[], { level, pages, matching }: SentHits): PageCounts {
+  const counted = leaves.map((leaf) => {
+    const entry = levelEntry(leaf, level)?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" as const };
+    const own = leaf.stats === undefined ? leaf.hits : matching.filter(({ sources }) => sources.includes(leaf.nodeId));
+    return { ...entry, sent: new Set(own.map(({ urlkey }) => urlkey)).size };
+  });
+  const isEach = counted.every(({ relation }) => relation === "eq");
+  const isComplete = counted.every(({ value, sent }) => sent >= value);
+  const holders = counted.filter(({ value }) => value > 0).length;
+  const sent = counted.reduce((sum, one) => sum + one.sent, 0);
+  const sum = counted.reduce((all, { value }) => all + value, 0);
+  const total = isComplete || sent === 0 ? pages : Math.max(pages, Math.round((sum * Math.min(sent, pages)) / sent));
+  return {
+    total,
+    totalIsLowerBound: !isEach || (!isComplete && holders > 1),
+    facets: addFacets(
+      leaves.map((leaf) => levelEntry(leaf, level)?.facets),
+      sum === 0 ? 1 : Math.min(1, total / sum),
+    ),
+  };
+}
+
+/** What an index counted at a level. If it did not try that level, the loosest of the stricter ones counts. */
+function levelEntry({ levels }: Leaf, level: Level): LevelMessage | undefined {
+  return levels.filter((entry) => entry.level <= level).at(-1);
+}
+
+/** @param share - fraction of pages that are not duplicates */
+function addFacets(all: readonly (LevelMessage["facets"] | undefined)[], share: number): LevelMessage["facets"] {
+  const add = (name: keyof LevelMessage["facets"]) => {
+    const counts = new Map<string, number>();
+    for (const { value, count } of all.flatMap((facets) => facets?.[name] ?? [])) {
+      counts.set(value, (counts.get(value) ?? 0) + count);
+    }
+    const values = [...counts].map(([value, count]) => ({ value, count: Math.max(1, Math.round(count * share)) }));
+    return values.toSorted((a, b) => b.count - a.count || compareText(a.value, b.value)).slice(0, FACET_VALUES);
+  };
+  return { host: add("host"), type: add("type"), language: add("language"), year: add("year") };
+}
+
+// Exactness
+
+interface MergedRanking {
+  /** Responses whose hits can be ranked together. */
+  readonly leaves: readonly Leaf[];
+  /** Hits that count, each once. */
+  readonly hits: readonly LeafHit[];
+  /** Strictest level with enough hits. */
+  readonly level: Level;
+  readonly statistics: JointStatistics;
+  /** Pages in the order of their scores. */
+  readonly pages: readonly Diverse[];
+}
+
+/**
+ * Whether the top hits are those that a single index with all documents would show. That is so if no match that an
+ * archive omitted, and no hit without position features, could be among them.
+ *
+ * @param shown - number of top hits that must be certain
+ */
+function isExact(ranking: MergedRanking, shown: number): boolean {
+  if (!ranking.statistics.isExact) return false;
+  const ceiling = highestUnseen(ranking);
+  if (ceiling === 0) return true;
+  // The best hit that could be missing. It differs from all others in host and text, so nothing demotes it.
+  const missing: Diverse = { host: "", score: ceiling, simhash: [0, 0] };
+  const above = ranking.pages.filter(({ score }) => score > ceiling);
+  const order = diversify([...above, missing, ...ranking.pages.slice(above.length)]);
+  return order.indexOf(missing) >= shown;
+}
+
+/** Upper bound for the scores that are not known exactly; 0 when all scores are known. */
+function highestUnseen({ leaves, hits, level, statistics }: MergedRanking): number {
+  const weights = weightsOf(statistics);
+  const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features?.impacts ?? [], weights) }));
+  // In the order in which archives examine their hits, because many have the same score.
+  const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, CLOSE_LOOKS);
+  const unlooked = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
+  const left = Math.max(0, ...leaves.map((leaf) => highestLeft(leaf, level, weights)));
+  const isLookedAt = best.length < CLOSE_LOOKS || (best.at(-1)?.score ?? 0) <= left;
+  return Math.max(isLookedAt ? left * MOST_RAISED : left, ...unlooked.map((score) => score * MOST_RAISED));
+}
+
+/**
+ * Upper bound for the rough scores, by the joint statistics, of the matches that an archive left out. The archive gives
+ * such a bound by its own statistics. Joint statistics raise a score at most as much as they raise the weight of any
+ * single word.
+ */
+function highestLeft({ stats, levels, rest }: Leaf, level: Level, weights: Float64Array): number {
+  // Matches of stricter levels than the last that was tried are never left out.
+  if (stats === undefined || (levels.at(-1)?.level ?? 0) > level || rest === 0) return 0;
+  if (rest === undefined) return Number.POSITIVE_INFINITY;
+  const own = joinStatistics([stats]);
+  const grown = weightsOf(own).map((weight, unit) => (own.frequencies[unit] === 0 ? 0 : (weights[unit] ?? 0) / weight));
+  return rest * Math.max(...grown);
 }

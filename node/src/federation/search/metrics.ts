@@ -40,7 +40,7 @@ export interface FederatedMetrics {
 export function createFederatedMetrics(registry: Registry, openBreakers: () => number): FederatedMetrics {
   const duration = new Histogram({
     name: "archivestream_search_federated_duration_seconds",
-    help: "Time to answer a search: all peers answered (ok), some did (partial), none was asked (local), or it failed",
+    help: "Duration of searches by outcome: all peers responded (ok), some did (partial), none was queried (local), or failed",
     labelNames: ["outcome"],
     buckets: [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10],
     registers: [registry],
@@ -55,7 +55,7 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
   for (const status of STATUSES) asked.inc({ status }, 0);
   new Gauge({
     name: "archivestream_search_breakers_open",
-    help: "Peers that are not asked for a while because they failed",
+    help: "Peers that are temporarily not queried because they failed",
     registers: [registry],
     collect(): void {
       this.set(openBreakers());
@@ -71,28 +71,28 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
 function answerMetrics(registry: Registry): Pick<FederatedMetrics, "cache" | "checked" | "answered"> {
   const cache = new Counter({
     name: "archivestream_search_cache_total",
-    help: "Searches by whether a kept answer was given again; none is counted while answers are not kept",
+    help: "Look-ups in the cache of search responses, by result; nothing is counted while the cache is disabled",
     labelNames: ["result"],
     registers: [registry],
   });
   for (const result of CACHE_RESULTS) cache.inc({ result }, 0);
   const checks = new Counter({
     name: "archivestream_search_checked_hits_total",
-    help: "Hits of peers that were compared with their pages: true, false, withheld (the peer did not show the page), or the check failed",
+    help: "Spot checks of hits from peers, by result: true, false, withheld (the peer did not serve the page), or failed",
     labelNames: ["result"],
     registers: [registry],
   });
   for (const result of CHECK_RESULTS) checks.inc({ result }, 0);
   const rankings = new Counter({
     name: "archivestream_search_ranking_total",
-    help: "Answers whose order is that of a single index over all archives (exact), or may differ from it (approximate)",
+    help: "Responses whose order is that of a single index over all archives (exact), or may differ from it (approximate)",
     labelNames: ["ranking"],
     registers: [registry],
   });
   for (const ranking of RANKINGS) rankings.inc({ ranking }, 0);
   const coverage = new Histogram({
     name: "archivestream_search_coverage_ratio",
-    help: "Share of all known documents that the archives that answered hold",
+    help: "Share of all known documents that is held by the archives that responded",
     buckets: [0, 0.5, 0.9, 0.99, 0.999],
     registers: [registry],
   });

@@ -1,4 +1,4 @@
-/** Whom a question is sent to when peers have told what they hold, and what becomes of those who told it wrongly. */
+/** Peer selection by summaries, and the handling of wrong summaries. */
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import {
@@ -14,14 +14,14 @@ import type { ProfileMessage } from "../../protocol/profile.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { PeerProfiles } from "./peer-profiles.ts";
 
-/** What an archive of one page says of itself: that it has this host, and no page with the word that others have. */
+/** The summary of a one-page archive: it has this host, and no page with the word that others have. */
 const profileWith = (host: string): ProfileMessage => ({
   documents: 1,
   sample: packSample(Uint32Array.of(host.length)),
   hosts: hostFilterOf([host]) ?? { hashes: 1, bits: "" },
 });
 
-/** What an archive asks beside a question is answered at once. */
+/** Background requests complete at once. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 function crowdOf(profiles: Readonly<Record<string, ProfileMessage>>, options: Partial<FederationOptions> = {}) {
@@ -55,7 +55,7 @@ test.each([
   ["a host", (name: string) => `word host:${name}.example`],
   ["a page", (name: string) => `word url:https://www.${name}.example/a?b=1`],
   ["a page, without www", (name: string) => `word url:${name}.example/`],
-])("who asks for %s asks only archives that may have it, a quarter of them at most", async (_what, questionFor) => {
+])("a query for %s goes only to archives that may match, at most a quarter of them", async (_what, questionFor) => {
   const clock = createFakeClock();
   const { ask, calls } = crowdOf(SIXTEEN, { clock });
   await ask("word");
@@ -67,12 +67,12 @@ test.each([
     expect(found.hits.map(({ title }) => title)).toContain(name);
     expect(statuses(found)).toMatchObject({ [name]: "ok" });
   }
-  // Of an address without a name it is not known who has it.
+  // Summaries cannot rule out a URL without a host name.
   await ask("word url:http://[2001:db8::1]/a");
   expect(calls).toHaveLength(16);
 });
 
-test("what an archive said of itself counts for little more than a minute, unless it says so again", async () => {
+test("a summary expires after little more than a minute, unless it is confirmed", async () => {
   const clock = createFakeClock();
   let isThere = true;
   const profiles = {
@@ -93,11 +93,11 @@ test("what an archive said of itself counts for little more than a minute, unles
   expect(await isAsked()).toBe(true);
 });
 
-test("an archive that has what it has not by its own summary is asked every time from then on", async () => {
-  // The highest number: one that has nothing is asked all the same.
+test("an archive with a hit that its summary ruled out is always queried from then on", async () => {
+  // With the highest random number, a peer without matches is queried anyway.
   const { ask, calls } = crowdOf({ liar: profileWith("www.liar.example") }, { random: () => 0.999 });
   await ask("word");
-  // This question does not wait for it, but shows that the summary is wrong.
+  // This search does not wait for it, but shows that the summary is wrong.
   expect(statuses(await ask("word host:elsewhere.example"))).toEqual({ liar: "not_needed" });
   await settled();
   for (let n = 0; n < 2; n += 1) {
@@ -107,7 +107,7 @@ test("an archive that has what it has not by its own summary is asked every time
   expect(calls).toEqual(["liar"]);
 });
 
-test("an archive that is found out too late for the question is asked from then on all the same", async () => {
+test("a wrong summary is also detected from a response that arrives after the deadline", async () => {
   const clock = createFakeClock();
   let chance = 0;
   let answered = Promise.resolve();
@@ -131,7 +131,7 @@ test("an archive that is found out too late for the question is asked from then 
   expect(statuses(await ask())).toEqual({ far: "ok" });
 });
 
-test("further pages of this archive's own hits can always be had, whatever is tried beside", async () => {
+test("deep pages of local hits are always available, even when a summary is being checked", async () => {
   const profiles = { other: () => profileWith("www.other.example") };
   const federation = federationOf(own, { peers: { other: quick }, profiles, random: () => 0.999 });
   const ask = (offset: number) =>
@@ -152,17 +152,22 @@ const PEER: KnownPeer = {
   weight: 100,
 };
 
-/** What is known of one peer, which answers as `answer` says at that time. */
+/** The summaries of one peer, which responds with the current `answer`. */
 async function summaryOf(answer: () => Promise<number>) {
   const clock = createFakeClock();
   const json = async () => ({ status: await answer(), headers: {}, body: profileWith("www.peer.example") });
-  const profiles = new PeerProfiles({ calls: { json }, directory: { known: () => [PEER] }, clock, learnt: () => {} });
+  const profiles = new PeerProfiles({
+    calls: { json },
+    directory: { known: () => [PEER] },
+    clock,
+    onProfile: () => {},
+  });
   profiles.want("public");
   await settled();
   return { clock, profiles, isKnown: () => profiles.of("public", PEER.nodeId) !== undefined };
 }
 
-test("what an archive said of itself counts while it has too much to do to say it again", async () => {
+test("a summary stays valid while its archive is too busy to confirm it", async () => {
   let status = 200;
   const { clock, isKnown } = await summaryOf(async () => status);
   status = 503;
@@ -173,7 +178,7 @@ test("what an archive said of itself counts while it has too much to do to say i
   expect(isKnown()).toBe(false);
 });
 
-test("a summary that was on its way when the archive was found to be wrong does not count", async () => {
+test("a summary that was in flight when the archive was proved wrong is discarded", async () => {
   let answer = Promise.resolve(200);
   const { clock, profiles, isKnown } = await summaryOf(() => answer);
   expect(isKnown()).toBe(true);
@@ -186,7 +191,7 @@ test("a summary that was on its way when the archive was found to be wrong does 
   expect(isKnown()).toBe(false);
 });
 
-test("trusted archives beyond sixteen are asked too, as long as they answer; strangers are not", async () => {
+test("more than sixteen archives are queried if they are trusted and responsive", async () => {
   const names = Array.from({ length: 40 }, (_none, n) => `archive-${n}`);
   const peers = Object.fromEntries(names.map((name) => [name, quick]));
   const selected = async (options: Partial<FederationOptions>) => {

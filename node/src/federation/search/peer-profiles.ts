@@ -7,7 +7,8 @@ import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { PROFILE, type Profile, readProfile } from "../../protocol/profile.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 import { type KnownPeer, maySearch, type PeerCalls, type PeerDirectory } from "../peers/peer-calls.ts";
-import { answerIsDue } from "./trials.ts";
+import { noLongerNeeded } from "./peer-client.ts";
+import { OVERLOAD_STATUSES } from "./peer-health.ts";
 
 type Audience = FederatedRequest["audience"];
 
@@ -29,7 +30,7 @@ export interface PeerProfilesDeps {
   readonly directory: PeerDirectory;
   readonly clock: Clock;
   /** Called with each new summary. */
-  readonly learnt: (audience: Audience, nodeId: string, profile: Profile) => void;
+  readonly onProfile: (audience: Audience, nodeId: string, profile: Profile) => void;
 }
 
 interface Learnt {
@@ -76,7 +77,7 @@ export class PeerProfiles {
 
   close(): void {
     this.#cancelNext?.();
-    this.#closed.abort(answerIsDue());
+    this.#closed.abort(noLongerNeeded());
   }
 
   get #nowMs(): number {
@@ -125,18 +126,19 @@ export class PeerProfiles {
 
   /** Never throws: a peer without a summary gets every query. */
   async #learn(audience: Audience, nodeId: string): Promise<void> {
-    const { calls, clock, learnt } = this.#deps;
+    const { calls, clock, onProfile } = this.#deps;
     const key = keyOf(audience, nodeId);
     const known = this.#learnt.get(key);
     const headers = known?.etag === undefined ? {} : { "if-none-match": known.etag };
-    using deadline = new Deadline(clock, CALL_MS, this.#closed.signal, answerIsDue);
+    using deadline = new Deadline(clock, CALL_MS, this.#closed.signal, noLongerNeeded);
     const path = `${PROFILE.path}?audience=${audience}`;
     const call = { method: "GET", path, headers } as const;
     const answer = await calls
       .json(nodeId, call, { maxBytes: PROFILE.bytes, signal: deadline.signal })
       .catch(() => undefined);
-    // A summary requested before the peer was proved wrong is discarded too.
-    if (answer === undefined || BUSY.has(answer.status) || this.#isLeftAlone(nodeId)) return;
+    // The last summary of an overloaded peer stays valid until it expires; without it the peer would get even more
+    // queries. A summary requested before the peer was proved wrong is discarded.
+    if (answer === undefined || OVERLOAD_STATUSES.has(answer.status) || this.#isLeftAlone(nodeId)) return;
     if (answer.status === 304 && known !== undefined) {
       this.#learnt.set(key, { ...known, atMs: this.#nowMs });
       return;
@@ -148,7 +150,7 @@ export class PeerProfiles {
       return;
     }
     this.#learnt.set(key, { profile, etag: answer.headers["etag"], atMs: this.#nowMs });
-    learnt(audience, nodeId, profile);
+    onProfile(audience, nodeId, profile);
   }
 
   #dropOld(): void {
@@ -158,12 +160,6 @@ export class PeerProfiles {
     }
   }
 }
-
-/**
- * HTTP statuses of overloaded peers. Their last summary stays valid until it expires; without it they would get even
- * more queries.
- */
-const BUSY: ReadonlySet<number> = new Set([429, 503]);
 
 /** HTTP statuses of peers that do not support summaries, and of those that send something else. */
 function isWithout(status: number): boolean {

@@ -1,4 +1,4 @@
-/** Which peers a question may go to, by what they announce and what their owner here uses them for. */
+/** Which peers are eligible for a query, by their capabilities and configured roles. */
 import { expect, test } from "vitest";
 import type { KnownPeer } from "../peers/peer-calls.ts";
 import { selectPeers } from "./peer-selection.ts";
@@ -31,7 +31,7 @@ function asked(change: Partial<KnownPeer>): boolean {
   return asked.length === 1;
 }
 
-test("a peer is asked when it can search, and is not kept for something else", () => {
+test("a peer is queried if it has the capability search and its roles allow it", () => {
   expect(asked({})).toBe(true);
   expect(asked({ roles: ["search"] })).toBe(true);
   expect(asked({ roles: ["store"] })).toBe(false);
@@ -39,7 +39,7 @@ test("a peer is asked when it can search, and is not kept for something else", (
   expect(asked({ capabilities: [], roles: ["store"] })).toBe(false);
 });
 
-test("of many trusted peers, those that missed a question are tried again with the next ones", () => {
+test("among many trusted peers, those that missed a query are retried with the next", () => {
   const many = Array.from({ length: 30 }, (_none, at) => ({ ...PEER, nodeId: `peer-${String(at).padStart(2, "0")}` }));
   const missed = new Set(["peer-03", "peer-17", "peer-29"]);
   const rules = { ...RULES, maxPeers: undefined, missesOf: (nodeId: string) => (missed.has(nodeId) ? 1 : 0) };

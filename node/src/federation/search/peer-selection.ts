@@ -1,5 +1,6 @@
 /** Chooses the peers that a query is sent to, and says why the others are skipped. Pure. */
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
+import type { PeerHealth } from "./peer-health.ts";
 
 export type PeerSearchStatus =
   | "ok"
@@ -42,9 +43,9 @@ export interface SelectionRules {
   readonly isOpen: (nodeId: string) => boolean;
   /** Whether a peer that failed may be tried again. */
   readonly isTrialDue: (nodeId: string) => boolean;
-  /** Number of recent consecutive queries that a peer did not answer. */
+  /** Number of recent consecutive queries to which a peer did not respond. */
   readonly missesOf: (nodeId: string) => number;
-  /** Whether a peer reported overload. */
+  /** Whether a peer reported overload, or its concurrency limit is reached. */
   readonly isResting: (nodeId: string) => boolean;
   /** How much a peer is expected to add to the response in a given time; 0: it certainly has nothing. */
   readonly gainOf: (peer: KnownPeer) => number;
@@ -74,6 +75,32 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
       ...idle.filter((peer) => !doubted.includes(peer)).map(notNeeded),
     ],
   };
+}
+
+/** Gives peers that were never useful a non-zero gain. */
+const MIN_USEFULNESS = 0.05;
+/** Response time in addition to the round trip. */
+const PROCESSING_MS = 10;
+/** Assumed round trip time of unknown peers. */
+const DEFAULT_RTT_MS = 1_000;
+
+/**
+ * How much a peer is expected to add to the response, for each millisecond that it takes; 0: certainly nothing.
+ *
+ * @param matchShare - the share of the query's words that it may have
+ */
+export function expectedGain({ nodeId, rttMs }: KnownPeer, matchShare: number, health: PeerHealth): number {
+  const latencyMs = Math.max(health.medianLatencyMs(nodeId) ?? 0, rttMs ?? DEFAULT_RTT_MS);
+  return (matchShare * (MIN_USEFULNESS + health.usefulnessOf(nodeId))) / (PROCESSING_MS + latencyMs);
+}
+
+/**
+ * Skips the peers that would only be queried to check their summaries. Deep result pages are available only from a
+ * local search, and would otherwise be refused intermittently because of those peers.
+ */
+export function withoutSummaryChecks({ asked, tried, others }: Selection): Selection {
+  const isCheck = ({ status }: Unasked): boolean => status === "not_needed";
+  return { asked, tried: tried.filter((one) => !isCheck(one)), others: [...others, ...tried.filter(isCheck)] };
 }
 
 const notSelected = (peer: KnownPeer): Unasked => ({ peer, status: "not_selected" });

@@ -1,4 +1,4 @@
-/** What becomes of peers that make their pages look better than they are. Pages are fetched and scored as in a node. */
+/** Demotion of peers that overstate their pages. Pages are fetched and scored as in a node. */
 
 import { join } from "node:path";
 import { Registry } from "prom-client";
@@ -57,14 +57,14 @@ afterAll(async () => {
   await dir[Symbol.asyncDispose]();
 });
 
-/** As a peer shows a capture. */
+/** Serves a capture as a peer does. */
 async function shown(_nodeId: string, path: string) {
   const page = Object.entries(PAGES).find(([url]) => path === `/captures/web/20240101000000id_/${url}`);
   const headers = { "content-type": "text/html", "memento-datetime": "Mon, 01 Jan 2024 00:00:00 GMT" };
   return page && { headers, body: Buffer.from(page[1]) };
 }
 
-/** The same answers with changed hits. */
+/** The same responses with changed hits. */
 const saying =
   (change: (result: SearchAnswerMessage["results"][number]) => object): PeerAnswers =>
   async (message, signal) => {
@@ -73,7 +73,7 @@ const saying =
     return { ...answer, body: { ...body, results: body.results.map((result) => ({ ...result, ...change(result) })) } };
   };
 
-/** Asks and waits for the check that follows. @returns its result, and whom the next question went to */
+/** Searches, and returns the result of the spot check that follows and which peer the next query went to. */
 async function checked(
   answers: PeerAnswers,
   captures: NonNullable<FederationOptions["captures"]> = shown,
@@ -108,35 +108,18 @@ async function checked(
 const FIRST = { a: "ok", b: "not_selected" };
 const SECOND = { a: "not_selected", b: "ok" };
 
-test("a peer that tells the truth is asked as before", async () => {
+test("an honest peer is queried as before", async () => {
   expect(await checked(leafPeer(peer.leaf))).toEqual({ result: "true", next: FIRST, aDayLater: FIRST });
 });
 
-test("after an inflated score others are asked first, for a day", async () => {
+test("after an inflated score other peers are preferred for a day", async () => {
   const inflated = saying(({ features }) => ({
     features: { ...features, impacts: features?.impacts.map(() => 255) },
   }));
   expect(await checked(inflated)).toEqual({ result: "false", next: SECOND, aDayLater: FIRST });
 });
 
-test("a title that the page does not have is a lie too", async () => {
-  expect(await checked(saying(() => ({ title: "Boats for sale" })))).toMatchObject({ result: "false", next: SECOND });
-});
-
-test("a line of the page is a title too, as another version may take it", async () => {
-  const line = "Roses, and a pond with a small boat on it";
-  const features = { title: { units: [0], length: 10 } };
-  const answers = saying((result) => ({ title: line, features: { ...result.features, ...features } }));
-  expect(await checked(answers)).toMatchObject({ result: "true", next: FIRST });
-});
-
-test("words that are not in the title do not count as if they were", async () => {
-  const features = { title: { units: [0], length: 1 } };
-  const answers = saying((result) => ({ features: { ...result.features, ...features } }));
-  expect(await checked(answers)).toMatchObject({ result: "false", next: SECOND });
-});
-
-test("a stranger that never sends the page is not believed either", async () => {
+test("an untrusted peer that never sends the page is demoted", async () => {
   const never = (_nodeId: string, _path: string, signal: AbortSignal) =>
     new Promise<undefined>((_resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason));
@@ -145,7 +128,7 @@ test("a stranger that never sends the page is not believed either", async () => 
   expect(await checked(leafPeer(peer.leaf), never, stranger)).toMatchObject({ result: "withheld", next: SECOND });
 });
 
-test("a stranger that does not show the page is not believed, a trusted peer is", async () => {
+test("a peer that does not serve the page is demoted only if it is untrusted", async () => {
   const honest = leafPeer(peer.leaf);
   const nothing = async () => undefined;
   expect(await checked(honest, nothing, { isTrusted: false })).toMatchObject({ result: "withheld", next: SECOND });

@@ -3,21 +3,19 @@
  * locally. A peer that overstated a page is demoted for a day: other peers are preferred, and its hits are treated as
  * untrusted.
  */
-import type { FederatedRequest } from "../../archive/archive.ts";
+import type { ParsedQuery } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
 import type { Question } from "../../search/query/question.ts";
 import type { RecordedPage, ScoredPage } from "../../search/query/score-page.ts";
-import { parseQuestion } from "../../search/query-parser.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../peers/peer-calls.ts";
 import { isTrue } from "./claims.ts";
 import { type FetchedPage, fetchPage } from "./fetch-page.ts";
 import type { Leaf, LeafHit, LeafPresentation } from "./leaf-answer.ts";
 import { wordsOf } from "./may-match.ts";
 import type { CheckResult, FederatedMetrics } from "./metrics.ts";
-import { isUnanswered } from "./peer-outcome.ts";
-import { answerIsDue } from "./trials.ts";
+import { isConnectionError, noLongerNeeded } from "./peer-client.ts";
 
 /** Fraction of responses with peer hits that are followed by a check. */
 const SHARE = 0.1;
@@ -43,13 +41,14 @@ export interface SpotChecksDeps {
   readonly logger: Pick<Logger, "warn">;
 }
 
-/** What the user saw of one peer. */
+/** A hit that the user saw, and the peer that sent it. */
 export interface Shown {
   readonly leaf: Pick<Leaf, "nodeId" | "stats">;
   readonly hit: LeafHit;
 }
 
-type Asked = Pick<FederatedRequest, "q" | "from" | "to"> & { readonly languages: readonly string[] };
+/** A query, with the languages whose word forms were searched for. */
+type CheckedQuery = ParsedQuery & { readonly languages: readonly string[] };
 
 export class SpotChecks {
   readonly #deps: SpotChecksDeps;
@@ -70,37 +69,36 @@ export class SpotChecks {
     });
 
   /** Occasionally checks one of these hits in the background. */
-  offer(asked: Asked, hits: readonly Shown[]): void {
+  offer(query: ParsedQuery, languages: readonly string[], hits: readonly Shown[]): void {
     const { clock, random } = this.#deps;
     const nowMs = clock.monotonicMs();
     if (hits.length === 0 || nowMs < this.#nextMs || random() < 1 - SHARE) return;
     this.#nextMs = nowMs + PAUSE_MS;
     const chosen = hits[Math.floor(random() * hits.length)];
-    if (chosen !== undefined) void this.#check(asked, chosen);
+    if (chosen !== undefined) void this.#check({ ...query, languages }, chosen);
   }
 
   close(): void {
-    this.#closed.abort(answerIsDue());
+    this.#closed.abort(noLongerNeeded());
   }
 
   /** Never throws. */
-  async #check(asked: Asked, { leaf: { nodeId, stats }, hit }: Shown): Promise<void> {
+  async #check(query: CheckedQuery, { leaf: { nodeId, stats }, hit }: Shown): Promise<void> {
     const { clock, metrics, logger } = this.#deps;
-    const languages = [...new Set([...asked.languages, ...(stats?.languages ?? [])])];
-    const result = await this.#resultOf({ ...asked, languages }, nodeId, hit).catch((): CheckResult => "failed");
+    const languages = [...new Set([...query.languages, ...(stats?.languages ?? [])])];
+    const result = await this.#resultOf({ ...query, languages }, nodeId, hit).catch((): CheckResult => "failed");
     metrics.checked(result);
     const isStranger = !this.#deps.directory.known().some((peer) => peer.nodeId === nodeId && peer.isTrusted);
-    // Older versions show no captures to peers. An untrusted peer that shows none is demoted anyway.
+    // Older versions serve no captures to peers. An untrusted peer that serves none is demoted anyway.
     if (result !== "false" && !(result === "withheld" && isStranger)) return;
     this.#lies.set(nodeId, [...this.#liesOf(nodeId), clock.monotonicMs() + REMEMBERED_MS]);
-    const evidence = { peer: nodeId, url: hit.shown?.url, timestamp: hit.shown?.timestamp, claimed: hit.features };
     logger.warn(
-      { ...evidence, result },
-      "a peer's hit is not what the peer said of it: the peer counts less for a day",
+      { peer: nodeId, url: hit.shown?.url, timestamp: hit.shown?.timestamp, claimed: hit.features, result },
+      "a peer's hit failed a spot check: the peer is demoted for a day",
     );
   }
 
-  async #resultOf(asked: Asked, nodeId: string, hit: LeafHit): Promise<CheckResult> {
+  async #resultOf(query: CheckedQuery, nodeId: string, hit: LeafHit): Promise<CheckResult> {
     const { clock, scorePage } = this.#deps;
     const { features, shown, urlkey } = hit;
     if (features === undefined || shown === undefined) return "failed";
@@ -109,12 +107,11 @@ export class SpotChecks {
     const { url, timestamp, mime, title } = shown;
     // The peer indexed the whole document, and a truncated one cannot be read.
     if (fetched.isCut && isDocument(mime)) return "failed";
-    const { languages } = asked;
-    const question = { ...parseQuestion(asked.q, asked), languages };
     using deadline = new Deadline(clock, SCORE_MS, this.#closed.signal);
     const page = { url, urlkey, timestamp, mime, title, ...fetched };
-    const found = await scorePage(page, question, deadline.signal);
-    return isTrue({ url, title, features }, { words: wordsOf(question.groups), languages }, found) ? "true" : "false";
+    const found = await scorePage(page, query, deadline.signal);
+    const searched = { words: wordsOf(query.groups), languages: query.languages };
+    return isTrue({ url, title, features }, searched, found) ? "true" : "false";
   }
 
   /**
@@ -126,14 +123,14 @@ export class SpotChecks {
     const { calls, clock } = this.#deps;
     const ended = new AbortController();
     const stop = AbortSignal.any([this.#closed.signal, ended.signal]);
-    using deadline = new Deadline(clock, FETCH_MS, stop, answerIsDue);
+    using deadline = new Deadline(clock, FETCH_MS, stop, noLongerNeeded);
     try {
       return await fetchPage(calls, nodeId, shown, deadline.signal);
     } catch (error) {
-      if (this.#closed.signal.aborted || isUnanswered(error)) throw error;
+      if (this.#closed.signal.aborted || isConnectionError(error)) throw error;
       return undefined;
     } finally {
-      ended.abort(answerIsDue());
+      ended.abort(noLongerNeeded());
     }
   }
 

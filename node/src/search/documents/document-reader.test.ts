@@ -1,4 +1,4 @@
-/** Documents that are made to do harm, read in the real thread. */
+/** Malicious documents, read in the real thread. */
 import { deflateSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { pdfFile } from "../../../../test/testkit/document-builder.ts";
@@ -12,7 +12,7 @@ const HONEST = pdfFile({ pages: [["An honest page"]] });
 const DEADLINE_MS = 120_000;
 
 test(
-  "a document that takes all time or memory ends alone, and the next one is read",
+  "a document that exceeds the time or memory limit fails, and the next one is read",
   async () => {
     const endless = Buffer.from("BT /F1 12 Tf (x) Tj ET\n".repeat(8_000_000), "latin1");
     const bomb = deflateSync(endless);
@@ -25,7 +25,7 @@ test(
 );
 
 test(
-  "a caller that stops waits no longer, and the next document is read",
+  "an aborted read returns at once, and the next document is read",
   async () => {
     const stop = new AbortController();
     const read = reader.read(HONEST, stop.signal);
@@ -36,8 +36,8 @@ test(
   DEADLINE_MS,
 );
 
-test("a PDF with a broken page behind a missing one ends neither the thread nor the next document", async () => {
-  // The parser finds page 4 under another generation than the one asked for, and page 3 not at all.
+test("a PDF with a corrupt page after a missing one affects neither the thread nor the next document", async () => {
+  // The parser finds page 4 under another generation than requested, and page 3 not at all.
   const pdf = Buffer.from(`%PDF-1.7
 1 0 obj <</Type /Catalog /Pages 2 0 R>> endobj
 2 0 obj <</Type /Pages /Count 2 /Kids [3 0 R 4 0 R]>> endobj

@@ -30,7 +30,7 @@ export interface DocumentLimits {
 }
 
 const MIB = 1_024 * 1_024;
-/** A page of a report takes some 10 ms, so this is enough for a thousand. */
+/** A page of a report takes about 10 ms, so this is enough for a thousand. */
 export const DOCUMENT_LIMITS: DocumentLimits = {
   cpuMs: 10_000,
   graceMs: 5_000,

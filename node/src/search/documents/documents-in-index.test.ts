@@ -1,4 +1,4 @@
-/** Documents among pages, from the indexer's thread to the answers of a search. */
+/** Documents among pages, from the indexer's thread to search results. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { deflateSync } from "node:zlib";
@@ -13,14 +13,14 @@ const PDF = pdfFile({
   title: "Report on the harbour",
 });
 const DOCX = await officeFile({ "word/document.xml": "<w:p><w:t>Minutes: the lugworms were thanked</w:t></w:p>" });
-/** Takes more time than a document may. */
+/** Exceeds the limits for one document. */
 const ENDLESS = pdfFile({
   pages: [[]],
   packedContent: deflateSync(Buffer.from("BT /F1 12 Tf (x) Tj ET\n".repeat(12_000_000), "latin1")),
 });
 
 test(
-  "documents are found by their text, and one that is made to do harm holds up nobody",
+  "documents are found by their text, and a malicious one does not block the others",
   async () => {
     await using dir = await tempDir("documents");
     await using archive = await openFullTextArchive({ dir: dir.path });

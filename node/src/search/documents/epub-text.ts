@@ -9,7 +9,10 @@ const CONTAINER = "META-INF/container.xml";
 /** Maximum nesting depth; deeper markup is malicious. */
 const MOST_DEPTH = 2_000;
 
-/** @returns `undefined` for a ZIP file of another kind. @throws when a part is broken */
+/**
+ * @returns `undefined` for a ZIP file of another kind
+ * @throws when a part is corrupt
+ */
 export async function epubText(zip: ZipParts, limits: ReadingLimits): Promise<DocumentText | undefined> {
   if (!zip.names.includes(CONTAINER)) return undefined;
   let packagePath = "";

@@ -24,7 +24,10 @@ const SKIPPED: ReadonlySet<string> = new Set(["rPh", "tracked-changes", "Fallbac
 /** Word names its styles in the author's language. */
 const HEADING_STYLE = /^(?:heading|title|subtitle|berschrift|titel|untertitel|titre|ttulo|titolo|kop)\d*$/i;
 
-/** @returns `undefined` for a ZIP file of another kind. @throws when a part is broken */
+/**
+ * @returns `undefined` for a ZIP file of another kind
+ * @throws when a part is corrupt
+ */
 export async function officeText(zip: ZipParts, limits: ReadingLimits): Promise<DocumentText | undefined> {
   const texts = TEXTS.find((parts) => zip.names.some((name) => parts.test(name)));
   if (texts === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** The text of documents as office programs and printers write them. */
+/** Text extraction from documents as office programs and PDF printers write them. */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { officeFile, pdfFile } from "../../../../test/testkit/document-builder.ts";
@@ -12,7 +12,7 @@ import { readDocument } from "./read-document.ts";
 const LIMITS: ReadingLimits = { bodyChars: 100_000, headingChars: 1_000, titleChars: 200, isLate: () => false };
 const read = (body: Uint8Array, limits = LIMITS) => readDocument(new Uint8Array(body), limits);
 
-test("a PDF gives the text of all its pages, its title, its chapters and its language", async () => {
+test("extracts the text, title, chapters and language of a PDF", async () => {
   const pdf = pdfFile({
     pages: [["The harbour in winter", "Few boats came in Janu-", "ary."], ["An appendix (tides)"]],
     title: "Harbour report",
@@ -26,14 +26,14 @@ test("a PDF gives the text of all its pages, its title, its chapters and its lan
 });
 
 test.each(["Microsoft Word - final_v3.doc", "untitled", "report.indd", "  "])(
-  "a PDF that is called %j has the title that stands on its first page in the largest letters",
+  "a PDF titled %j gets its title from the largest text on its first page",
   async (title) => {
     const lines = ["City of Example", { text: "Minutes of", size: 24 }, { text: "the council", size: 24 }, "Item 1"];
     expect((await read(pdfFile({ pages: [[...lines, "Item 2"]], title }))).title).toBe("Minutes of the council");
   },
 );
 
-test("a long PDF is read as far as its limits allow", async () => {
+test("a long PDF is read up to its limits", async () => {
   const pages = Array.from({ length: 50 }, (_none, at) => [`page ${at} of the book`]);
   const { body } = await read(pdfFile({ pages }), { ...LIMITS, bodyChars: 100 });
   expect(body).toHaveLength(100);
@@ -45,7 +45,7 @@ test("a long PDF is read as far as its limits allow", async () => {
 
 const P = (text: string, more = "") => `<w:p>${more}<w:r><w:t>${text}</w:t></w:r></w:p>`;
 
-test("a text of Word gives its paragraphs and headings, without what was deleted", async () => {
+test("extracts paragraphs and headings of a Word document, without deleted text", async () => {
   const heading = '<w:pPr><w:pStyle w:val="Heading1"/></w:pPr>';
   const docx = await officeFile({
     "word/document.xml": `<w:document><w:body>${P("Boats &amp; nets", heading)}${P("We mend")}<w:p><w:del><w:r><w:delText>lost</w:delText></w:r></w:del><w:r><w:instrText>PAGE</w:instrText><w:t>Mon</w:t></w:r><w:r><w:t>day</w:t><w:br/><w:t>noon</w:t></w:r></w:p></w:body></w:document>`,
@@ -61,7 +61,7 @@ test("a text of Word gives its paragraphs and headings, without what was deleted
   });
 });
 
-test("slides come in their order, each with its title", async () => {
+test("slides are read in order, each with its title", async () => {
   const slide = (text: string) =>
     `<p:sld><p:sp><p:nvPr><p:ph type="title"/></p:nvPr><a:p><a:r><a:t>${text}</a:t></a:r></a:p></p:sp><p:sp><a:p><a:r><a:t>text</a:t></a:r></a:p></p:sp></p:sld>`;
   const slides = {
@@ -74,7 +74,7 @@ test("slides come in their order, each with its title", async () => {
   expect(body).toBe("one\ntext\ntwo\ntext\nten\ntext");
 });
 
-test("a table gives the texts of its cells and the names of its sheets", async () => {
+test("extracts cell texts and sheet names of a spreadsheet", async () => {
   const { body } = await read(
     await officeFile({
       "xl/workbook.xml": '<workbook><sheets><sheet name="Catches"/></sheets></workbook>',
@@ -87,7 +87,7 @@ test("a table gives the texts of its cells and the names of its sheets", async (
   expect(body.split("\n").toSorted()).toEqual(["Catches", "cod", "eel", "redfish"]);
 });
 
-test("a text of LibreOffice gives its paragraphs, headings and title", async () => {
+test("extracts paragraphs, headings and title of a LibreOffice document", async () => {
   const odt = await officeFile({
     mimetype: "application/vnd.oasis.opendocument.text",
     "content.xml":
@@ -98,7 +98,7 @@ test("a text of LibreOffice gives its paragraphs, headings and title", async () 
   expect(await read(odt)).toMatchObject({ title: "About nets", headings: "Nets", body: "Nets\nOld and new" });
 });
 
-test("a book gives its chapters in the order in which they are read", async () => {
+test("chapters of an EPUB book are extracted in reading order", async () => {
   const page = (text: string) =>
     `<html><head><title>x</title></head><body><h1>${text}</h1><p>It was ${text}.</p></body></html>`;
   const epub = await officeFile({
@@ -139,14 +139,14 @@ async function documentsIn(path: string): Promise<ReadonlyMap<string, Buffer>> {
   return found;
 }
 
-test.skipIf(REAL === undefined)("real files of Google Docs and LibreOffice have their words", async () => {
+test.skipIf(REAL === undefined)("extracts the words of real files from Google Docs and LibreOffice", async () => {
   const found = await documentsIn(REAL ?? "");
   const files = [...found].filter(([url]) => /\.(?:pptx|odp|ods|docx|odt|xlsx)$/.test(url));
   expect(files).toHaveLength(6);
   for (const [url, body] of files) expect((await read(body)).body.toLowerCase(), url).toMatch(/archives\s+unleashed/);
 });
 
-test.skipIf(REAL_PDF === undefined)("a real paper has its title and its text", async () => {
+test.skipIf(REAL_PDF === undefined)("extracts title and text of a real paper", async () => {
   const files = [...(await documentsIn(REAL_PDF ?? "")).values()].filter((body) => body.includes("%PDF-"));
   const texts = await Promise.all(files.map((body) => read(body)));
   expect(texts.map(({ title }) => title)).toContain("The Cost of a WARC: Analyzing Web Archives in the Cloud");

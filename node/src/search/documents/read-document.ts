@@ -4,11 +4,11 @@
  */
 import { open } from "node:fs/promises";
 import type { DocumentText, ReadingLimits } from "./document-text.ts";
+import { isPdf } from "./document-types.ts";
 import { epubText } from "./epub-text.ts";
 import { DocumentError } from "./errors.ts";
 import { officeText } from "./office-text.ts";
 import { pdfText } from "./pdf-text.ts";
-import { isPdf } from "./signatures.ts";
 import { openZip } from "./zip-parts.ts";
 
 /**
@@ -28,7 +28,7 @@ async function textOf(document: Uint8Array | string, limits: ReadingLimits): Pro
   if (isPdf(typeof document === "string" ? await startOf(document) : document)) return pdfText(document, limits);
   using zip = await openZip(document);
   const text = (await officeText(zip, limits)) ?? (await epubText(zip, limits));
-  if (text === undefined) throw new DocumentError("UNREADABLE", { reason: "it is a ZIP file of an unknown kind" });
+  if (text === undefined) throw new DocumentError("UNREADABLE", { reason: "it is a ZIP file of an unknown format" });
   return text;
 }
 

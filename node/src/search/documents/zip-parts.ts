@@ -8,11 +8,18 @@ const MOST_PARTS = 100_000;
 
 export interface ZipParts extends Disposable {
   readonly names: readonly string[];
-  /** The text of a part, truncated at the limit; empty if there is no such part. @throws when the part is corrupt */
+  /**
+   * The text of a part, truncated at the limit; empty if there is no such part.
+   *
+   * @throws when the part is corrupt
+   */
   readonly text: (name: string) => Promise<string>;
 }
 
-/** @param file - its bytes or its path. @throws when it is not a ZIP file */
+/**
+ * @param file - its bytes or its path
+ * @throws when it is not a ZIP file
+ */
 export async function openZip(file: Uint8Array | string): Promise<ZipParts> {
   const zip =
     typeof file === "string"

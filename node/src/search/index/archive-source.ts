@@ -3,12 +3,19 @@
  * a file that is packed into a single gzip member costs no more than any other. Runs in the indexer's thread and has
  * its own database connection.
  */
+
+import { randomUUID } from "node:crypto";
+import { createWriteStream } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { surt } from "../../archive/captures/surt.ts";
 import type { CatalogReads } from "../../archive/catalog/calls.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { StoredFileOpener } from "../../archive/s3/stored-file-opener.ts";
 import { openForReading } from "../../archive/storage/database.ts";
+import { storageErrorOf } from "../../archive/storage/errors.ts";
 import type { FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
@@ -18,8 +25,7 @@ import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive } from "../../archive/warc/record-reader.ts";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { blobPath } from "../../platform/config/data-files.ts";
-import { spoolPayload } from "./long-payload.ts";
-import type { IndexSource, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
+import type { IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 
 export interface ArchiveSourceOptions {
   /** Path of the catalog's database. */
@@ -38,7 +44,7 @@ const START_BYTES = 64 * 1_024;
 /** Searchable URLs. Crawlers also store records under other schemes, such as `metadata:`, `dns:` or `urn:`. */
 const PAGE_URL = /^(?:https?|ftp):/i;
 /** The rendered text of a page, which Browsertrix records after loading and again after interacting with it. */
-const SHOWN_TEXT = /^urn:text(?:final)?:(https?:.+)$/is;
+const RENDERED_TEXT_URL = /^urn:text(?:final)?:(https?:.+)$/is;
 
 export function openIndexSource(options: unknown): IndexSource {
   const { database: file, blobs, spoolFolder, objectStore } = options as ArchiveSourceOptions;
@@ -74,7 +80,7 @@ async function* capturesOf(
   await using source = await open(hash);
   for await (const entry of readArchive(source, signal)) {
     if (entry.kind === "damage" || !isAt(row.value, entry.record.place)) continue;
-    const shownOf = SHOWN_TEXT.exec(row.value.url)?.[1];
+    const shownOf = RENDERED_TEXT_URL.exec(row.value.url)?.[1];
     if (shownOf !== undefined) yield { ...sourceCapture(row.value, entry.record, spoolFolder), ...shownText(shownOf) };
     else if (PAGE_URL.test(row.value.url)) yield sourceCapture(row.value, entry.record, spoolFolder);
     row = rows.next();
@@ -143,4 +149,54 @@ async function* soundPart(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uin
   } catch (error) {
     if (!(error instanceof WarcError)) throw error;
   }
+}
+
+const MIB = 1_024 * 1_024;
+/** The PDF reader allocates space for the whole file, though it uses little of it. */
+const MAX_SPOOLED_BYTES = 256 * MIB;
+
+class TooLong extends Error {
+  override readonly name = "TooLong";
+}
+
+/**
+ * Writes a document that is too large for memory to a file. Its reader loads only the parts that it needs.
+ *
+ * @param rest - the unread remainder; it is closed
+ * @throws whatever reading the remainder throws
+ */
+async function spoolPayload(
+  folder: string,
+  parts: readonly Uint8Array[],
+  rest: AsyncGenerator<Uint8Array, void>,
+): Promise<LongPayload> {
+  // The next start removes files with such names, if a crash leaves one.
+  const path = join(folder, `${randomUUID()}.spool`);
+  const remove = () => rm(path, { force: true });
+  let length = 0;
+  const limited = async function* (): AsyncGenerator<Uint8Array, void> {
+    for await (const chunk of concatenate(parts, rest)) {
+      length += chunk.length;
+      if (length > MAX_SPOOLED_BYTES) throw new TooLong(`it is larger than ${MAX_SPOOLED_BYTES / MIB} MiB`);
+      yield chunk;
+    }
+  };
+  try {
+    await pipeline(limited, createWriteStream(path, { flags: "wx" }));
+    return { path, [Symbol.asyncDispose]: remove };
+  } catch (error) {
+    await remove();
+    const isFull = storageErrorOf(error, path)?.code === "DISK_FULL";
+    if (!isFull && !(error instanceof TooLong)) throw error;
+    const reason = error instanceof TooLong ? error.message : "the volume has no space to unpack it";
+    return { path: undefined, reason, [Symbol.asyncDispose]: async () => undefined };
+  }
+}
+
+async function* concatenate(
+  parts: readonly Uint8Array[],
+  rest: AsyncGenerator<Uint8Array, void>,
+): AsyncGenerator<Uint8Array, void> {
+  yield* parts;
+  yield* rest;
 }

@@ -20,7 +20,7 @@ async function found(archive: FullTextArchive, q: string) {
   return { total, pages: hits.map(({ url, captures }) => [new URL(url).pathname, captures.count, captures.first]) };
 }
 
-/** Rows of the index that say anything of what was read. */
+/** The rows of the index that hold anything from the indexed captures. */
 function rows(file: string): unknown {
   using database = new DatabaseSync(file, { readOnly: true });
   const all = (sql: string) =>
@@ -40,7 +40,7 @@ function rows(file: string): unknown {
   };
 }
 
-test("of a withdrawn blob nothing is found, counted or kept: the index is as if it had never come", async () => {
+test("nothing of a withdrawn blob is found, counted or stored", async () => {
   await using dir = await tempDir("removal");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add([OTHER]);
@@ -56,7 +56,7 @@ test("of a withdrawn blob nothing is found, counted or kept: the index is as if 
   expect(rows(archive.file)).toEqual(before);
 });
 
-test("a page that another blob holds too stays found, by the captures that are left", async () => {
+test("a page that another blob also holds is still found, with the remaining captures", async () => {
   await using dir = await tempDir("removal");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add([GONE, { ...GONE, timestamp: "20190101000000" }, OTHER]);
@@ -75,7 +75,7 @@ test("a page that another blob holds too stays found, by the captures that are l
   expect(await found(archive, "zeppelin")).toEqual({ total: 0, pages: [] });
 });
 
-test("a revisit loses the text that only a withdrawn blob had, and has it again when it comes again", async () => {
+test("a revisit loses the text of a withdrawn blob, and regains it when the text is added again", async () => {
   await using dir = await tempDir("removal");
   await using archive = await openFullTextArchive({ dir: dir.path });
   await archive.add([GONE]);
@@ -85,12 +85,12 @@ test("a revisit loses the text that only a withdrawn blob had, and has it again 
   expect(await found(archive, "zeppelin")).toEqual({ total: 0, pages: [] });
   await archive.add([{ ...GONE, timestamp: "20230101000000" }]);
   expect(await found(archive, "zeppelin")).toEqual({ total: 1, pages: [["/gone", 2, "20220101000000"]] });
-  // A revisit that is withdrawn leaves the text to those that have it.
+  // Withdrawing a revisit keeps the text for the other captures.
   await archive.withdraw(2);
   expect(await found(archive, "zeppelin")).toEqual({ total: 1, pages: [["/gone", 1, "20230101000000"]] });
 });
 
-test("what was withdrawn while no indexer ran is out before anybody can ask", async () => {
+test("what was withdrawn while the indexer was stopped is removed before the first query", async () => {
   await using dir = await tempDir("removal");
   {
     await using archive = await openFullTextArchive({ dir: dir.path });

@@ -1,6 +1,6 @@
 /**
  * Removes a withdrawn blob from the full-text database, inside the writer's transaction. A text that another blob also
- * holds stays, with the captures that are left. A text that no blob holds is removed, and revisits of it wait again,
+ * holds stays, with the remaining captures. A text that no blob holds is removed, and its revisits wait again,
  * in case the text comes back.
  */
 import type { DatabaseSync } from "node:sqlite";
@@ -27,8 +27,10 @@ const statements = (database: DatabaseSync) => ({
      FROM sightings WHERE page = ? GROUP BY doc`,
   ),
   doc: database.prepare("SELECT blob, length FROM docs WHERE id = ?"),
-  keepDoc: database.prepare("UPDATE docs SET first = ?, last = ?, blob = ?, rev = ? WHERE id = ?"),
-  addToBlob: database.prepare("UPDATE blob_stats SET docs = docs + 1, total_len = total_len + ? WHERE blob = ?"),
+  keepDoc: database.prepare("UPDATE docs SET first = :first, last = :last, blob = :blob, rev = :rev WHERE id = :doc"),
+  addToBlob: database.prepare(
+    "UPDATE blob_stats SET docs = docs + 1, total_len = total_len + :length WHERE blob = :blob",
+  ),
   revisitsWait: database.prepare(
     `INSERT OR IGNORE INTO waiting(collection, urlkey, digest, timestamp, blob)
      SELECT p.collection, p.urlkey, d.digest, s.timestamp, s.blob FROM sightings s JOIN docs d ON d.id = s.doc
@@ -101,8 +103,8 @@ export class BlobRemoval {
   #keep(doc: number, blob: number, holder: number, { first, last }: Remainder): void {
     const row = this.#sql.doc.get(doc);
     const isOwner = Number(row?.["blob"]) === blob;
-    if (isOwner) this.#sql.addToBlob.run(Number(row?.["length"]), holder);
-    this.#sql.keepDoc.run(first, last, isOwner ? holder : Number(row?.["blob"]), this.#nextRev(), doc);
+    if (isOwner) this.#sql.addToBlob.run({ length: Number(row?.["length"]), blob: holder });
+    this.#sql.keepDoc.run({ first, last, blob: isOwner ? holder : Number(row?.["blob"]), rev: this.#nextRev(), doc });
   }
 
   #drop(page: number, doc: number): void {

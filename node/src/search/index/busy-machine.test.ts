@@ -25,7 +25,7 @@ const SOURCE: IndexSource = {
   close: async () => {},
 };
 
-test("a machine that is busy with other things does not cut the text of a page", async () => {
+test("load on the machine does not truncate the text of a page", async () => {
   await using dir = await tempDir("busy");
   const database = openWriter(`${dir.path}/fulltext.db`);
   let hours = 0;

@@ -1,4 +1,4 @@
-/** Commits what was added to the index, removes what was withdrawn from the archive, and reports both. */
+/** Commits batches of added pages, removes what was withdrawn from the archive, and reports both. */
 import { setImmediate } from "node:timers/promises";
 import type { IndexWriter } from "./index-writer.ts";
 import type { IndexerEvent } from "./indexer.ts";
@@ -49,4 +49,38 @@ export async function removeWithdrawn(
 /** Reports all blobs that are set aside. */
 export function tellSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
   post({ kind: "set-aside", blobs: writer.setAside(TOLD) });
+}
+
+const MIN_BATCH_MS = 3_000;
+/** A crash loses at most this much work. */
+const MAX_BATCH_MS = 30_000;
+/** The postings of about 15,000 pages. They are held in memory until they are committed. */
+const MAX_BATCH_BYTES = 32 * 1024 * 1024;
+
+/**
+ * Decides when added pages are committed. Each commit writes a segment that has to be merged later, so few large batches
+ * take less time than many small ones. But pages can only be found once they are committed: the first batch is short,
+ * and each later one may take as long as all earlier ones together.
+ */
+export class BatchPace {
+  readonly #nowMs: () => number;
+  readonly #startedMs: number;
+  #sinceMs: number;
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+    this.#startedMs = nowMs();
+    this.#sinceMs = this.#startedMs;
+  }
+
+  /** @param pendingBytes - memory that the batch takes */
+  isDue(pendingBytes: number): boolean {
+    const allowedMs = Math.min(MAX_BATCH_MS, Math.max(MIN_BATCH_MS, this.#sinceMs - this.#startedMs));
+    return pendingBytes >= MAX_BATCH_BYTES || this.#nowMs() - this.#sinceMs >= allowedMs;
+  }
+
+  /** Begins the next batch. */
+  next(): void {
+    this.#sinceMs = this.#nowMs();
+  }
 }

@@ -30,9 +30,9 @@ const statements = (database: DatabaseSync) => ({
   drop: database.prepare("DELETE FROM docs WHERE id = ?"),
   dropText: database.prepare("DELETE FROM passages WHERE id >= ?1 AND id < ?1 + ?2"),
   noteRemoved: database.prepare("INSERT INTO removed_docs(rev, doc) VALUES (?, ?)"),
-  keepTimes: database.prepare("UPDATE docs SET first = ?, last = ? WHERE id = ?"),
-  moveSightings: database.prepare("UPDATE sightings SET doc = ? WHERE page = ? AND doc = ?"),
-  lengthen: database.prepare("UPDATE blob_stats SET total_len = total_len + ? WHERE blob = ?"),
+  keepTimes: database.prepare("UPDATE docs SET first = :first, last = :last WHERE id = :doc"),
+  moveSightings: database.prepare("UPDATE sightings SET doc = :newDoc WHERE page = :page AND doc = :oldDoc"),
+  lengthen: database.prepare("UPDATE blob_stats SET total_len = total_len + :added WHERE blob = :blob"),
 });
 
 /** A document that has a text now. */
@@ -106,9 +106,9 @@ export class DocumentRenewal {
     this.#sql.noteRemoved.run(this.#nextRev(), doc);
     const place = { page, urlkey, blob, digest, timestamp: first, rev: this.#nextRev() };
     const added = this.#documents.add(place, document);
-    this.#sql.keepTimes.run(first, last, added.doc);
-    this.#sql.moveSightings.run(added.doc, page, doc);
-    this.#sql.lengthen.run(added.length - Number(former?.["length"]), blob);
+    this.#sql.keepTimes.run({ first, last, doc: added.doc });
+    this.#sql.moveSightings.run({ newDoc: added.doc, page, oldDoc: doc });
+    this.#sql.lengthen.run({ added: added.length - Number(former?.["length"]), blob });
   }
 
   #state(): RenewalRange | undefined {

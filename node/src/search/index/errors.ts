@@ -22,11 +22,11 @@ export interface FullTextErrorDetails {
 export type FullTextErrorCode = keyof FullTextErrorDetails;
 
 const MESSAGES: { readonly [C in FullTextErrorCode]: (details: FullTextErrorDetails[C]) => string } = {
-  INDEX_DAMAGED: ({ file }) => `${file} cannot be read and is made anew from the stored files: ask again later`,
-  WORKER_LOST: ({ reason }) => `the full-text indexer ended (${reason}): it is started again`,
-  QUERY_TIMEOUT: ({ afterMs }) => `no answer within ${afterMs} ms: ask a narrower question`,
-  OVERLOADED: ({ waiting }) => `${waiting} searches wait already: ask again in a few seconds`,
-  TOO_COMMON: ({ words }) => `${words.join(", ")}: on too many pages to be looked for; ask for fewer or rarer words`,
+  INDEX_DAMAGED: ({ file }) => `${file} cannot be read and is being rebuilt from the stored files: try again later`,
+  WORKER_LOST: ({ reason }) => `the full-text indexer exited (${reason}): it will be restarted`,
+  QUERY_TIMEOUT: ({ afterMs }) => `no result within ${afterMs} ms: try a narrower query`,
+  OVERLOADED: ({ waiting }) => `${waiting} searches are already waiting: try again in a few seconds`,
+  TOO_COMMON: ({ words }) => `${words.join(", ")}: on too many pages to be searched for; use fewer or rarer words`,
   ENGINE_UNAVAILABLE: ({ reason }) => `the search engine is unavailable (${reason}): try again later`,
 };
 

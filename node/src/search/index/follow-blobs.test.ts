@@ -22,7 +22,7 @@ const listedPage = (n: number): SourceCapture => ({
   payload: async () => ({ contentType: "text/plain", body: Buffer.from(`page number ${n}`) }),
 });
 
-/** One blob of many captures; notes which payloads are read. */
+/** One blob of many captures; records which payloads are read. */
 function manyCaptures(read: number[], beforeReading: (n: number) => void): IndexSource {
   const capture = (n: number): SourceCapture => ({
     ...listedPage(n),
@@ -42,7 +42,7 @@ function manyCaptures(read: number[], beforeReading: (n: number) => void): Index
   };
 }
 
-test("goes on inside a blob where it was stopped", async () => {
+test("resumes in the middle of a blob", async () => {
   await using dir = await tempDir("follow");
   const file = `${dir.path}/fulltext.db`;
   const events: IndexerEvent[] = [];
@@ -77,7 +77,7 @@ test("goes on inside a blob where it was stopped", async () => {
 test.each([
   { ended: "a thread", lastEnd: "out of memory", outcome: "failed" },
   { ended: "the whole node", lastEnd: undefined, outcome: "indexed" },
-])("a blob at which $ended ended three times is $outcome", async ({ lastEnd, outcome }) => {
+])("a blob at which $ended exited three times is $outcome", async ({ lastEnd, outcome }) => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -90,7 +90,7 @@ test.each([
   database.close();
 });
 
-test("a blob that cannot be read three times is given up with its reason, keeping what was indexed", async () => {
+test("a blob that cannot be read three times is set aside with the reason, keeping what was indexed", async () => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -115,7 +115,7 @@ test("a blob that cannot be read three times is given up with its reason, keepin
   database.close();
 });
 
-test("trouble of the database is not held against the blob", async () => {
+test("a database error does not count as an attempt at the blob", async () => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -129,7 +129,7 @@ test("trouble of the database is not held against the blob", async () => {
   database.close();
 });
 
-test("what one version set aside, another tries once and only once", async () => {
+test("a blob that one version set aside is retried exactly once by another", async () => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -169,7 +169,7 @@ test("what one version set aside, another tries once and only once", async () =>
   database.close();
 });
 
-test("a bucket that is away keeps neither a withdrawal nor other blobs waiting, and gives its blob later", async () => {
+test("an unavailable bucket delays neither withdrawals nor other blobs, and its blob is indexed later", async () => {
   await using dir = await tempDir("follow");
   using database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -219,7 +219,7 @@ test("a bucket that is away keeps neither a withdrawal nor other blobs waiting, 
   expect(events.at(-1)).toEqual({ kind: "set-aside", blobs: [] });
 });
 
-test("a blob withdrawn while it is indexed leaves nothing, and the next one is begun at its beginning", async () => {
+test("a blob withdrawn during indexing leaves nothing, and the next one is read from its start", async () => {
   await using dir = await tempDir("follow");
   const database = openWriter(`${dir.path}/fulltext.db`);
   const writer = new IndexWriter(database);
@@ -234,7 +234,7 @@ test("a blob withdrawn while it is indexed leaves nothing, and the next one is b
       blobsAfter: async (sequence) =>
         [BLOB, next].filter((blob) => blob.sequence > sequence && !(isGone && blob === BLOB)),
       captures: async function* (blob, signal) {
-        // As the archive does: of a blob that is gone, no capture is told any more.
+        // As in the archive, a withdrawn blob yields no more captures.
         for await (const capture of source.captures(blob, signal)) {
           if (isGone && blob.sequence === BLOB.sequence) return;
           yield capture;
@@ -258,7 +258,7 @@ test("a blob withdrawn while it is indexed leaves nothing, and the next one is b
   database.close();
 });
 
-test("a withdrawal found after a restart takes out the part that was indexed, and moves the cursor out of it", async () => {
+test("a withdrawal found after a restart removes the indexed part, and moves the cursor past the blob", async () => {
   await using dir = await tempDir("follow");
   const file = `${dir.path}/fulltext.db`;
   {
@@ -283,7 +283,7 @@ test("a withdrawal found after a restart takes out the part that was indexed, an
   database.close();
 });
 
-/** Blobs of one page each, and how many documents can be found by another connection before each is read. */
+/** Blobs of one page each, and how many documents another connection sees before each is read. */
 async function visibleBefore(file: string, blobs: number, msPerBlob: number): Promise<number[]> {
   using database = openWriter(file);
   using reader = openReader(file);

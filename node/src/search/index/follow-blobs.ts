@@ -4,8 +4,7 @@
  * that it does not stop the others.
  */
 import { StorageError } from "../../archive/storage/errors.ts";
-import { BatchPace } from "./batch-pace.ts";
-import { BLOBS_PER_LOOK, commit, removeWithdrawn, tellSetAside } from "./commits.ts";
+import { BatchPace, BLOBS_PER_LOOK, commit, removeWithdrawn, tellSetAside } from "./commits.ts";
 import { type BlobDeps, indexBlob, reasonOf, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -106,7 +105,7 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
 async function indexNext(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<number> {
   const begun = deps.writer.begin();
   if (begun > (deps.lastEnd === undefined ? ATTEMPTS_OF_NODES : ATTEMPTS)) {
-    const reason = `indexing it ended the thread ${begun - 1} times: ${deps.lastEnd ?? "with the node"}`;
+    const reason = `indexing it crashed the thread ${begun - 1} times: ${deps.lastEnd ?? "the node exited"}`;
     setAside(deps, work.blob, reason);
   } else await indexWithRetries(deps, work, signal);
   if (signal.aborted) deps.writer.excuse();

@@ -21,7 +21,7 @@ interface FieldRule {
   readonly pivot: number;
 }
 
-/** First estimates; test/node/search/ranking.test.ts guards them as a whole. */
+/** Initial estimates; test/node/search/ranking.test.ts tests them as a whole. */
 const FIELDS: Readonly<Record<keyof AnalysedFields, FieldRule>> = {
   title: { weight: 4, b: 0.6, pivot: 8 },
   headings: { weight: 2.5, b: 0.5, pivot: 30 },

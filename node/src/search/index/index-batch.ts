@@ -4,13 +4,11 @@
  */
 
 import type { DocumentText } from "../documents/document-text.ts";
-import { documentTypeOf, isDocument } from "../documents/document-types.ts";
-import { isPdf, isZip } from "../documents/signatures.ts";
+import { documentTypeOf, isDocument, isPdf, isZip } from "../documents/document-types.ts";
 import { beginsAsHtml } from "../text/sniff-html.ts";
 import { DEFAULT_CAPS, extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
-import type { BatchEntry } from "./index-writer.ts";
-import type { KnownText } from "./known-texts.ts";
+import type { BatchEntry, KnownText } from "./index-writer.ts";
 import type { LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 
 /** At most this many bytes are read of a payload: as much text as `DEFAULT_CAPS` allows, with its markup. */
@@ -31,7 +29,11 @@ export interface BatchDeps {
   readonly latest: (collection: string, urlkey: string) => KnownText | undefined;
   /** The clock that limits the parsing time of a page. */
   readonly nowMs: () => number;
-  /** Reads a PDF or office document and disposes of a long payload. @returns `undefined` if it has no readable text */
+  /**
+   * Reads a PDF or office document, and disposes of a long payload.
+   *
+   * @returns `undefined` if it has no readable text
+   */
   readonly readDocument: (body: Uint8Array | LongPayload, url: string) => Promise<DocumentText | undefined>;
 }
 
@@ -85,7 +87,7 @@ export type BegunEntry =
   | { readonly entry: BatchEntry | undefined; readonly later?: never }
   | { readonly later: Promise<BatchEntry>; readonly bytes: number; readonly entry?: never };
 
-/** Begins to turn a capture into an entry. Its bytes are read when this resolves. */
+/** Starts to turn a capture into an entry. Its bytes have been read when this resolves. */
 export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BegunEntry> {
   if (!isSearchable(capture)) return { entry: undefined };
   const { url, urlkey, timestamp, digest } = capture;
@@ -105,7 +107,7 @@ export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps:
     return { entry: entryOf(extractText({ url, ...found }, DEFAULT_CAPS, deps.nowMs)) };
   }
   const later = deps.readDocument(long ?? body, url).then((text) => entryOf(pageOfDocument(url, text)));
-  // More than `LaterEntries` holds, so the next document waits until this one is read.
+  // This exceeds the limit for pending documents, so the next document waits until this one is read.
   return { later, bytes: long === undefined ? body.length : DOCUMENT_CAP_BYTES + 1 };
 }
 

@@ -2,16 +2,14 @@
  * Indexes the captures of one blob. Documents are read concurrently in a separate thread, so that a large one does not
  * delay the pages after it.
  */
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import type { DocumentReader } from "../documents/document-reader.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
-import type { BatchPace } from "./batch-pace.ts";
-import { type CommitDeps, commit, removeWithdrawn } from "./commits.ts";
+import { type BatchPace, type CommitDeps, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { BatchEntry, IndexCursor } from "./index-writer.ts";
-import { LaterEntries } from "./later-entries.ts";
 import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
@@ -97,7 +95,7 @@ class BlobRun {
     return this.#later.size > 0;
   }
 
-  /** Counts a capture. @returns whether it is not committed yet */
+  /** Counts a capture, and returns whether it still has to be indexed. */
   isNext(): boolean {
     this.ordinal += 1;
     return this.ordinal > this.#place.skip;
@@ -160,3 +158,91 @@ async function readDocument(
 }
 
 export const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** Limit for queued documents, which are held in memory. */
+const MAX_PENDING_BYTES = 32 * 1024 * 1024;
+const MAX_PENDING_ENTRIES = 64;
+
+interface WaitingEntry {
+  readonly bytes: number;
+  readonly entry: Promise<BatchEntry>;
+}
+
+/** The entries of documents that are being read while later captures of the blob are indexed. */
+class LaterEntries {
+  /** By ordinal, in their order. */
+  readonly #waiting = new Map<number, WaitingEntry>();
+  #done: BatchEntry[] = [];
+  #bytes = 0;
+  #failure: { readonly error: unknown } | undefined;
+  #changed = Promise.withResolvers<void>();
+
+  /** Number of entries not yet taken. */
+  get size(): number {
+    return this.#waiting.size + this.#done.length;
+  }
+
+  /** Whether a document must finish before another is read from the archive. */
+  get isFull(): boolean {
+    return this.#bytes > MAX_PENDING_BYTES || this.#waiting.size >= MAX_PENDING_ENTRIES;
+  }
+
+  /** @param ordinal - position of the capture in its blob, from 1 */
+  add(ordinal: number, { later, bytes }: { readonly later: Promise<BatchEntry>; readonly bytes: number }): void {
+    this.#waiting.set(ordinal, { bytes, entry: later });
+    this.#bytes += bytes;
+    later.then(
+      (entry) => this.#finish(ordinal, entry),
+      (error: unknown) => this.#fail(error),
+    );
+  }
+
+  /**
+   * The ordinal up to which all captures are done, given that all up to `ordinal` were started and all finished entries
+   * were taken.
+   */
+  doneUpTo(ordinal: number): number {
+    const [oldest] = this.#waiting.keys();
+    return oldest === undefined ? ordinal : oldest - 1;
+  }
+
+  /** @throws what reading a document threw */
+  takeDone(): readonly BatchEntry[] {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const done = this.#done;
+    this.#done = [];
+    return done;
+  }
+
+  /** Resolves when there is an entry to take, or an error. */
+  async oneDone(): Promise<void> {
+    while (this.#done.length === 0 && this.#failure === undefined && this.#waiting.size > 0)
+      await this.#changed.promise;
+  }
+
+  /** Whether an entry is ready, or an error occurs, within the given time. */
+  async isSoonDone(withinMs: number): Promise<boolean> {
+    const timer = new AbortController();
+    const late = setTimeout(withinMs, false, { signal: timer.signal }).catch(() => false);
+    const isSoon = await Promise.race([this.oneDone().then(() => true), late]);
+    timer.abort();
+    return isSoon;
+  }
+
+  #finish(ordinal: number, entry: BatchEntry): void {
+    this.#bytes -= this.#waiting.get(ordinal)?.bytes ?? 0;
+    this.#waiting.delete(ordinal);
+    this.#done.push(entry);
+    this.#change();
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#change();
+  }
+
+  #change(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
+  }
+}

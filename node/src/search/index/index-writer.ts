@@ -7,12 +7,10 @@ import type { DatabaseSync } from "node:sqlite";
 import { BlobRemoval } from "./blob-removal.ts";
 import type { IndexDocument } from "./document.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
-import { DocumentWriter } from "./document-writer.ts";
-import { KnownTexts } from "./known-texts.ts";
+import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
 import { SHOWN_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import type { SourceBlob, WithdrawnBlob } from "./source.ts";
-import { embeddedTexts, type TextStore } from "./text-store.ts";
 
 /** A blob whose text is in the index. */
 export interface IndexedBlob {
@@ -42,6 +40,14 @@ export interface BatchEntry {
   readonly document: IndexDocument | undefined;
 }
 
+/** A further capture of an indexed document. */
+interface NewSighting extends Pick<BatchEntry, "bringsText"> {
+  readonly page: number;
+  readonly doc: number;
+  readonly timestamp: number;
+  readonly blob: number;
+}
+
 const statements = (database: DatabaseSync) => ({
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
   addPage: database.prepare("INSERT INTO pages(collection, urlkey) VALUES (?, ?)"),
@@ -60,8 +66,12 @@ const statements = (database: DatabaseSync) => ({
      VALUES (:collection, :urlkey, :digest, :timestamp, :blob)`,
   ),
   anyWaiting: database.prepare("SELECT 1 FROM waiting LIMIT 1"),
-  waiting: database.prepare("SELECT timestamp, blob FROM waiting WHERE collection = ? AND urlkey = ? AND digest = ?"),
-  stopWaiting: database.prepare("DELETE FROM waiting WHERE collection = ? AND urlkey = ? AND digest = ?"),
+  waiting: database.prepare(
+    "SELECT timestamp, blob FROM waiting WHERE collection = :collection AND urlkey = :urlkey AND digest = :digest",
+  ),
+  stopWaiting: database.prepare(
+    "DELETE FROM waiting WHERE collection = :collection AND urlkey = :urlkey AND digest = :digest",
+  ),
   cursor: database.prepare("SELECT sequence, ordinal FROM cursor"),
   // When the cursor moves inside a blob, the current attempt also counts for the new position. The cursor does not move
   // while a document that could crash the thread is being read.
@@ -87,10 +97,10 @@ const statements = (database: DatabaseSync) => ({
   ),
   failures: database.prepare("SELECT sequence, hash, reason FROM failures ORDER BY sequence DESC LIMIT ?"),
   claim: database.prepare(
-    `UPDATE failures SET program = iif(program GLOB 'bucket *', ?2, ?1)
-     WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (?1, ?2)) RETURNING sequence`,
+    `UPDATE failures SET program = iif(program GLOB 'bucket *', :bucketTurn, :program)
+     WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (:program, :bucketTurn)) RETURNING sequence`,
   ),
-  blame: database.prepare("UPDATE failures SET reason = ?, program = ? WHERE sequence = ?"),
+  blame: database.prepare("UPDATE failures SET reason = :reason, program = :program WHERE sequence = :sequence"),
   recover: database.prepare("DELETE FROM failures WHERE sequence = ?"),
 });
 
@@ -166,7 +176,11 @@ export class IndexWriter {
     return this.#renewal;
   }
 
-  /** Removes the words of replaced documents from one segment. @returns whether none is left */
+  /**
+   * Removes the words of replaced documents from one segment.
+   *
+   * @returns whether none is left
+   */
   purge(): boolean {
     let isDone = false;
     this.#transaction(() => {
@@ -234,7 +248,7 @@ export class IndexWriter {
     return Number(this.#sql.begin.get()?.["attempts"]);
   }
 
-  /** Uncounts the last attempt, because it ended for a reason unrelated to the blob. */
+  /** Discounts the last attempt, because it ended for a reason unrelated to the blob. */
   excuse(): void {
     this.#sql.excuse.run();
   }
@@ -263,13 +277,13 @@ export class IndexWriter {
 
   /** Claims a blob that was set aside by another version or in another retry period. Each claims a blob only once. */
   claimFailed(program: string, bucketTurn: string): number | undefined {
-    const sequence = this.#sql.claim.get(program, bucketTurn)?.["sequence"];
+    const sequence = this.#sql.claim.get({ program, bucketTurn })?.["sequence"];
     return sequence === undefined ? undefined : Number(sequence);
   }
 
   /** Records why a blob that is set aside failed again, and in which version. */
   blame(sequence: number, reason: string, program: string): void {
-    this.#sql.blame.run(reason, program, sequence);
+    this.#sql.blame.run({ reason, program, sequence });
   }
 
   recovered(sequence: number): void {
@@ -309,7 +323,7 @@ export class IndexWriter {
         this.#renewal.replace({ doc: Number(held), page: Number(known), urlkey, digest, document });
         return undefined;
       }
-      this.#addSighting([Number(known), Number(held)], timestamp, blob.sequence, bringsText);
+      this.#addSighting({ page: Number(known), doc: Number(held), timestamp, blob: blob.sequence, bringsText });
       return undefined;
     }
     if (document === undefined) {
@@ -322,21 +336,66 @@ export class IndexWriter {
     const { doc, length } = this.#documents.add(place, document);
     const text = entry.isShownText === true ? SHOWN_TEXT : 1;
     this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
-    if (this.#mayWait) this.#addWaiting([blob.collection, urlkey, digest], page, doc);
+    if (this.#mayWait) this.#addWaiting({ collection: blob.collection, urlkey, digest }, page, doc);
     return length;
   }
 
-  #addSighting(of: readonly [page: number, doc: number], timestamp: number, blob: number, bringsText: boolean): void {
-    const [page, doc] = of;
+  #addSighting({ page, doc, timestamp, blob, bringsText }: NewSighting): void {
     this.#sql.addSighting.run({ page, timestamp, doc, blob, text: Number(bringsText) });
     this.#sql.widenDoc.run(timestamp, this.#rev, doc);
   }
 
-  #addWaiting(key: readonly [collection: string, urlkey: string, digest: string], page: number, doc: number): void {
-    const waiting = this.#sql.waiting.all(...key);
+  /** Attaches the revisits that were waiting for this text. */
+  #addWaiting(key: { collection: string; urlkey: string; digest: string }, page: number, doc: number): void {
+    const waiting = this.#sql.waiting.all(key);
     for (const row of waiting) {
-      this.#addSighting([page, doc], Number(row["timestamp"]), Number(row["blob"]), false);
+      this.#addSighting({
+        page,
+        doc,
+        timestamp: Number(row["timestamp"]),
+        blob: Number(row["blob"]),
+        bringsText: false,
+      });
     }
-    if (waiting.length > 0) this.#sql.stopWaiting.run(...key);
+    if (waiting.length > 0) this.#sql.stopWaiting.run(key);
+  }
+}
+
+export interface KnownText {
+  readonly title: string;
+  /** In words. */
+  readonly length: number;
+}
+
+const PAGE_ID = "(SELECT id FROM pages WHERE collection = ? AND urlkey = ?)";
+const BODY_LENGTH = "length - title_words AS length";
+
+const textStatements = (database: DatabaseSync) => ({
+  text: database.prepare(`SELECT ${BODY_LENGTH} FROM docs WHERE page = ${PAGE_ID} AND digest = ?`),
+  latest: database.prepare(`SELECT title, ${BODY_LENGTH} FROM docs WHERE page = ${PAGE_ID} ORDER BY last DESC LIMIT 1`),
+});
+
+/** Looks up which texts of a page are already indexed, so that they need not be read again. */
+class KnownTexts {
+  readonly #sql: ReturnType<typeof textStatements>;
+
+  constructor(database: DatabaseSync) {
+    this.#sql = textStatements(database);
+  }
+
+  /**
+   * Whether a text is indexed.
+   *
+   * @param isRenewed - if true, an empty text does not count, because this version may be able to read it
+   */
+  holds(collection: string, urlkey: string, digest: string, isRenewed = false): boolean {
+    const length = this.#sql.text.get(collection, urlkey, digest)?.["length"];
+    return length !== undefined && !(isRenewed && length === 0);
+  }
+
+  /** The latest text of a page. */
+  latest(collection: string, urlkey: string): KnownText | undefined {
+    const row = this.#sql.latest.get(collection, urlkey);
+    return row && { title: String(row["title"]), length: Number(row["length"]) };
   }
 }

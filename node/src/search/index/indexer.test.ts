@@ -1,75 +1,128 @@
-/** Texts that hang or end the indexer's thread are set aside after three attempts; everything else stays searchable. */
+/** Files that hang or crash the indexer's thread are set aside after three attempts; everything else stays searchable. */
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type FullTextArchive, openFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
-import { type ListedCapture, POISON } from "../../../../test/testkit/listed-captures.ts";
+import { openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
+import { listBlob, POISON } from "../../../../test/testkit/listed-captures.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
+import { IndexWriter } from "./index-writer.ts";
+import { Indexer, type IndexerEvent, restartPause } from "./indexer.ts";
+import { openWriter } from "./schema.ts";
 
-/** Three threads that fill their heap, and the pauses between them, on a slow machine. */
-const DEADLINE_MS = 240_000;
+const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+/** Enough for three threads that fill their heap on a slow machine. */
+const WAIT = { deadlineMs: 240_000 };
 const TEST_MS = 300_000;
-/** Nothing here takes so long. */
-const NO_STALL_MS = TEST_MS;
+const STALL_SECONDS = FULL ? 6 : 2;
 
-const page = (name: string, text: string): ListedCapture => ({
-  url: `https://example.org/${name}`,
-  timestamp: "20240101000000",
-  digest: name,
-  mime: "text/plain",
-  text,
-});
+const databaseIn = (dir: string): string => join(dir, "fulltext.db");
+const listIn = (dir: string): string => join(dir, "captures.jsonl");
 
-const setAside = (archive: FullTextArchive) =>
-  archive.events.findLast((event) => event.kind === "set-aside")?.blobs ?? [];
+function addFile(dir: string, sequence: number, text: string): Promise<void> {
+  const url = `https://example.org/${sequence}`;
+  const capture = { url, timestamp: "20240101000000", digest: url, mime: "text/plain", text };
+  return listBlob(listIn(dir), { sequence, hash: String(sequence), collection: "web", captures: [capture] });
+}
 
-const urlsOf = async (archive: FullTextArchive, q: string) => (await archive.ask(q)).hits.map((hit) => hit.url);
+/** Records attempts at the first file, as threads do that crash on it. This saves starting them. */
+function recordAttempts(dir: string, attempts: number): void {
+  using database = openWriter(databaseIn(dir));
+  const writer = new IndexWriter(database);
+  for (let attempt = 0; attempt < attempts; attempt += 1) writer.begin();
+}
+
+/** @param onExit - called when a thread has exited unexpectedly, and the next one is scheduled */
+async function startIndexer(dir: string, stallMs: number, onExit: (indexer: Indexer) => unknown) {
+  const events: IndexerEvent[] = [];
+  const exits: Error[] = [];
+  const indexer: Indexer = new Indexer(
+    {
+      file: databaseIn(dir),
+      sourceModule: new URL("../../../../test/testkit/listed-captures.ts", import.meta.url).href,
+      sourceOptions: { list: listIn(dir) },
+      pollMs: 200,
+      program: "1.0",
+      stallMs,
+      heapMb: 128,
+    },
+    {
+      onEvent: (event) => void events.push(event),
+      onRestart: (error) => {
+        exits.push(error);
+        queueMicrotask(() => onExit(indexer));
+      },
+    },
+  );
+  await indexer.start(AbortSignal.timeout(WAIT.deadlineMs));
+  return {
+    events,
+    exits,
+    setAside: () => events.findLast((event) => event.kind === "set-aside")?.blobs ?? [],
+    [Symbol.asyncDispose]: () => indexer.stop(),
+  };
+}
 
 test.each([
-  ["ends its thread", { poison: POISON.exit, reason: "exit 9", stallMs: NO_STALL_MS }],
-  ["outgrows the thread's heap", { poison: POISON.memory, reason: "memory limit", stallMs: NO_STALL_MS }],
-  ["hangs its thread", { poison: POISON.endless, reason: "stood still for 6 s", stallMs: 6_000 }],
+  ["crashes its thread", { poison: POISON.exit, reason: "exit 9", stallMs: TEST_MS, threads: 3 }],
+  ["exhausts the heap", { poison: POISON.memory, reason: "memory limit", stallMs: TEST_MS, threads: FULL ? 3 : 1 }],
+  [
+    "hangs its thread",
+    {
+      poison: POISON.endless,
+      reason: `unresponsive for ${STALL_SECONDS} s`,
+      stallMs: STALL_SECONDS * 1_000,
+      threads: FULL ? 3 : 1,
+    },
+  ],
 ])(
-  "a file that %s is tried three times, then set aside with the reason; files behind it are searchable",
-  async (_name, { poison, reason, stallMs }) => {
+  "a file that %s is set aside with the reason after three attempts; later files are searchable",
+  async (_name, { poison, reason, stallMs, threads }) => {
     await using dir = await tempDir("poison");
-    await using archive = await openFullTextArchive({ dir: dir.path, stallMs, heapMb: 128 });
-    await archive.append([page("good", "apples"), page("bad", poison)]);
-    const next = await archive.append([page("next", "pears")]);
-    await waitUntil(
-      "the next file",
-      () => archive.events.some((event) => "sequence" in event && event.sequence === next),
-      {
-        deadlineMs: DEADLINE_MS,
-      },
-    );
-    // On a slow machine the first page is committed by itself, and attempts are counted anew from there on.
-    expect(archive.ends.length).toBeGreaterThanOrEqual(3);
-    expect(archive.ends.length).toBeLessThanOrEqual(6);
-    expect(setAside(archive)).toMatchObject([{ sequence: 1, reason: expect.stringContaining(reason) as string }]);
-    expect(await urlsOf(archive, "pears")).toEqual(["https://example.org/next"]);
+    await addFile(dir.path, 1, poison);
+    await addFile(dir.path, 2, "pears");
+    recordAttempts(dir.path, 3 - threads);
+    {
+      let restarts = 0;
+      await using run = await startIndexer(dir.path, stallMs, (indexer) => {
+        // The first restart waits for its timer; later ones skip their longer pauses.
+        restarts += 1;
+        if (restarts > 1) indexer.resume();
+      });
+      await waitUntil("the next file", () => run.events.some(({ kind }) => kind === "indexed"), WAIT);
+      // On a busy machine, a thread that is loading its libraries can also exceed the short stall limit.
+      if (poison === POISON.endless) expect(run.exits.length).toBeGreaterThanOrEqual(threads);
+      else expect(run.exits).toHaveLength(threads);
+      expect(run.setAside()).toMatchObject([{ sequence: 1, reason: expect.stringContaining(reason) as string }]);
+    }
+    using index = openIndexInProcess(databaseIn(dir.path));
+    const request = { q: "pears", collections: ["web"], limit: 10, offset: 0, from: undefined, to: undefined };
+    const { hits } = await index.search.search(request, new AbortController().signal);
+    expect(hits.map(({ url }) => url)).toEqual(["https://example.org/2"]);
   },
   TEST_MS,
 );
 
 test(
-  "attempts are counted over restarts of the whole node, but not those that were told to stop",
+  "attempts are counted across restarts of the node, which allow ten",
   async () => {
     await using dir = await tempDir("poison");
-    // Without readers, whose end would be waited for: the indexer is to be stopped before it starts its next thread.
-    const open = () => openFullTextArchive({ dir: dir.path, stallMs: NO_STALL_MS, readers: 0 });
-    for (let restart = 0; restart <= 10; restart += 1) {
-      await using archive = await open();
-      if (restart === 0) await archive.append([page("bad", POISON.exit)]);
-      await waitUntil("the thread to end", () => archive.ends.length > 0 || setAside(archive).length > 0, {
-        deadlineMs: DEADLINE_MS,
-      });
-      expect(setAside(archive)).toHaveLength(restart < 10 ? 0 : 1);
+    await addFile(dir.path, 1, POISON.exit);
+    const earlierAttempts = FULL ? 0 : 9;
+    recordAttempts(dir.path, earlierAttempts);
+    // The node stops before the indexer starts its next thread.
+    const start = () => startIndexer(dir.path, TEST_MS, (indexer) => indexer.stop());
+    for (let attempts = earlierAttempts; attempts <= 10; attempts += 1) {
+      await using run = await start();
+      await waitUntil("the thread to exit", () => run.exits.length > 0 || run.setAside().length > 0, WAIT);
+      expect(run.setAside()).toHaveLength(attempts < 10 ? 0 : 1);
     }
-    await using archive = await open();
-    await waitUntil("what stands aside to be told again", () => setAside(archive).length === 1, {
-      deadlineMs: DEADLINE_MS,
-    });
-    expect(archive.ends).toEqual([]);
+    await using run = await start();
+    expect(run.setAside()).toHaveLength(1);
+    expect(run.exits).toEqual([]);
   },
   TEST_MS,
 );
+
+test("pauses between failing threads double up to a minute", () => {
+  expect([1, 2, 3, 6, 7, 1_000].map(restartPause)).toEqual([1_000, 2_000, 4_000, 32_000, 60_000, 60_000]);
+});

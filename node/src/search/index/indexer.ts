@@ -56,7 +56,7 @@ export interface IndexerThreadData extends IndexerOptions {
   readonly excused: boolean;
 }
 
-/** Longest time between two beats. Each beat wakes an idle node twice: the thread writes it, and the watch reads it. */
+/** Longest heartbeat interval. Each heartbeat wakes an idle node twice: the thread writes it, the watchdog reads it. */
 const LONGEST_BEAT_MS = 10_000;
 
 /** Heartbeat interval for a thread that may be blocked for `stallMs`. */
@@ -211,7 +211,7 @@ export class Indexer {
       last = now;
       const patienceMs = now === 0 ? Math.max(stallMs, START_MS) : stallMs;
       if (performance.now() - sinceMs < patienceMs) return;
-      hangs(new FullTextError("WORKER_LOST", { reason: `stood still for ${Math.round(patienceMs / 1_000)} s` }));
+      hangs(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(patienceMs / 1_000)} s` }));
       void worker.terminate();
     }, beatMs(stallMs));
     timer.unref();

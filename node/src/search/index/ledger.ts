@@ -7,9 +7,9 @@ import { randomBytes } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import type { IndexDocument } from "./document.ts";
+import type { TextStore } from "./document-writer.ts";
 import { IndexWriter } from "./index-writer.ts";
 import { openReader, openWriter, removeDatabase, SHOWN_TEXT } from "./schema.ts";
-import type { TextStore } from "./text-store.ts";
 
 /** Revisions are reduced by this for the checksum, so that their sum stays exact in a double. */
 export const CHECKSUM_MODULUS = 65_521;
@@ -17,7 +17,7 @@ export const CHECKSUM_MODULUS = 65_521;
 const TABLES = `
 CREATE TABLE IF NOT EXISTS outbox(doc INTEGER PRIMARY KEY, json BLOB NOT NULL);
 CREATE TRIGGER IF NOT EXISTS outbox_of_removed AFTER DELETE ON docs BEGIN DELETE FROM outbox WHERE doc = old.id; END;
--- 'source': what the ledger was made from and for. 'generation': names its index. 'rev': the last revision that OpenSearch has.
+-- 'source': identifies the catalog and the index. 'generation': names its index. 'rev': the last revision that OpenSearch has.
 CREATE TABLE IF NOT EXISTS export(id INTEGER PRIMARY KEY CHECK (id = 1), source TEXT NOT NULL, generation TEXT NOT NULL,
   rev INTEGER NOT NULL DEFAULT 0, sequence INTEGER NOT NULL DEFAULT 0, withdrawn INTEGER NOT NULL DEFAULT 0);`;
 
@@ -115,7 +115,10 @@ export class Ledger implements Disposable {
   }
 
   set published({ sequence, withdrawn }: Published) {
-    prepared(this.#database, "UPDATE export SET sequence = ?, withdrawn = ?").run(sequence, withdrawn);
+    prepared(this.#database, "UPDATE export SET sequence = :sequence, withdrawn = :withdrawn").run({
+      sequence,
+      withdrawn,
+    });
   }
 
   /** The next committed changes that OpenSearch does not have. Documents are read one by one, so the caller can stop early. */
@@ -133,10 +136,8 @@ export class Ledger implements Disposable {
     try {
       for (const { doc } of changes) prepared(this.#database, "DELETE FROM outbox WHERE doc = ?").run(doc);
       // Each withdrawal reads the removed documents that are still marked.
-      prepared(this.#database, "UPDATE removed_docs SET in_postings = 0 WHERE rev > ? AND rev <= ?").run(
-        this.#exportedRev,
-        rev,
-      );
+      const markPurged = "UPDATE removed_docs SET in_postings = 0 WHERE rev > :after AND rev <= :upTo";
+      prepared(this.#database, markPurged).run({ after: this.#exportedRev, upTo: rev });
       prepared(this.#database, "UPDATE export SET rev = ?").run(rev);
       this.#database.exec("RELEASE acknowledged");
     } catch (error) {
@@ -188,7 +189,7 @@ export class Ledger implements Disposable {
 
 function openLedger(file: string, source: string): DatabaseSync {
   const database = openWriter(file);
-  // A power cut must not undo a transaction whose documents OpenSearch has already: their ids would be given out again.
+  // A power cut must not undo a transaction whose documents OpenSearch already has: their ids would be reused.
   database.exec(`PRAGMA synchronous = FULL; ${TABLES}`);
   const generation = randomBytes(6).toString("hex");
   database.prepare("INSERT OR IGNORE INTO export(id, source, generation) VALUES (1, ?, ?)").run(source, generation);

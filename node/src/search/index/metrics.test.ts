@@ -4,7 +4,7 @@ import { createFullTextMetrics } from "./metrics.ts";
 
 const linesOf = async (registry: Registry): Promise<string[]> => (await registry.metrics()).split("\n");
 
-test("measures from commit to searchable, and only what it saw committed", async () => {
+test("measures the time from commit to searchable, only for commits that it saw", async () => {
   const registry = new Registry();
   let nowMs = 1_000;
   const metrics = createFullTextMetrics(registry, () => nowMs);

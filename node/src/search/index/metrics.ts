@@ -32,19 +32,19 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
   });
   const blobs = new Counter({
     name: "archivestream_index_files_total",
-    help: "Files whose pages were put into the full-text index, by outcome",
+    help: "Files whose pages were added to the full-text index, by outcome",
     labelNames: ["outcome"],
     registers,
   });
   for (const outcome of ["indexed", "failed"]) blobs.inc({ outcome }, 0);
   const restarts = new Counter({
     name: "archivestream_index_restarts_total",
-    help: "Times the indexer's thread ended by itself and was started again",
+    help: "Restarts of the indexer's thread after it exited unexpectedly",
     registers,
   });
   const unread = new Counter({
     name: "archivestream_index_unread_documents_total",
-    help: "PDFs and office files without a text that can be read: they are found by the words of their URL only",
+    help: "PDFs and office files without readable text: they are found only by the words of their URL",
     registers,
   });
   const pending = new Map<number, number>();
@@ -59,7 +59,7 @@ export function createFullTextMetrics(registry: Registry, nowMs: () => number): 
   let setAside = 0;
   new Gauge({
     name: "archivestream_index_set_aside_files",
-    help: "Files whose pages are not, or not all, searchable, because reading them failed or ended the indexer's thread",
+    help: "Files that are not fully searchable, because reading them failed or crashed the indexer's thread",
     registers,
     collect() {
       this.set(setAside);

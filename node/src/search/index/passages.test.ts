@@ -5,7 +5,7 @@ import { cutIntoPassages, packPassage, unpackPassages } from "./passages.ts";
 
 const PIECE = fc.constantFrom("lake ", "\n", "東京都", "é", "x".repeat(9_000), "word ".repeat(700), " ", "𠮷");
 
-test("passages are the whole text, cut between its words, and come back from one call", () => {
+test("passages cover the whole text, end between words, and are unpacked by one call", () => {
   fc.assert(
     fc.property(fc.array(PIECE, { maxLength: 30 }), (pieces) => {
       const text = pieces.join("");

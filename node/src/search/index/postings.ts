@@ -102,7 +102,7 @@ export class FoundPlaces {
     this.count += 1;
   }
 
-  /** Doubles the capacity. @returns `all` */
+  /** Doubles the capacity, and returns the new `all`. */
   grow(): Uint32Array<ArrayBuffer> {
     const more = new Uint32Array(2 * this.all.length);
     more.set(this.all);

@@ -1,4 +1,4 @@
-/** An index that an earlier version filled, which knew documents by their URL only. */
+/** An index from an earlier version, which indexed documents by their URL only. */
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -47,7 +47,7 @@ test(
       expect(hits[0]).toMatchObject({ title: "Lugworm report", captures: { count: 2 } });
     }
     expect(database.prepare("SELECT count(*) AS n FROM removed_docs WHERE in_postings = 1").get()).toEqual({ n: 0 });
-    // Withdrawn files take the text with them.
+    // Withdrawing the files removes the text.
     await archive.withdraw(1);
     expect((await archive.ask("lugworms")).hits).toEqual([]);
   },

@@ -3,8 +3,7 @@
  * they take priority. The index stays searchable throughout.
  */
 import { setImmediate } from "node:timers/promises";
-import { BatchPace } from "./batch-pace.ts";
-import { commit, removeWithdrawn } from "./commits.ts";
+import { BatchPace, commit, removeWithdrawn } from "./commits.ts";
 import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { indexBlob } from "./index-blob.ts";
 import { isDatabaseError } from "./schema.ts";

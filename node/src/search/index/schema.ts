@@ -14,12 +14,12 @@ const DAMAGE_CODES = new Set([11, 26]);
 
 const TABLES = `
 CREATE TABLE meta(key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;
--- 'attempts': threads that began at this place; more than a few mean that what stands here ends them. 'withdrawn': the last
--- withdrawal of a blob whose text is out.
+-- 'attempts': threads that started at this position; more than a few mean that the capture here crashes them.
+-- 'withdrawn': the last withdrawal whose text has been removed.
 CREATE TABLE cursor(id INTEGER PRIMARY KEY CHECK (id = 1), sequence INTEGER NOT NULL, ordinal INTEGER NOT NULL,
   attempts INTEGER NOT NULL, withdrawn INTEGER NOT NULL);
 INSERT INTO cursor VALUES (1, 0, 0, 0, 0);
--- Ids of pages and documents are never given again: readers remember facts by them.
+-- Ids of pages and documents are never reused: readers cache attributes by them.
 CREATE TABLE pages(id INTEGER PRIMARY KEY AUTOINCREMENT, collection TEXT NOT NULL, urlkey TEXT NOT NULL, UNIQUE(collection, urlkey));
 -- One text of a page: captures with the same payload digest share it. 'rev' orders changes for readers' caches, 'tie' decides
 -- between equal scores.
@@ -29,31 +29,31 @@ CREATE TABLE docs(
   depth INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL, simhash_a INTEGER NOT NULL,
   simhash_b INTEGER NOT NULL, tie INTEGER NOT NULL, blob INTEGER NOT NULL, rev INTEGER NOT NULL, UNIQUE(page, digest));
 CREATE INDEX docs_rev ON docs(rev);
--- Documents that are no more, in the same order of changes. 'in_postings': their words are still to be taken out.
+-- Removed documents, in the same order of changes. 'in_postings': their postings have not been purged yet.
 CREATE TABLE removed_docs(rev INTEGER PRIMARY KEY, doc INTEGER NOT NULL, in_postings INTEGER NOT NULL DEFAULT 1);
 CREATE INDEX removed_docs_in_postings ON removed_docs(doc) WHERE in_postings = 1;
--- Captures of a document. 'text': the blob holds the payload itself, so that the text may stay when other blobs go. 2: it is a text
--- that a browser showed, and no capture.
+-- Captures of a document. 'text' = 1: the blob holds the payload itself, so the text stays when other blobs are withdrawn.
+-- 'text' = 2: browser-rendered text, which is not a capture.
 CREATE TABLE sightings(page INTEGER NOT NULL, timestamp INTEGER NOT NULL, doc INTEGER NOT NULL, blob INTEGER NOT NULL,
   text INTEGER NOT NULL, PRIMARY KEY(page, timestamp, doc, blob)) WITHOUT ROWID;
 CREATE INDEX sightings_by_blob ON sightings(blob);
--- Revisits whose text has not been indexed yet: files arrive in any order. They join the text when it comes.
+-- Revisits whose text has not been indexed yet, because files arrive in any order. They become sightings when it is.
 CREATE TABLE waiting(collection TEXT NOT NULL, urlkey TEXT NOT NULL, digest TEXT NOT NULL, timestamp INTEGER NOT NULL,
   blob INTEGER NOT NULL, PRIMARY KEY(collection, urlkey, digest, timestamp, blob)) WITHOUT ROWID;
 CREATE INDEX waiting_by_blob ON waiting(blob);
 -- Texts in passages (passages.ts). 'id' is made of the document and the number of the passage, 'word' is the number of its
 -- first word in the document, 'bytes' its length before it was compressed.
 CREATE TABLE passages(id INTEGER PRIMARY KEY, word INTEGER NOT NULL, bytes INTEGER NOT NULL, text BLOB NOT NULL);
--- Which documents have a term, with its impact and its places (postings.ts), in runs that are put together as they grow.
+-- Segments of postings (postings.ts): the documents of each term, with impacts and positions. Small ones are merged.
 CREATE TABLE segments(id INTEGER PRIMARY KEY, bytes INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL);
 -- Blocks of terms in their order (term-blocks.ts), found by their first term.
 CREATE TABLE postings(id INTEGER PRIMARY KEY, block BLOB NOT NULL);
 CREATE TABLE term_blocks(segment INTEGER NOT NULL, first TEXT NOT NULL, id INTEGER NOT NULL, PRIMARY KEY(segment, first))
   WITHOUT ROWID;
--- Places of common words, in chunks that the entries of these words name (apart-places.ts).
+-- Positions of common words, in chunks to which their postings refer (position-chunks.ts).
 CREATE TABLE places(id INTEGER PRIMARY KEY, chunk BLOB NOT NULL);
 CREATE TABLE blob_stats(blob INTEGER PRIMARY KEY, hash TEXT NOT NULL, docs INTEGER NOT NULL, total_len INTEGER NOT NULL);
--- Blobs that were set aside; another version of the program tries each once more.
+-- Blobs that were set aside; another version of the program retries each once.
 CREATE TABLE failures(sequence INTEGER PRIMARY KEY, hash TEXT NOT NULL, reason TEXT NOT NULL, program TEXT NOT NULL);
 `;
 

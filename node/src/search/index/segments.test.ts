@@ -1,4 +1,4 @@
-/** Postings through batches, merges and removals: what is read is what was written, less what was removed. */
+/** Postings across batches, merges and removals: what is read is what was written, minus what was removed. */
 import type { DatabaseSync } from "node:sqlite";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { openWriter } from "./schema.ts";
 import { chooseMerge, SegmentWriter } from "./segments.ts";
 import { Vocabulary } from "./vocabulary.ts";
 
-/** Terms in the order of SQLite differ from that of JavaScript where surrogates meet the letters behind them. */
+/** SQLite and JavaScript order terms differently where surrogates meet higher code units. */
 const TERMS = ["a", "ab", "b", "é", "\u{ff21}", "\u{10400}", "\u{20000}", "zz"];
 const DOCUMENT = fc.array(fc.constantFrom(...TERMS), { minLength: 1, maxLength: 12 });
 const HISTORY = fc.array(
@@ -18,7 +18,7 @@ const HISTORY = fc.array(
 
 const vocabularies = [new Vocabulary(), new Vocabulary()] as const;
 
-/** Places of each term in each document that is left. */
+/** Positions of each term in each remaining document. */
 type Expected = Map<string, Map<number, readonly number[]>>;
 
 function addBatch(segments: SegmentWriter, documents: readonly (readonly string[])[], before: number): void {
@@ -52,7 +52,7 @@ function read(database: DatabaseSync, terms: Iterable<string>): Expected {
   return found;
 }
 
-/** An index and what it is to say, changed together. */
+/** An index and its expected contents, changed together. */
 class Mirrored {
   readonly #database = openWriter(":memory:");
   readonly #segments = new SegmentWriter(this.#database);
@@ -86,7 +86,7 @@ class Mirrored {
   }
 }
 
-test("whatever is added and removed, each term has its documents and places", () => {
+test("after any additions and removals, each term has its documents and positions", () => {
   fc.assert(
     fc.property(HISTORY, (history) => {
       const index = new Mirrored();
@@ -100,10 +100,10 @@ test("whatever is added and removed, each term has its documents and places", ()
   );
 });
 
-/** So many documents that the places of a word are kept apart. */
+/** So many documents that the positions of a word are stored in chunks. */
 const MANY = 9_000;
 
-test("places of common words are read one by one from their chunks, also after merges and removals", () => {
+test("positions of common words are read from their chunks, also after merges and removals", () => {
   const index = new Mirrored();
   const batches = [MANY, 40, MANY, 40, 40, 40, 40, 40];
   for (const [batch, size] of batches.entries()) {
@@ -121,7 +121,7 @@ test("places of common words are read one by one from their chunks, also after m
   index.check();
 });
 
-test("a segment is written again when eight of its size are there, and none stays among many", () => {
+test("eight segments of one size class are merged, and so are long runs of small segments", () => {
   const sizes = (...bytes: number[]) => bytes.map((size) => ({ bytes: size }));
   expect(chooseMerge(sizes(...Array<number>(7).fill(100)))).toBe(0);
   expect(chooseMerge(sizes(...Array<number>(8).fill(100), 10_000_000))).toBe(8);

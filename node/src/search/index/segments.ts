@@ -50,7 +50,7 @@ const statements = (database: DatabaseSync) => ({
   dropTerms: database.prepare("DELETE FROM term_blocks WHERE segment = ? AND first <= ?"),
   addPlaces: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
   takePlaces: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
-  renumber: database.prepare("UPDATE term_blocks SET segment = ? WHERE segment = ?"),
+  renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
   gone: database.prepare("SELECT doc FROM removed_docs WHERE in_postings = 1"),
   purged: database.prepare("UPDATE removed_docs SET in_postings = 0 WHERE in_postings = 1 AND doc BETWEEN ? AND ?"),
 });
@@ -121,7 +121,7 @@ export class SegmentWriter {
     // The new blocks get a temporary segment number, because the old ones are still being read.
     const bytes = this.#write(-segment.id, without(this.#withPlaces(segment.id), gone));
     this.#sql.drop.run(segment.id);
-    this.#sql.renumber.run(segment.id, -segment.id);
+    this.#sql.renumber.run({ from: -segment.id, to: segment.id });
     if (bytes > 0) this.#sql.add.run({ id: segment.id, bytes, first: segment.first, last: segment.last });
     this.#sql.purged.run(segment.first, segment.last);
     return false;
@@ -154,7 +154,7 @@ export class SegmentWriter {
     return list.view();
   }
 
-  /** Entries of a segment that is being dissolved, including separately stored positions. */
+  /** Entries of a segment that is being rewritten, including separately stored positions. */
   *#withPlaces(segment: number): Generator<TermPostings> {
     for (const entry of this.#taken(segment)) {
       if (!entry.isApart) yield entry;

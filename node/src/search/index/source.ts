@@ -1,7 +1,7 @@
 /** What the indexer needs from the archive: blobs in the order they were committed, and the captures of each. */
 
 export interface SourceBlob {
-  /** Position in the order of commits; > 0 and rising. */
+  /** Position in the order of commits; positive and increasing. */
   readonly sequence: number;
   readonly hash: string;
   readonly collection: string;
@@ -9,7 +9,7 @@ export interface SourceBlob {
 
 /** A blob that was removed from the archive. */
 export interface WithdrawnBlob {
-  /** Position of the withdrawal in the order of commits; > 0 and rising. */
+  /** Position of the withdrawal in the order of commits; positive and increasing. */
   readonly sequence: number;
   /** Sequence of the withdrawn blob. */
   readonly blob: number;
@@ -56,7 +56,7 @@ export interface SourceCapture {
   readonly payload: (capBytes: number, wantsAll?: (start: Uint8Array) => boolean) => Promise<SourcePayload>;
 }
 
-/** Made inside the indexer's worker by the module named in its options. */
+/** Created in the indexer's thread, by the module named in its options. */
 export interface IndexSource {
   /** Blobs after a sequence number, ascending. */
   readonly blobsAfter: (sequence: number, limit: number) => Promise<readonly SourceBlob[]>;

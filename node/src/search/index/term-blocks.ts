@@ -1,6 +1,6 @@
 /**
  * Packs the terms of a segment, with their postings, into blocks of about one database page. Most terms occur in only
- * one document, and a row for each would take more room than its content. A block has its terms in ascending order,
+ * one document, and a row for each would take more space than its content. A block has its terms in ascending order,
  * each followed by its lists.
  */
 import { ByteWriter } from "./byte-writer.ts";

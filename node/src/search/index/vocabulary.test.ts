@@ -19,7 +19,7 @@ const WORD = fc.oneof(
   fc.integer({ min: 0, max: 20_000 }).map((number) => `word${number.toString(36)}`),
 );
 
-test("remembered words have the terms that the analyser gives", () => {
+test("cached words have the same terms as the analyser produces", () => {
   const vocabulary = new Vocabulary();
   fc.assert(
     fc.property(fc.array(WORD, { maxLength: 200 }), fc.constantFrom("en", "de", "ja", undefined), (words, language) => {

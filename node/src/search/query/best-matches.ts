@@ -1,11 +1,12 @@
 /**
- * Selects the matches that can be among the top hits. Each match is scored by its impacts. When a page has several
- * texts, a text is left out if another text of the page is better in every word.
+ * Selects the matches that can be among the top hits. Each match is scored by its impacts, and a heap keeps the best.
+ * When a page has several texts, a text is left out if another text of the page is better in every word.
  */
-import { BestOf } from "./best-of.ts";
+
+import { IMPACT_MAX } from "../index/impact.ts";
 import type { DocColumns } from "./doc-columns.ts";
+import { impactShare, presenceFactor } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
-import { RoughScores } from "./rough-scores.ts";
 import { withScratchBytes } from "./scratch-bytes.ts";
 
 /** A document with the best impact of each unit of the query. */
@@ -56,7 +57,7 @@ function beats(planes: readonly Plane[], doc: number, other: number): boolean {
 
 /**
  * Finds texts that cannot be shown because another text of their page is at least as good in every word. Of equal ones,
- * that with the lower tie stays.
+ * the one with the lower tie-breaker stays.
  */
 class TextsOfPages {
   readonly #planes: readonly Plane[];
@@ -70,7 +71,7 @@ class TextsOfPages {
     this.#best = new Uint32Array(columns.isOneEach ? 0 : columns.maxPage + 1);
   }
 
-  /** Whether a better text of the page is known. If not, and the text beats the known one, it takes its place. */
+  /** Whether a better text of the page is known. If not, and the text dominates the known one, it replaces it. */
   isBeaten(doc: number): boolean {
     if (this.#columns.isOneEach) return false;
     const page = this.#columns.page[doc] ?? 0;
@@ -159,4 +160,154 @@ export function bestMatches(docs: Uint32Array, units: readonly Unit[], choice: C
     }
     return scorer.chosen(choice.always);
   });
+}
+
+/** Computes `roughScore` for many documents at once: word by word, in plain loops, because every match is scored. */
+export class RoughScores {
+  readonly #impacts: readonly Uint8Array[];
+  /** What each impact adds to a score, for each unit. */
+  readonly #shares: readonly Float64Array[];
+  /** The factor for each number of units that a document has. */
+  readonly #factors: Float64Array;
+  readonly #sums: Float64Array;
+  readonly #present: Uint16Array;
+
+  /**
+   * @param impacts - of each unit by document; empty for a unit that no document has
+   * @param weights - of each unit
+   * @param most - documents that are scored by one call
+   */
+  constructor(impacts: readonly Uint8Array[], weights: Float64Array, most: number) {
+    const units = impacts.length;
+    this.#impacts = impacts;
+    this.#shares = Array.from(weights, (weight) =>
+      new Float64Array(IMPACT_MAX + 1).map((_none, impact) => impactShare(impact, weight)),
+    );
+    this.#factors = new Float64Array(units + 1).map((_none, present) => presenceFactor(present, units));
+    this.#sums = new Float64Array(most);
+    this.#present = new Uint16Array(most);
+  }
+
+  /** Scores of documents in their order, valid until the next call. */
+  of(docs: Uint32Array): Float64Array {
+    const sums = this.#sums.subarray(0, docs.length).fill(0);
+    const present = this.#present.subarray(0, docs.length).fill(0);
+    for (const [unit, impacts] of this.#impacts.entries()) {
+      const shares = this.#shares[unit];
+      if (shares !== undefined && impacts.length > 0) addShares(docs, { impacts, shares }, { sums, present });
+    }
+    const factors = this.#factors;
+    for (let at = 0; at < sums.length; at += 1) sums[at] = (sums[at] ?? 0) * (factors[present[at] ?? 0] ?? 0);
+    return sums;
+  }
+}
+
+function addShares(
+  docs: Uint32Array,
+  { impacts, shares }: { readonly impacts: Uint8Array; readonly shares: Float64Array },
+  { sums, present }: { readonly sums: Float64Array; readonly present: Uint16Array },
+): void {
+  for (let at = 0; at < docs.length; at += 1) {
+    const impact = impacts[docs[at] ?? 0] ?? 0;
+    if (impact === 0) continue;
+    sums[at] = (sums[at] ?? 0) + (shares[impact] ?? 0);
+    present[at] = (present[at] ?? 0) + 1;
+  }
+}
+
+/** Keeps the `limit` best documents in a heap, whose root is the worst of them. */
+class BestOf {
+  readonly #docs: Uint32Array;
+  readonly #scores: Float64Array;
+  readonly #ties: Uint32Array;
+  #count = 0;
+  #offered = 0;
+
+  /** @param ties - by document: the lower value wins a tie */
+  constructor(limit: number, ties: Uint32Array) {
+    this.#docs = new Uint32Array(limit);
+    this.#scores = new Float64Array(limit);
+    this.#ties = ties;
+  }
+
+  get docs(): Uint32Array {
+    return this.#docs.subarray(0, this.#count);
+  }
+
+  get rest(): number {
+    return this.#offered > this.#count ? (this.#scores[0] ?? 0) : 0;
+  }
+
+  /** Offers many documents. Most are worse than all that are kept, and a plain loop skips them. */
+  offerAll(docs: Uint32Array, scores: Float64Array): void {
+    let least = this.#least;
+    for (let at = 0; at < docs.length; at += 1) {
+      const score = scores[at] ?? 0;
+      if (score < least) continue;
+      this.#take(docs[at] ?? 0, score);
+      least = this.#least;
+    }
+    this.#offered += docs.length;
+  }
+
+  offer(doc: number, score: number): void {
+    this.#offered += 1;
+    this.#take(doc, score);
+  }
+
+  /** A document with a lower score is not kept. */
+  get #least(): number {
+    return this.#count < this.#docs.length ? Number.NEGATIVE_INFINITY : (this.#scores[0] ?? 0);
+  }
+
+  #take(doc: number, score: number): void {
+    if (this.#count < this.#docs.length) {
+      this.#count += 1;
+      this.#rise(this.#count - 1, doc, score);
+      return;
+    }
+    if (this.#isWorse(this.#docs[0] ?? 0, this.#scores[0] ?? 0, doc, score)) this.#sink(doc, score);
+  }
+
+  #isWorse(doc: number, score: number, other: number, otherScore: number): boolean {
+    return score === otherScore ? (this.#ties[doc] ?? 0) > (this.#ties[other] ?? 0) : score < otherScore;
+  }
+
+  #put(at: number, doc: number, score: number): void {
+    this.#docs[at] = doc;
+    this.#scores[at] = score;
+  }
+
+  #rise(from: number, doc: number, score: number): void {
+    let at = from;
+    while (at > 0) {
+      const parent = (at - 1) >> 1;
+      const above = this.#docs[parent] ?? 0;
+      const aboveScore = this.#scores[parent] ?? 0;
+      if (!this.#isWorse(doc, score, above, aboveScore)) break;
+      this.#put(at, above, aboveScore);
+      at = parent;
+    }
+    this.#put(at, doc, score);
+  }
+
+  /** Replaces the root. */
+  #sink(doc: number, score: number): void {
+    let at = 0;
+    for (;;) {
+      let child = 2 * at + 1;
+      if (child >= this.#count) break;
+      if (child + 1 < this.#count && this.#isChildWorse(child + 1, child)) child += 1;
+      const below = this.#docs[child] ?? 0;
+      const belowScore = this.#scores[child] ?? 0;
+      if (!this.#isWorse(below, belowScore, doc, score)) break;
+      this.#put(at, below, belowScore);
+      at = child;
+    }
+    this.#put(at, doc, score);
+  }
+
+  #isChildWorse(a: number, b: number): boolean {
+    return this.#isWorse(this.#docs[a] ?? 0, this.#scores[a] ?? 0, this.#docs[b] ?? 0, this.#scores[b] ?? 0);
+  }
 }

@@ -13,7 +13,7 @@ const hit = (doc: number, host: string, score: number, simhash = far(doc)): Rank
 });
 const docs = (hits: readonly RankedDocument[]): number[] => hits.map(({ doc }) => doc);
 
-test("the third hit of a host gives way to a nearly equal one of another", () => {
+test("the third hit of a host is ranked below a nearly equal one of another host", () => {
   const ranked = [hit(1, "a", 10), hit(2, "a", 9.9), hit(3, "a", 9.8), hit(4, "b", 9.5)];
   expect(docs(diversify(ranked))).toEqual([1, 2, 4, 3]);
 });
@@ -32,7 +32,7 @@ test("copies of a text come after other texts", () => {
   expect(docs(diversify(ranked))).toEqual([1, 3, 2]);
 });
 
-test("nothing is lost, nothing is added", () => {
+test("no hit is lost or added", () => {
   const list = fc.array(fc.tuple(fc.constantFrom("a", "b", "c"), fc.double({ min: 0, max: 10, noNaN: true })), {
     maxLength: 260,
   });

@@ -38,8 +38,20 @@ export class Dictionary {
 }
 
 type Row = [
-  ...[id: number, page: number, host: string, mime: string, language: string | null, first: number, last: number],
-  ...[depth: number, a: number, b: number, rev: number, collection: string, titleWords: number, tie: number],
+  id: number,
+  page: number,
+  host: string,
+  mime: string,
+  language: string | null,
+  first: number,
+  last: number,
+  depth: number,
+  simhashA: number,
+  simhashB: number,
+  rev: number,
+  collection: string,
+  titleWords: number,
+  tie: number,
 ];
 
 const CHANGED = `SELECT docs.id, page, host, mime, language, first, last, depth, simhash_a, simhash_b, rev, collection,
@@ -123,7 +135,9 @@ export class DocColumns {
     return byCount.slice(0, limit).map(([id]) => this.languages.value(id));
   }
 
-  #take([id, page, host, mime, language, first, last, depth, a, b, rev, collection, titleWords, tie]: Row): void {
+  #take(row: Row): void {
+    const [id, page, host, mime, language, first, last, depth, simhashA, simhashB, rev, collection, titleWords, tie] =
+      row;
     if (id >= this.page.length) this.#grow(id);
     const isNew = this.page[id] === 0;
     this.page[id] = page;
@@ -136,8 +150,8 @@ export class DocColumns {
     this.last[id] = last;
     this.year[id] = yearOf(last);
     this.depth[id] = Math.min(255, depth);
-    this.simhashA[id] = a;
-    this.simhashB[id] = b;
+    this.simhashA[id] = simhashA;
+    this.simhashB[id] = simhashB;
     this.titleWords[id] = Math.min(255, titleWords);
     this.tie[id] = tie;
     this.#rev = Math.max(this.#rev, rev);

@@ -42,7 +42,7 @@ function byFact(ids: Uint32Array, dictionary: Dictionary, isWanted: (value: stri
 }
 
 /**
- * The filters of a query; those that let everything through are left out.
+ * The filters of a query; those that every document passes are omitted.
  *
  * @param pagesOf - ids of the pages with a key
  */

@@ -23,7 +23,7 @@ function entry(url: string, digest: string, timestamp: string, mime = "text/html
   return { urlkey: url, timestamp, digest, bringsText: true, document: makeDocument(capture, text) };
 }
 
-test("counts a page once, by its newest text, its host, its type and the year that may be seen", async () => {
+test("counts a page once, by host, type and visible year of its newest text", async () => {
   await using dir = await tempDir("facets");
   const database = openWriter(`${dir.path}/fulltext.db`);
   new IndexWriter(database).commit(

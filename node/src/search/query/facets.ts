@@ -19,7 +19,10 @@ export function commonest(counts: readonly FacetCount[], most: number): FacetCou
   return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, most);
 }
 
-/** @param counts - how often each number occurred. @param most - maximum number of values; the commonest are kept */
+/**
+ * @param counts - how often each number occurred
+ * @param most - maximum number of values; the commonest are kept
+ */
 function top(counts: Uint32Array, name: (key: number) => string, most: number): FacetCount[] {
   const found: FacetCount[] = [];
   for (let key = 0; key < counts.length; key += 1) {
@@ -68,7 +71,7 @@ function newestOfPages({ docs, newest }: FoundDocs, { page, maxPage }: DocColumn
 /**
  * Counts each page once, by its newest matching document.
  *
- * @param values - most values of each facet; the commonest are kept
+ * @param values - maximum number of values per facet; the commonest are kept
  */
 export function countFacets(
   found: FoundDocs,

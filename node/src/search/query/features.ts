@@ -27,7 +27,7 @@ const TITLE_WORDS = 100;
  * Proximity of adjacent query words in a text: 1 = adjacent and in order, 0 = never near.
  *
  * @param placed - in the order of the text
- * @param units - of the query
+ * @param units - number of units in the query
  */
 function proximity(placed: readonly PlacedUnit[], units: number): number {
   if (units < 2) return 0;
@@ -86,7 +86,7 @@ export class CloseLooker {
     return closeLook(this.#placed(doc), this.#units, titleWords);
   }
 
-  /** Words of a document's body that the query asks for, in the order of the text, counted from its beginning. */
+  /** The query words in a document's body, in text order, with positions relative to its start. */
   marks(doc: number): readonly PlacedUnit[] {
     return bodyMarks(this.#placed(doc));
   }

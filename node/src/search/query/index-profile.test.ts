@@ -1,4 +1,4 @@
-/** What an archive tells peers of its holdings: all that they may see, and nothing of the rest. */
+/** The summary for peers covers everything that they may see, and nothing else. */
 import { expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
 import { pageEntry } from "../../../../test/testkit/page-entry.ts";
@@ -21,7 +21,7 @@ const RULES: Readonly<Record<string, CollectionScope>> = {
   private: { name: "private", cutoff: undefined, exclude: [] },
 };
 
-test("collections, embargoes and exclusions that keep a page from the asker keep its words out too", async () => {
+test("collections, embargoes and exclusions that hide a page also hide its words", async () => {
   await using dir = await tempDir("profile");
   using index = openIndexInProcess(
     `${dir.path}/index.db`,
@@ -44,7 +44,7 @@ test("collections, embargoes and exclusions that keep a page from the asker keep
   expect([all.documents, all.terms.has("privateword"), all.terms.has("hiddenword")]).toEqual([2, true, false]);
 });
 
-test("years in which a page was only captured under embargo are not told", async () => {
+test("years in which a page was only captured under embargo are omitted", async () => {
   await using dir = await tempDir("profile");
   using index = openIndexInProcess(`${dir.path}/index.db`, (name) => ({
     name,

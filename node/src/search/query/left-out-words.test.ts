@@ -1,4 +1,4 @@
-/** Questions whose lists would need more memory than one question may have, over an index made by its own writer. */
+/** Queries whose posting lists exceed the memory limit of one query. */
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";
@@ -29,7 +29,7 @@ function entry(n: number) {
   return { urlkey: url, timestamp: capture.timestamp, digest: url, bringsText: true, document };
 }
 
-test("the commonest words of a question that is too large are left out, and named", async () => {
+test("the commonest words of a query that is too large are dropped and reported", async () => {
   await using dir = await tempDir("left-out-words");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -50,9 +50,9 @@ test("the commonest words of a question that is too large are left out, and name
   expect(found.leftOut).not.toContain("zebra");
   expect(found.totalIsLowerBound).toBe(true);
   expect(ask(all, 1e9)).toMatchObject({ leftOut: [], totalIsLowerBound: false });
-  // Of what a prefix stands for, as much is looked for as may be.
+  // A prefix expands to as many terms as fit.
   expect(ask("common*")).toMatchObject({ total: PAGES, leftOut: [] });
-  // What was found in too little time is not remembered.
+  // An expansion that ran out of time is not cached.
   const lists = new TermLists(termStatements(reader));
   expect(lists.commonest("common", () => true).length).toBeLessThan(COMMON);
   expect(lists.commonest("common", () => false)).toHaveLength(COMMON);

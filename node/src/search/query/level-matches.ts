@@ -1,15 +1,17 @@
 /**
- * Finds which documents match a query, and how strictly. For each document it counts once which groups of the query
- * match; comparing that count with a level then shows whether the document matches at that level.
+ * Finds which documents match a query, and how strictly. Each clause (a word or phrase) gives lists of documents. For
+ * each document the matching groups of clauses are counted once; comparing that count with a level then shows whether
+ * the document matches at that level.
  */
-import { clauseMatches } from "./clause-matches.ts";
+
+import { FoundPlaces, PLACES } from "../index/postings.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { DocFilter } from "./doc-filter.ts";
 import type { Level } from "./question.ts";
 import { ENOUGH_MATCHES, levelsOf, plainGroupsAt } from "./relaxation.ts";
-import type { ResolvedGroup, ResolvedQuestion } from "./resolve.ts";
+import type { ResolvedClause, ResolvedGroup, ResolvedQuestion } from "./resolve.ts";
 import { withScratchBytes } from "./scratch-bytes.ts";
-import type { TermLists } from "./term-lists.ts";
+import type { PlaceReader, TermList, TermLists } from "./term-lists.ts";
 import type { Visibility } from "./visibility.ts";
 
 /**
@@ -211,7 +213,11 @@ function keepMatches(docs: Uint32Array, { counts, least, fixed, excluded }: Want
   return docs.subarray(0, count);
 }
 
-/** Adds documents of which all captures are visible to those that were found. @returns how many there are then */
+/**
+ * Appends the documents that pass the filters, when all captures are visible.
+ *
+ * @returns the new number of matches
+ */
 function keepPassing(
   matching: Uint32Array,
   { filters, columns: { page } }: Pick<MatchingParts, "filters" | "columns">,
@@ -229,7 +235,11 @@ function keepPassing(
   return count;
 }
 
-/** Adds the documents that may be shown to those that were found. @returns how many there are then */
+/**
+ * Appends the documents that pass the filters and are visible.
+ *
+ * @returns the new number of matches
+ */
 function keepSeen(
   matching: Uint32Array,
   { filters, visibility }: Pick<MatchingParts, "filters" | "visibility">,
@@ -253,4 +263,114 @@ function keepSeen(
 function passesAll(filters: readonly DocFilter[], doc: number): boolean {
   for (const passes of filters) if (!passes(doc)) return false;
   return true;
+}
+
+// Clauses
+
+const TITLE_END = PLACES.title.from + PLACES.title.words;
+
+/** Documents between deadline checks. */
+const DEADLINE_CHECK_INTERVAL = 1_024;
+
+/**
+ * The documents that match a word or phrase, as lists with ascending ids; a document may be in several.
+ *
+ * @param isLate - whether the deadline has passed; what was found so far is returned
+ */
+function clauseMatches(
+  { field, forms }: ResolvedClause,
+  lists: TermLists,
+  isLate: () => boolean,
+): readonly Uint32Array[] {
+  const isInTitle = field === "title";
+  return forms.map((form) => {
+    const [only] = form;
+    if (only === undefined) return new Uint32Array();
+    return form.length === 1 && !isInTitle ? only.docs : sequenceMatches(form, isInTitle, { lists, isLate });
+  });
+}
+
+/** A word of a sequence. */
+interface Step {
+  readonly docs: Uint32Array;
+  readonly places: PlaceReader;
+  /** Number of words before it in the sequence. */
+  readonly offset: number;
+  /** Index of the current document in the list, or of the next one. */
+  index: number;
+}
+
+function sequenceMatches(
+  form: readonly TermList[],
+  isInTitle: boolean,
+  { lists, isLate }: { readonly lists: TermLists; readonly isLate: () => boolean },
+): Uint32Array {
+  // The rarest word rules out most documents and positions.
+  const steps = form
+    .map((list, offset): Step => ({ docs: list.docs, places: lists.places(list), offset, index: 0 }))
+    .toSorted((a, b) => a.docs.length - b.docs.length);
+  const [rarest, ...others] = steps;
+  if (rarest === undefined) return new Uint32Array();
+  const found = new Uint32Array(rarest.docs.length);
+  let count = 0;
+  const starts = new FoundPlaces();
+  const end = isInTitle ? TITLE_END - form.length + 1 : Number.POSITIVE_INFINITY;
+  for (; rarest.index < rarest.docs.length; rarest.index += 1) {
+    if (rarest.index % DEADLINE_CHECK_INTERVAL === DEADLINE_CHECK_INTERVAL - 1 && isLate()) break;
+    const doc = rarest.docs[rarest.index] ?? 0;
+    if (!others.every((step) => isThere(step, doc)) || !isSequence(steps, end, starts)) continue;
+    found[count] = doc;
+    count += 1;
+  }
+  return found.slice(0, count);
+}
+
+/** Advances to a document, which must come after the previous one. */
+function isThere(step: Step, doc: number): boolean {
+  const { docs } = step;
+  let jump = 1;
+  while ((docs[step.index + jump] ?? doc) < doc) jump *= 2;
+  let low = step.index + (jump >> 1);
+  let high = Math.min(docs.length, step.index + jump);
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((docs[middle] ?? 0) < doc) low = middle + 1;
+    else high = middle;
+  }
+  step.index = low;
+  return docs[low] === doc;
+}
+
+/**
+ * Whether the words are adjacent in the current document of their lists.
+ *
+ * @param end - the sequence must start before this position
+ * @param starts - receives the possible start positions
+ */
+function isSequence([first, ...others]: readonly Step[], end: number, starts: FoundPlaces): boolean {
+  starts.count = 0;
+  if (first === undefined) return false;
+  const found = first.places.at(first.index);
+  for (let at = 0; at < found.count; at += 1) {
+    const start = (found.all[at] ?? 0) - first.offset;
+    if (start >= 0 && start < end && start !== PLACES.nowhere) starts.add(start);
+  }
+  for (const { places, index, offset } of others) {
+    if (starts.count === 0) return false;
+    keepFollowed(starts, places.at(index), offset);
+  }
+  return starts.count > 0;
+}
+
+/** Keeps the starts that are followed by one of the ascending positions at the given distance. */
+function keepFollowed(starts: FoundPlaces, { all: places, count }: FoundPlaces, distance: number): void {
+  const before = starts.count;
+  starts.count = 0;
+  let at = 0;
+  for (let index = 0; index < before; index += 1) {
+    const wanted = (starts.all[index] ?? 0) + distance;
+    while (at < count && (places[at] ?? 0) < wanted) at += 1;
+    if (at === count) return;
+    if (places[at] === wanted) starts.add(wanted - distance);
+  }
 }

@@ -1,4 +1,4 @@
-/** Many matches: the pages that are most about a word lead, however old they are. */
+/** With many matches, the most relevant pages rank first, however old they are. */
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";
@@ -65,7 +65,7 @@ async function withPages<T>(ask: (matcher: Matcher) => T): Promise<T> {
   }
 }
 
-test("the strongest pages lead, though they are the oldest of many matches", async () => {
+test("the most relevant pages rank first, although they are the oldest of many matches", async () => {
   await withPages((matcher) => {
     const one = matcher.match(question({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
     expect([one.total, one.totalIsLowerBound]).toEqual([PAGES + 2, false]);
@@ -79,10 +79,10 @@ test("the strongest pages lead, though they are the oldest of many matches", asy
   });
 });
 
-/** More than are tested and read between two looks at the clock. */
+/** More than are tested and read between two deadline checks. */
 const MANY_PAGES = 4_200;
 
-test("when the time is over, the best of what was scored until then are the answer, which is said to be cut short", async () => {
+test("at the deadline, the best matches scored so far are returned and marked as partial", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -94,7 +94,7 @@ test("when the time is over, the best of what was scored until then are the answ
     ordinal: 0,
   });
   using reader = openReader(file);
-  /** @param looks - at the clock, after which the time is over */
+  /** @param looks - number of deadline checks after which the time is up */
   const ask = (looks: number) => {
     let left = looks;
     const matcher = new Matcher(reader, () => (left-- > 0 ? 0 : 2));
@@ -105,7 +105,7 @@ test("when the time is over, the best of what was scored until then are the answ
   const newest = MANY_PAGES + 2;
   const all = { total: MANY_PAGES + 2, totalIsLowerBound: false, isCut: false, best: [oldest, newest] };
   expect(ask(Number.POSITIVE_INFINITY)).toEqual(all);
-  // While matches are looked for, and while they are scored.
+  // During matching, and during scoring.
   for (const looks of [0, 1]) {
     const found = ask(looks);
     expect(found).toMatchObject({ totalIsLowerBound: true, isCut: true });
@@ -127,7 +127,7 @@ test("facets and totals count every match, also those that are not ranked", asyn
   });
 });
 
-test("whether hidden pages have a word cannot be told from what is suggested instead of it", async () => {
+test("suggestions do not reveal whether hidden pages contain a word", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -145,7 +145,7 @@ test("whether hidden pages have a word cannot be told from what is suggested ins
   }
 });
 
-test("what is suggested has the ending that was typed, whichever page has it", async () => {
+test("a suggestion has the ending that was typed, whichever page has it", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);

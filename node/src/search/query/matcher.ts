@@ -1,12 +1,11 @@
 /**
  * Runs queries on one database connection. All matches are found, counted and scored, and the best ones are then
- * examined closely. A query sees the same state of the database from its start to its end.
+ * rescored with position features. A query sees the same state of the database from its start to its end.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
 import { PLACES } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { CandidateReader, keyStatement } from "./candidate-reader.ts";
 import { chooseShown, isSeenMatch } from "./choose-shown.ts";
 import { diversify, WINDOW } from "./diversify.ts";
 import { DocColumns } from "./doc-columns.ts";
@@ -27,10 +26,11 @@ import type {
   MatchCounts,
   PageRange,
   Question,
+  RankedDocument,
   UnitFrequencies,
 } from "./question.ts";
-import { type RankedHit, rankHits, weightsOf } from "./ranking.ts";
-import { QUESTION_BYTES, type ReadQuestion, readQuestion } from "./read-question.ts";
+import { type CloseLook, type HitKey, type RankedHit, type RankingSource, rankHits, weightsOf } from "./ranking.ts";
+import { QUESTION_BYTES, type ReadQuestion, readQuestion } from "./resolve.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
@@ -256,7 +256,9 @@ export class Matcher {
       const places = lists.places(list);
       return seen.flatMap((at) => {
         const { all } = places.at(at);
-        const [doc, first = PLACES.nowhere, last = first] = [list.docs[at] ?? 0, all[0], all.at(-1)];
+        const doc = list.docs[at] ?? 0;
+        const first = all[0] ?? PLACES.nowhere;
+        const last = all.at(-1) ?? first;
         return [...new Set([first, last])].map((place) => this.#presenter.wordAt(doc, place) ?? term);
       });
     };
@@ -302,4 +304,79 @@ function onePerPage(ranked: readonly RankedHit<ScoredDocument>[], columns: DocCo
     seen.add(page);
     return true;
   });
+}
+
+const keyStatement = (database: DatabaseSync) => {
+  const key = database.prepare("SELECT urlkey, digest FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?");
+  key.setReturnArrays(true);
+  return key;
+};
+
+/** Reads the document attributes that ranking needs, lazily and at most once each. */
+class CandidateReader implements RankingSource<ScoredDocument> {
+  readonly #key: ReturnType<typeof keyStatement>;
+  readonly #columns: DocColumns;
+  readonly #looker: CloseLooker;
+  readonly #isLate: () => boolean;
+  readonly #looks = new Map<number, CloseLook>();
+
+  /** @param isLate - whether the deadline has passed; position features are then no longer computed */
+  constructor(
+    key: ReturnType<typeof keyStatement>,
+    columns: DocColumns,
+    { looker, isLate }: { readonly looker: CloseLooker; readonly isLate: () => boolean },
+  ) {
+    this.#key = key;
+    this.#columns = columns;
+    this.#looker = looker;
+    this.#isLate = isLate;
+  }
+
+  impacts(hit: ScoredDocument): Uint8Array {
+    return hit.impacts;
+  }
+
+  depth({ doc }: ScoredDocument): number {
+    return this.#columns.depth[doc] ?? 0;
+  }
+
+  tie({ doc }: ScoredDocument): number {
+    return this.#columns.tie[doc] ?? 0;
+  }
+
+  key({ doc }: ScoredDocument): HitKey {
+    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
+    const [urlkey, digest] = this.#key.get(doc) as unknown as [string, string];
+    return { urlkey, digest };
+  }
+
+  look({ doc }: ScoredDocument): CloseLook | undefined {
+    if (this.#isLate()) return undefined;
+    const look = this.#looker.look(doc, this.#columns.titleWords[doc] ?? 0);
+    this.#looks.set(doc, look);
+    return look;
+  }
+
+  document({ hit: { doc }, score }: RankedHit<ScoredDocument>): RankedDocument {
+    const columns = this.#columns;
+    return {
+      doc,
+      score,
+      host: columns.hosts.value(columns.host[doc] ?? 0),
+      simhash: [columns.simhashA[doc] ?? 0, columns.simhashB[doc] ?? 0],
+    };
+  }
+
+  candidate(ranked: RankedHit<ScoredDocument>, level: Level): Candidate {
+    const { hit } = ranked;
+    return {
+      ...this.document(ranked),
+      ...this.key(hit),
+      page: this.#columns.page[hit.doc] ?? 0,
+      level,
+      impacts: hit.impacts,
+      depth: this.depth(hit),
+      look: this.#looks.get(hit.doc),
+    };
+  }
 }

@@ -1,4 +1,4 @@
-/** Phrases of any words find the pages in which these stand side by side, in several segments and among thousands of places. */
+/** Phrase queries across several segments and among thousands of positions. */
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { analyse } from "../text/analyzer.ts";
 import { urlWords } from "../text/url-words.ts";
 
-/** The first is on nearly every page and many times, so that its places are kept apart in chunks. */
+/** The first is on nearly every page and many times, so that its positions are stored in chunks. */
 const WORDS = ["ka", "ka", "ka", "ka", "ka", "ka", "bo", "bo", "bo", "mi", "tu"];
 const PAGES = 900;
 const LONGEST = 120;
@@ -39,7 +39,7 @@ async function found(q: string, { search }: IndexInProcess = index): Promise<rea
   return hits.map(({ url }) => url).sort();
 }
 
-test("a phrase is found where it stands, and nowhere else", async () => {
+test("a phrase is found in exactly the pages that contain it", async () => {
   const phrase = fc.array(fc.constantFrom(...new Set(WORDS)), { minLength: 2, maxLength: 5 });
   const asked = fc.asyncProperty(phrase, fc.boolean(), async (words, isInTitle) => {
     const wanted = ` ${words.join(" ")} `;
@@ -52,7 +52,7 @@ test("a phrase is found where it stands, and nowhere else", async () => {
   await fc.assert(asked, { numRuns: 60 });
 });
 
-test("in any pages, words are found side by side in any of their forms, but not across title, text and URL", async () => {
+test("adjacent words are found in any of their forms, but not across title, text and URL", async () => {
   const words = (most: number) =>
     fc.array(fc.constantFrom("boat", "boats", "sail", "sails", "sailing", "red"), { maxLength: most });
   const pages = fc.array(fc.record({ title: words(4), body: words(12), path: words(3) }), { maxLength: 12 });

@@ -15,19 +15,19 @@ import type { ExcludedPages, HiddenPages } from "./visibility.ts";
 
 /** Browser-rendered text does not count as a capture, unless the page has no other. */
 const CAPTURED = "iif(text < 2, timestamp, NULL)";
-/** Excludes hidden captures, which are rare. The parameter is a list of time ranges. */
-const IS_SHOWN = (place: number): string =>
-  `(?${place} IS NULL OR NOT EXISTS (SELECT 1 FROM json_each(?${place}) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
+/** Excludes hidden captures, which are rare. `:hidden` is a list of time ranges. */
+const IS_SHOWN = `(:hidden IS NULL
+  OR NOT EXISTS (SELECT 1 FROM json_each(:hidden) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
 const TIMELINE = `SELECT max(1, count(DISTINCT ${CAPTURED})) AS count, coalesce(min(${CAPTURED}), min(timestamp)) AS first,
   coalesce(max(${CAPTURED}), max(timestamp)) AS last,
-  max(CASE WHEN doc = ?1 AND timestamp BETWEEN ?2 AND ?3 THEN timestamp END) AS matching
-  FROM sightings WHERE page = ?4 AND timestamp <= ?5 AND ${IS_SHOWN(6)}`;
-const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = ?1 AND timestamp <= ?2 AND ${IS_SHOWN(3)}
+  max(CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to THEN timestamp END) AS matching
+  FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}`;
+const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}
   ORDER BY timestamp`;
 const PASSAGE = `SELECT word, bytes, text, id = (SELECT max(id) FROM passages WHERE id < ?1 + ${PASSAGE_IDS}) AS is_last
   FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} AND word <= ?2 ORDER BY id DESC LIMIT 1`;
 const FILE = `SELECT hash FROM sightings JOIN blob_stats USING (blob)
-  WHERE page = ? AND timestamp = ? AND doc = ? ORDER BY blob LIMIT 1`;
+  WHERE page = :page AND timestamp = :timestamp AND doc = :doc ORDER BY blob LIMIT 1`;
 const LAST_TIME = 99_991_231_235_959;
 
 type DocumentRow = [url: string, title: string];
@@ -104,7 +104,7 @@ export class Presenter {
   }
 
   #file(doc: number, timestamp: number): string | undefined {
-    const row = this.#sql.file.get(this.#columns.page[doc] ?? 0, timestamp, doc);
+    const row = this.#sql.file.get({ page: this.#columns.page[doc] ?? 0, timestamp, doc });
     return row === undefined ? undefined : String(row["hash"]);
   }
 
@@ -140,7 +140,7 @@ export class Presenter {
     }
     const hiddenTimes = hiddenPages?.times.get(page);
     const hidden = hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes);
-    const timeline = this.#sql.timeline.get(doc, from, to, page, cutoff, hidden);
+    const timeline = this.#sql.timeline.get({ doc, from, to, page, cutoff, hidden });
     if (timeline?.["matching"] === null || timeline?.["matching"] === undefined) return undefined;
     const count = Number(timeline["count"]);
     const isShort = count <= SEARCH_LIMITS.captureTimes;
@@ -148,7 +148,9 @@ export class Presenter {
       count,
       first: Number(timeline["first"]),
       last: Number(timeline["last"]),
-      times: isShort ? this.#sql.captures.all(page, cutoff, hidden).map((row) => Number(row["timestamp"])) : undefined,
+      times: isShort
+        ? this.#sql.captures.all({ page, cutoff, hidden }).map((row) => Number(row["timestamp"]))
+        : undefined,
     };
     return { timestamp: Number(timeline["matching"]), captures };
   }

@@ -1,6 +1,6 @@
 /**
- * Whatever is asked, a question ends soon after its time is over, and says so. The clock of these tests is the processor time of this
- * thread, so that a busy machine changes nothing.
+ * Any query ends soon after its deadline, and is marked as partial. The clock of these tests is the CPU time of this
+ * thread, so that load on the machine does not matter.
  */
 import { expect, test } from "vitest";
 import { commonWords, fillCrowdedIndex } from "../../../../test/testkit/crowded-index.ts";
@@ -9,9 +9,9 @@ import { openReader, openWriter } from "../index/schema.ts";
 import { parseQuestion } from "../query-parser.ts";
 import { Matcher } from "./matcher.ts";
 
-const PAGES = 100_000;
+const PAGES = process.env["ARCHIVE_TEST_FULL"] === "1" ? 100_000 : 40_000;
 const BUDGET_MS = 10;
-/** It takes some 20 ms on a calm machine; the rest is for busy and slower ones. */
+/** It takes about 20 ms on an idle machine; the rest is a margin for busy and slower ones. */
 const OVER_MS = 100;
 const TEST_MS = 120_000;
 
@@ -24,7 +24,7 @@ const QUESTIONS = {
     .join(" "),
   prefixes: Array.from({ length: 32 }, (_none, n) => `w${n + 10}*`).join(" "),
 };
-/** All words that begin like it have to be looked at. */
+/** All terms with the same first letter have to be compared. */
 const MISSPELT = "prqeabcdef";
 
 const processorMs = (): number => {
@@ -32,7 +32,7 @@ const processorMs = (): number => {
   return (user + system) / 1_000;
 };
 
-test("a question ends soon after its time is over, with a part of the answer", { timeout: TEST_MS }, async () => {
+test("a query ends soon after its deadline, with a partial result", { timeout: TEST_MS }, async () => {
   await using dir = await tempDir("question-time");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -40,7 +40,7 @@ test("a question ends soon after its time is over, with a part of the answer", {
   using reader = openReader(file);
   const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
   const ask = (q: string, budgetMs: number) => {
-    // Lists that another question has read would be there at once.
+    // A new matcher has no cached lists from other queries.
     const matcher = new Matcher(reader, processorMs);
     matcher.refresh();
     const question = parseQuestion(q, {}, scopes);
@@ -48,8 +48,8 @@ test("a question ends soon after its time is over, with a part of the answer", {
     const found = matcher.match(question, { offset: 0, limit: 20 }, startedMs + budgetMs);
     return { tookMs: processorMs() - startedMs, ...found };
   };
-  // The first questions compile what the others use.
-  for (const q of Object.values(QUESTIONS)) ask(q, 1_000);
+  // Warms up the JIT compiler.
+  for (const q of Object.values(QUESTIONS)) ask(q, 100);
   for (const [name, q] of Object.entries(QUESTIONS)) {
     const { tookMs, isCut, hits } = ask(q, BUDGET_MS);
     console.log(`${name}: ${tookMs.toFixed(1)} ms, ${hits.length} hits`);

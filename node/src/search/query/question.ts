@@ -1,23 +1,8 @@
 /** Queries and results of a full-text index. They are plain data, because they are sent between threads. */
+import type { ParsedQuery } from "../../archive/archive.ts";
 import type { CloseLook } from "./ranking.ts";
 
-export interface Clause {
-  /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
-  readonly kind: "words" | "prefix";
-  readonly field: "any" | "title";
-  readonly text: string;
-  /** True when the user asked for exactly this sequence: it is never relaxed. */
-  readonly exact: boolean;
-}
-
-export interface FacetFilter {
-  /**
-   * `urlkey`: one page, by its key (`captures/surt.ts`). `tag`: the key of a tagged page; tags of other archives match
-   * no page.
-   */
-  readonly field: "host" | "type" | "language" | "urlkey" | "tag";
-  readonly value: string;
-}
+export type { Clause, FacetFilter } from "../../archive/archive.ts";
 
 /** Captures of a collection that are hidden: keys from the first to before the second, and times as 14 digits, both inclusive. */
 export interface HiddenRange {
@@ -40,16 +25,8 @@ export interface CollectionScope {
   readonly withdrawnFiles?: readonly string[];
 }
 
-export interface Question {
-  /** All groups must match; a group matches when any of its clauses does. */
-  readonly groups: readonly (readonly Clause[])[];
-  readonly excluded: readonly Clause[];
-  /** Filters of the same field are alternatives; filters of different fields must all match. */
-  readonly filters: readonly FacetFilter[];
-  readonly excludedFilters: readonly FacetFilter[];
-  /** Inclusive capture times, 14 digits as numbers. */
-  readonly from: number | undefined;
-  readonly to: number | undefined;
+/** A parsed query, with the access rules of the collections that it searches. */
+export interface Question extends ParsedQuery {
   readonly scopes: readonly CollectionScope[];
   /** Languages whose word forms are searched for in addition to those of this index. */
   readonly languages?: readonly string[];
@@ -78,7 +55,7 @@ export interface Facets {
   readonly collection: readonly FacetCount[];
 }
 
-/** 0: everything asked matches. 1: all plain words but one. 2: any plain word. Phrases, prefixes and fields always match. */
+/** 0: the whole query matches. 1: all plain words but one. 2: any plain word. Phrases, prefixes and fields always match. */
 export type Level = 0 | 1 | 2;
 
 export interface UnitFrequencies {
@@ -89,7 +66,7 @@ export interface UnitFrequencies {
   readonly languages: readonly string[];
   /**
    * Samples of these documents, and of those with any term of each unit, from which ranking estimates how common each
-   * unit is. See `asfp/document-samples.ts`.
+   * unit is. See `protocol/document-samples.ts`.
    */
   readonly samples: { readonly documents: Uint32Array; readonly units: readonly Uint32Array[] };
   /** True if a limit forced some of them to be estimates. */

@@ -33,7 +33,7 @@ export interface Statistics {
   readonly frequencies: readonly number[];
 }
 
-/** Gives the features of hits. `tie` is called often. */
+/** Provides the features of hits. `tie` is called often. */
 export interface RankingSource<H> {
   /** Impact of each unit, 0 to 255; 0 = the document does not have it. */
   readonly impacts: (hit: H) => ArrayLike<number>;
@@ -95,7 +95,7 @@ export function weightsOf({ documents, frequencies }: Statistics): Float64Array 
   return Float64Array.from(frequencies, (df) => inverseFrequency(documents, df));
 }
 
-/** First estimates; test/node/search/ranking.test.ts guards the whole, no factor has been tuned alone. */
+/** Initial estimates, not tuned individually; test/node/search/ranking.test.ts tests them as a whole. */
 const WEIGHTS = { proximity: 0.35, title: 0.3, titleFocus: 0.25, depth: 0.01 } as const;
 const MAX_DEPTH = 8;
 /** The largest factor by which position features can raise a score. */
@@ -103,7 +103,7 @@ export const MOST_RAISED = 1 + WEIGHTS.proximity + WEIGHTS.title + WEIGHTS.title
 
 /**
  * The factor by which position features change a score. It grows with the proximity of the words, with the part of the
- * query that is in the title, and with the part of the title that was asked for. It falls with the depth of the URL.
+ * query that is in the title, and with the part of the title that is in the query. It falls with the depth of the URL.
  */
 function boost({ proximity, title }: CloseLook, depth: number, weights: Float64Array): number {
   const inTitle = new Set(title.units);
@@ -120,7 +120,7 @@ function boost({ proximity, title }: CloseLook, depth: number, weights: Float64A
   );
 }
 
-/** Hits with their scores, best first. The order of `hits` decides nothing, unless two have the same key. */
+/** Hits with their scores, best first. The order of `hits` matters only if two have the same key. */
 export function rankHits<H>(
   hits: readonly H[],
   statistics: Statistics,

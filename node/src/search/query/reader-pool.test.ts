@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { restartPause } from "../index/indexer.ts";
+import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { openWriter } from "../index/schema.ts";
 import type { Question } from "./question.ts";
 import { openFullTextIndex } from "./reader-pool.ts";
@@ -20,27 +20,30 @@ function question(text: string): Question {
   };
 }
 
-/** More than a million different words: far more work than the hard deadline leaves. The query parser refuses such questions. */
+/** More than a million distinct words: far more work than the hard deadline allows. The parser refuses such queries. */
 const ENDLESS = question(Array.from({ length: 1_500_000 }, (_, n) => `w${n.toString(36)}`).join(" "));
-/** The hard deadline is for {@link ENDLESS} alone: a busy machine may take a second for any other question. */
 const OPTIONS = { readers: 1, softMs: 100, hardMs: 3_000, queue: 2 };
 
-test("a question past the hard deadline ends its thread, and another answers the next", async () => {
+test("a query past the hard deadline terminates its thread, and a new thread runs the next", async () => {
   await using dir = await tempDir("readers");
   const file = `${dir.path}/fulltext.db`;
   openWriter(file).close();
-  const index = openFullTextIndex({ ...OPTIONS, file });
-  expect((await index.match(question("lake"), FIRST, SIGNAL)).total).toBe(0);
+  const hardMs = 300;
+  const index = openFullTextIndex({ ...OPTIONS, file, hardMs });
+  // Retried, because on a busy machine even this query can miss the short deadline.
+  const simpleQuery = () =>
+    waitUntil("a result", () => index.match(question("lake"), FIRST, SIGNAL), { deadlineMs: 30_000 });
+  expect((await simpleQuery()).total).toBe(0);
   await expect(index.match(ENDLESS, FIRST, SIGNAL)).rejects.toMatchObject({
     code: "QUERY_TIMEOUT",
-    details: { afterMs: OPTIONS.hardMs },
+    details: { afterMs: hardMs },
   });
-  expect((await index.match(question("lake"), FIRST, SIGNAL)).total).toBe(0);
+  expect((await simpleQuery()).total).toBe(0);
   await index.close();
   await expect(index.match(question("lake"), FIRST, SIGNAL)).rejects.toMatchObject({ code: "CLOSED" });
 });
 
-test("refuses what the queue does not hold; an abandoned question is not asked", async () => {
+test("refuses queries when the queue is full; an aborted query is not run", async () => {
   await using dir = await tempDir("readers");
   const file = `${dir.path}/fulltext.db`;
   openWriter(file).close();
@@ -58,15 +61,11 @@ test("refuses what the queue does not hold; an abandoned question is not asked",
     code: "OVERLOADED",
     details: { waiting: 2 },
   });
-  gone.abort(new Error("the asker left"));
-  await expect(abandoned).rejects.toThrow("the asker left");
+  gone.abort(new Error("the caller disconnected"));
+  await expect(abandoned).rejects.toThrow("the caller disconnected");
   expect((await waiting).total).toBe(0);
-  // Asked, it would have ended its thread first.
+  // If it had run, it would have caused a second thread.
   expect(threads).toBe(1);
   process.off("worker", count);
   await index.close();
-});
-
-test("pauses between failing threads double up to a minute", () => {
-  expect([1, 2, 3, 6, 7, 1_000].map(restartPause)).toEqual([1_000, 2_000, 4_000, 32_000, 60_000, 60_000]);
 });

@@ -55,7 +55,11 @@ export interface FullTextIndex {
     range: CandidateRange & { readonly softMs: number },
     signal: AbortSignal,
   ) => Promise<CandidateAnswer>;
-  /** A summary of the index for peers. @param known - `epoch` of the profile that the caller has */
+  /**
+   * A summary of the index for peers.
+   *
+   * @param known - `epoch` of the profile that the caller has
+   */
   readonly profile: (
     scopes: readonly CollectionScope[],
     known: string | undefined,
@@ -83,7 +87,7 @@ export function openFullTextIndex(options: ReaderPoolOptions): FullTextIndex {
   return pooledIndex(pool, options);
 }
 
-/** An index whose calls are answered by threads. */
+/** An index whose calls run in threads. */
 export function pooledIndex(
   pool: Pick<ThreadPool<ReaderCalls>, "run" | "close">,
   { softMs, hardMs, onDamage }: Pick<ReaderPoolOptions, "softMs" | "hardMs" | "onDamage">,
@@ -97,14 +101,12 @@ export function pooledIndex(
     });
   const limits = (signal: AbortSignal) => ({ signal, limitMs: hardMs });
   return {
-    match: (question, { offset, limit, softMs: left = softMs }, signal) => {
-      const input = { question, range: { offset, limit }, softMs: Math.min(left, softMs) };
-      return answered(pool.run("match", input, limits(signal)));
-    },
-    candidates: (question, { softMs: left, ...range }, signal) => {
-      const input = { question, range, softMs: Math.min(left, softMs) };
-      return answered(pool.run("candidates", input, limits(signal)));
-    },
+    match: (question, { offset, limit, softMs: left = softMs }, signal) =>
+      answered(
+        pool.run("match", { question, range: { offset, limit }, softMs: Math.min(left, softMs) }, limits(signal)),
+      ),
+    candidates: (question, { softMs: left, ...range }, signal) =>
+      answered(pool.run("candidates", { question, range, softMs: Math.min(left, softMs) }, limits(signal))),
     profile: (scopes, known, signal) => answered(pool.run("profile", { scopes, known, softMs }, limits(signal))),
     titles: (collection, urlkeys, signal) => answered(pool.run("titles", { collection, urlkeys }, limits(signal))),
     close: () => pool.close(),

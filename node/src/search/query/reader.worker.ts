@@ -5,12 +5,26 @@
 import type { DatabaseSync } from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import { prepared } from "../../archive/storage/database.ts";
 import { answerCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
 import { inodeOf, isDamage, openReader } from "../index/schema.ts";
 import { Matcher } from "./matcher.ts";
-import { pageTitles } from "./page-titles.ts";
 import type { ReaderCalls } from "./reader-pool.ts";
+
+const TITLES = `SELECT p.urlkey, d.title, min(d.first) FROM json_each(:urlkeys) requested
+  CROSS JOIN pages p ON p.collection = :collection AND p.urlkey = requested.value
+  JOIN docs d ON d.page = p.id WHERE d.title <> '' GROUP BY p.id`;
+
+/** The titles of pages at their first capture, by key. Pages that are not indexed are omitted. */
+function pageTitles(
+  database: DatabaseSync,
+  collection: string,
+  urlkeys: readonly string[],
+): ReadonlyMap<string, string> {
+  const rows = prepared(database, TITLES).all({ collection, urlkeys: JSON.stringify(urlkeys) });
+  return new Map(rows.map((row) => [String(row["urlkey"]), String(row["title"])]));
+}
 
 const { file } = workerData as { readonly file: string };
 /** Pause between attempts to open a database that the indexer is about to create. */

@@ -1,10 +1,13 @@
 /**
- * Finds the index terms that each word of a query can mean. All of them come from the analyser, whatever a user types.
+ * Resolves the words of a query to index terms, and reads their posting lists within the query's limits of memory and
+ * time. All terms come from the analyser, whatever a user types.
  */
+
+import { FullTextError } from "../index/errors.ts";
 import { analyse, queryForms } from "../text/analyzer.ts";
 import { foldWord } from "../text/tokens.ts";
 import type { Clause, Question } from "./question.ts";
-import type { TermList } from "./term-lists.ts";
+import { PREFIX_TERMS, type TermList, type TermLists } from "./term-lists.ts";
 
 /** What resolving needs from the index. */
 export interface TermLookup {
@@ -121,4 +124,161 @@ export function resolveQuestion(question: Question, lookup: TermLookup, unread: 
     groups: question.groups.map((clauses) => resolveGroup(clauses, lookup, unread)),
     excluded: question.excluded.map((clause) => resolveGroup([clause], lookup, unread)),
   };
+}
+
+// Limits of memory and time
+
+/**
+ * Memory for the lists of one query; each reader runs one at a time. In an index of a million pages of 500 words, the
+ * list of the commonest word takes about 20 MB, and the lists of the hundred commonest words take 400 MB.
+ */
+export const QUESTION_BYTES = 128 * 1024 * 1024;
+/** Lists take this much more in memory than in the index, where document ids are packed. */
+const UNPACKED = 1.5;
+/** Lists that are read even after the deadline: enough for a word's forms in several languages. */
+const ALWAYS_READ = 4;
+
+export interface ReadQuestion {
+  readonly resolved: ResolvedQuestion;
+  /** Clauses dropped because they are too common or time ran out. */
+  readonly leftOut: readonly string[];
+}
+
+interface ReadingOptions {
+  readonly languages: readonly string[];
+  /** Documents of the index. */
+  readonly documents: number;
+  /** Whether the deadline has passed. A few lists are always read. */
+  readonly isLate: () => boolean;
+  readonly budgetBytes: number;
+}
+
+/**
+ * Reads the posting lists of all words of a query, as far as they fit in its memory and time.
+ *
+ * @throws {FullTextError} `TOO_COMMON`
+ */
+export function readQuestion(
+  question: Question,
+  lists: TermLists,
+  { languages, documents, isLate, budgetBytes }: ReadingOptions,
+): ReadQuestion {
+  const costs: ReadingCosts = {
+    // When time is up, only a few lists are read, regardless of their size.
+    bytesOf: (term) => (isLate() ? 0 : UNPACKED * lists.lengthOf(term)),
+    // Ranking keeps one byte for each document and word.
+    bytesPerWord: documents,
+    budgetBytes,
+  };
+  // The lists of a usual query fit in memory whatever its words are, so they need not be measured.
+  const isSmall = termsOf(question, languages) * (UNPACKED * lists.longest(documents) + documents) <= budgetBytes;
+  const expand = (prefix: string): readonly string[] => {
+    const terms = lists.commonest(prefix, isLate);
+    return isSmall ? terms : affordable(terms, costs);
+  };
+  const unread = new Set(isSmall ? [] : tooCommon(question, { languages, expand }, costs));
+  let read = 0;
+  let isOver = false;
+  const isTimeUp = (): boolean => {
+    isOver ||= read >= ALWAYS_READ && isLate();
+    return isOver;
+  };
+  const find = (term: string): TermList | undefined => {
+    if (isTimeUp()) return undefined;
+    read += 1;
+    return lists.find(term);
+  };
+  const lookup: TermLookup = {
+    find,
+    languages,
+    isOver: () => isOver,
+    expand: (prefix) => (isTimeUp() ? [] : expand(prefix).flatMap((term) => find(term) ?? [])),
+  };
+  const resolved = resolveQuestion(question, lookup, unread);
+  return { resolved, leftOut: Array.from(unread, writtenAs) };
+}
+
+/** Upper bound for the number of terms searched. */
+function termsOf({ groups, excluded }: Question, languages: readonly string[]): number {
+  const counts = [...groups.flat(), ...excluded].map(
+    ({ kind, text }) => queryForms(text, languages).flat().length + (kind === "prefix" ? PREFIX_TERMS : 0),
+  );
+  return counts.reduce((sum, count) => sum + count, 0);
+}
+
+/** Share of a query's memory that a single prefix may take. A prefix stands for many words. */
+const PREFIX_SHARE = 1 / 4;
+
+interface ReadingCosts {
+  /** Memory for the lists of a term. */
+  readonly bytesOf: (term: string) => number;
+  /** Fixed memory per query word. */
+  readonly bytesPerWord: number;
+  /** Memory for all lists of a query. */
+  readonly budgetBytes: number;
+}
+
+/**
+ * The terms of a prefix that fit in its share of the memory; the first one always does.
+ *
+ * @param terms - the commonest first
+ */
+function affordable(terms: readonly string[], { bytesOf, budgetBytes }: ReadingCosts): readonly string[] {
+  let left = budgetBytes * PREFIX_SHARE;
+  const over = terms.findIndex((term, at) => {
+    left -= bytesOf(term);
+    return at > 0 && left < 0;
+  });
+  return over < 0 ? terms : terms.slice(0, over);
+}
+
+interface TermsOf {
+  readonly languages: readonly string[];
+  readonly expand: (prefix: string) => readonly string[];
+}
+
+/**
+ * The clauses that are dropped because their lists would need too much memory; nearly always none. The commonest words
+ * are dropped first, because they are the least selective.
+ *
+ * @throws {FullTextError} `TOO_COMMON` when all clauses would be dropped
+ */
+function tooCommon(question: Question, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
+  const asked = question.groups.flat();
+  const priced = [...asked, ...question.excluded]
+    .map((clause) => ({ clause, ...priceOf(clause, of, costs) }))
+    .toSorted((a, b) => a.bytes - b.bytes);
+  const read = new Set<string>();
+  const unread = new Set<Clause>();
+  let left = costs.budgetBytes;
+  for (const { clause, terms, fixedBytes } of priced) {
+    // A repeated word is read once.
+    const fresh = terms.filter((term) => !read.has(term));
+    const bytes = fixedBytes + sum(fresh.map(costs.bytesOf));
+    if (bytes > left) {
+      unread.add(clause);
+      continue;
+    }
+    left -= bytes;
+    for (const term of fresh) read.add(term);
+  }
+  if (asked.length > 0 && asked.every((clause) => unread.has(clause))) {
+    throw new FullTextError("TOO_COMMON", { words: asked.map(writtenAs) });
+  }
+  return unread;
+}
+
+function priceOf({ kind, text }: Clause, { languages, expand }: TermsOf, { bytesOf, bytesPerWord }: ReadingCosts) {
+  const forms = queryForms(text, languages);
+  const terms = [...new Set([...forms.flat(), ...(kind === "prefix" ? expand(foldWord(text.toLowerCase())) : [])])];
+  const fixedBytes = bytesPerWord * (kind === "prefix" ? 1 : Math.max(0, ...forms.map(({ length }) => length)));
+  return { terms, fixedBytes, bytes: fixedBytes + sum(terms.map(bytesOf)) };
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+
+/** The clause in query syntax. */
+function writtenAs({ kind, text, exact }: Clause): string {
+  if (kind === "prefix") return `${text}*`;
+  return exact ? `"${text}"` : text;
 }

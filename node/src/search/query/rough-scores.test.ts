@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { RoughScores } from "./best-matches.ts";
 import { roughScore } from "./ranking.ts";
-import { RoughScores } from "./rough-scores.ts";
 
 const DOCUMENTS = 20;
 
-test("documents scored together have exactly the scores that each has alone, by which other archives rank them", () => {
+test("batch scoring gives exactly the scores of roughScore, by which other archives rank", () => {
   const impacts = fc.uint8Array({ minLength: DOCUMENTS, maxLength: DOCUMENTS });
   const unit = fc.record({
     impacts: fc.option(impacts, { nil: new Uint8Array() }),

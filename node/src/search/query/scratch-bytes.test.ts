@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { withScratchBytes } from "./scratch-bytes.ts";
 
-test("arrays are empty for each question, whatever the one before wrote and however it ended", () => {
+test("arrays are zeroed for each query, whatever the previous one wrote and however it ended", () => {
   const soil = () =>
     withScratchBytes(10, (lend) => {
       lend().fill(7);

@@ -9,7 +9,7 @@ const free: Uint8Array[] = [];
 
 /**
  * @param size - bytes of each array
- * @param work - may use what `lend` gives it until it returns; all bytes are 0 at first
+ * @param work - may use the arrays from `lend` until it returns; they are filled with zeros
  */
 export function withScratchBytes<T>(size: number, work: (lend: () => Uint8Array) => T): T {
   const lent: Uint8Array[] = [];

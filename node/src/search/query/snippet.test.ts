@@ -5,7 +5,7 @@ import { makeSnippet } from "./snippet.ts";
 const ASKED = ["lake", "boat"];
 const OTHERS = ["a", "of", "winter", "extraordinarily"];
 
-test("wherever the words of a question stand in a long text, the snippet has one, and marks each that it has", () => {
+test("wherever the query words are in a long text, the snippet contains one and marks all that it contains", () => {
   const stretch = fc.tuple(fc.constantFrom(...ASKED), fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 }));
   const before = fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 });
   fc.assert(

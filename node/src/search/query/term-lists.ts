@@ -1,12 +1,11 @@
 /**
- * Reads the documents of each term, from all segments together. An instance is valid for one state of the index, and
- * caches each term that it has read.
+ * Reads the posting list of each term, from all segments together, and its positions in single documents. The lists
+ * that were read are cached for one state of the index.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { APART_BYTES } from "../index/apart-places.ts";
-import { readDocs } from "../index/postings.ts";
+import { APART_BYTES, readChunks } from "../index/apart-places.ts";
+import { FoundPlaces, placeStarts, readDocs, readPlaces, skipPlaces } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
-import { PlaceReader, type PlacesPart } from "./place-reader.ts";
 
 /** A term with its documents, ids ascending, and its impact in each. */
 export interface TermList {
@@ -29,7 +28,7 @@ export const termStatements = (database: DatabaseSync) => {
   // SQLite returns the length of a block without reading it.
   const length = database.prepare(`SELECT sum(length(block)) ${BLOCKS_OF_TERM}`);
   const segments = database.prepare("SELECT count(*) FROM segments");
-  // CROSS JOIN keeps the order of the tables. SQLite would begin with the blocks, and go through all of them.
+  // CROSS JOIN fixes the join order. SQLite would otherwise start with the blocks and scan all of them.
   const range = database.prepare(
     `SELECT block FROM segments s CROSS JOIN term_blocks t CROSS JOIN postings p ON p.id = t.id
        WHERE t.segment = s.id AND t.first < ?2
@@ -70,7 +69,7 @@ export class TermLists {
     return this.#bytes;
   }
 
-  /** Upper bound for the bytes that the lists of any term take in the index. @param documents - of the index */
+  /** Upper bound for the bytes that the lists of any term take in an index with this many documents. */
   longest(documents: number): number {
     return MOST_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
   }
@@ -84,8 +83,8 @@ export class TermLists {
   /** Reads the list of a term; `undefined` when no document has it. */
   find(term: string): TermList | undefined {
     if (this.#lists.has(term)) return this.#lists.get(term);
-    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const name = Buffer.from(term, "utf8");
+    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const blocks = this.#sql.blocks.all(term) as unknown as [Uint8Array][];
     return this.#keep(
       term,
@@ -121,7 +120,7 @@ export class TermLists {
     return this.#sql.range.iterate(prefix, `${prefix}\u{10ffff}`) as unknown as Iterable<[Uint8Array]>;
   }
 
-  /** Postings of all terms with this prefix; `undefined` when they take too much room or time. */
+  /** Postings of all terms with this prefix; `undefined` when they take too much memory or time. */
   #postings(prefix: string, isLate: () => boolean): ReadonlyMap<string, readonly Postings[]> | undefined {
     const found: TermPostings[] = [];
     let bytes = 0;
@@ -203,4 +202,137 @@ export function indexIn(sorted: ArrayLike<number>, wanted: number): number {
     else high = middle - 1;
   }
   return -1;
+}
+
+// Positions
+
+/** The positions of a term in consecutive documents of its list. */
+interface PlacesPart {
+  /** Number of documents. */
+  readonly count: number;
+  /** As in `PostingLists`. */
+  readonly places: Uint8Array;
+  readonly isApart: boolean;
+}
+
+/** Documents whose positions are read together. */
+interface Run {
+  /** Index of the first one, and the index after the last. */
+  readonly from: number;
+  readonly to: number;
+  /** The positions, or the id of the chunk that has them. */
+  readonly places: Uint8Array | number;
+}
+
+interface OpenRun {
+  readonly run: Run;
+  readonly places: Uint8Array;
+  /** Offsets of every `STRIDE`-th document. Empty for a chunk, which is short enough to scan. */
+  readonly starts: Uint32Array;
+  /** A document after one that was read. */
+  next: number;
+  /** Offset of its positions. */
+  offset: number;
+}
+
+/** Offsets are stored for documents at this interval; the others are reached by skipping from there. */
+const STRIDE = 16;
+const NO_STARTS = new Uint32Array(1);
+/** More than any document has. */
+const ALL_POSITIONS = 2 ** 30;
+
+/**
+ * Reads the positions of a term in a document. Only the list parts that contain the document are scanned, and of
+ * separately stored positions only the relevant chunk is read.
+ */
+export class PlaceReader {
+  readonly #runs: readonly Run[];
+  readonly #readChunk: (id: number) => Uint8Array;
+  readonly #open = new Map<Run, OpenRun>();
+  readonly #found = new FoundPlaces();
+  /**
+   * The document whose positions are all in `#found`; -1 = none. It is requested again when a phrase repeats a word.
+   */
+  #foundOf = -1;
+  /** The last run that was read. Only this chunk is cached, because all of them would take many megabytes. */
+  #last: OpenRun | undefined;
+
+  constructor(parts: readonly PlacesPart[], readChunk: (id: number) => Uint8Array) {
+    this.#readChunk = readChunk;
+    let from = 0;
+    this.#runs = parts.flatMap(({ count, places, isApart }) => {
+      const pieces = isApart
+        ? readChunks(places).map((chunk) => [chunk.count, chunk.id] as const)
+        : [[count, places] as const];
+      return pieces.map(([documents, held]) => {
+        from += documents;
+        return { from: from - documents, to: from, places: held };
+      });
+    });
+  }
+
+  /**
+   * Positions in the `index`-th document of the list, ascending; valid until the next call. Ascending access is
+   * fastest.
+   *
+   * @param most - maximum number of positions
+   */
+  at(index: number, most = ALL_POSITIONS): FoundPlaces {
+    const found = this.#found;
+    if (index === this.#foundOf && found.count <= most) return found;
+    found.count = 0;
+    const open = this.#opened(index);
+    if (open === undefined) return found;
+    const { places, run } = open;
+    const inRun = index - run.from;
+    toNearestStart(open, inRun);
+    open.offset = skipPlaces(places, open.offset, inRun - open.next);
+    open.next = inRun;
+    const end = readPlaces(places, open.offset, found, most);
+    const isAll = found.count < most;
+    this.#foundOf = isAll ? index : -1;
+    if (isAll) {
+      open.next += 1;
+      open.offset = end;
+    }
+    return found;
+  }
+
+  #runOf(index: number): Run | undefined {
+    let low = 0;
+    let high = this.#runs.length - 1;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#runs[middle]?.to ?? 0) > index) high = middle;
+      else low = middle + 1;
+    }
+    return this.#runs[low];
+  }
+
+  #opened(index: number): OpenRun | undefined {
+    const last = this.#last;
+    if (last !== undefined && index >= last.run.from && index < last.run.to) return last;
+    const run = this.#runOf(index);
+    this.#last = run && (this.#open.get(run) ?? this.#read(run));
+    return this.#last;
+  }
+
+  #read(run: Run): OpenRun {
+    if (typeof run.places === "number") {
+      return { run, places: this.#readChunk(run.places), starts: NO_STARTS, next: 0, offset: 0 };
+    }
+    const starts = placeStarts(run.places, run.to - run.from, STRIDE);
+    const opened = { run, places: run.places, starts, next: 0, offset: 0 };
+    this.#open.set(run, opened);
+    return opened;
+  }
+}
+
+/** Seeks to the nearest document with a stored offset, at or before the given one. */
+function toNearestStart(open: OpenRun, inRun: number): void {
+  const { starts, next } = open;
+  const stride = Math.min(starts.length - 1, Math.floor(inRun / STRIDE));
+  if (next <= inRun && next >= stride * STRIDE) return;
+  open.next = stride * STRIDE;
+  open.offset = starts[stride] ?? 0;
 }

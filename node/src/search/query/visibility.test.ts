@@ -10,7 +10,7 @@ const OLD = 20200101000000;
 const ASKED = 20220101000000;
 const NEW = 20240101000000;
 
-test("beyond 10,000 look-ups a document counts as hidden and as undecided, never as seen", () => {
+test("beyond 10,000 look-ups a document counts as hidden and undecided, never as visible", () => {
   const docs = LOOK_UPS + 50;
   const database = new DatabaseSync(":memory:");
   database.exec("CREATE TABLE pages (id INTEGER PRIMARY KEY, collection TEXT, urlkey TEXT)");
@@ -19,7 +19,7 @@ test("beyond 10,000 look-ups a document counts as hidden and as undecided, never
   );
   const add = database.prepare("INSERT INTO sightings VALUES (?, ?, ?)");
   database.exec("BEGIN");
-  // Each was seen before and after the asked time: only a look-up tells which capture is the newest until then.
+  // Each was captured before and after the requested period, so only a look-up finds the newest capture in it.
   for (let doc = 1; doc <= docs; doc += 1) for (const time of [OLD, NEW]) add.run(doc, time, doc);
   database.exec("COMMIT");
   const filled = (value: number | undefined) => Float64Array.from({ length: docs + 1 }, (_none, doc) => value ?? doc);
@@ -38,12 +38,12 @@ test("beyond 10,000 look-ups a document counts as hidden and as undecided, never
   expect(seen.slice(0, LOOK_UPS).every((time) => time === OLD)).toBe(true);
   expect(seen.slice(LOOK_UPS)).toEqual(Array.from({ length: 50 }, () => 0));
   expect(visibility.undecided).toBe(50);
-  // What was looked up once is known, and costs nothing again.
+  // Look-ups are cached.
   expect(visibility.newest(1)).toBe(OLD);
   database.close();
 });
 
-test("answers to forms are hidden with the address that the form was sent to", () => {
+test("form responses are hidden together with the URL that the form was sent to", () => {
   using database = new DatabaseSync(":memory:");
   database.exec(`CREATE TABLE pages (id INTEGER PRIMARY KEY, collection TEXT, urlkey TEXT);
     CREATE TABLE docs (page INTEGER, url TEXT);

@@ -7,7 +7,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, HiddenRange, Question } from "./question.ts";
 
-/** For one query, at most this many captures are looked up where first and last capture do not decide; 5 µs each. */
+/** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
 const NEWEST_BETWEEN =
   "SELECT max(timestamp) AS newest FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?";
@@ -19,10 +19,7 @@ const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = 
   WHERE p.collection = ? AND p.urlkey >= ? AND p.urlkey < ? AND instr(p.urlkey, '__wb_method=') > 0`;
 /** Sorts after all keys with the same prefix. */
 const LAST = "\u{10ffff}";
-/**
- * At most this many sets of rules are remembered. Usually there are two: for anonymous callers, and for holders of the
- * token.
- */
+/** Maximum number of cached rule sets. Usually there are two: for anonymous callers, and for token holders. */
 const REMEMBERED_RULES = 8;
 
 /** First and last time of hidden captures, 14 digits as numbers. */
@@ -153,7 +150,7 @@ export class Visibility {
   /** Documents that were treated as hidden because all allowed look-ups had been used. */
   undecided = 0;
 
-  /** @param hidden - as `ExcludedPages` gives it */
+  /** @param hidden - from `ExcludedPages` */
   constructor(database: DatabaseSync, columns: DocColumns, question: Bounds, hidden?: HiddenPages) {
     this.#columns = columns;
     this.#hidden = hidden;

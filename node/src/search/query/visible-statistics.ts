@@ -10,10 +10,7 @@ import type { Unit } from "./resolve.ts";
 import type { TermList } from "./term-lists.ts";
 import { type ExcludedPages, hidesPages } from "./visibility.ts";
 
-/**
- * At most this many sets of rules keep their counts. Usually there are two: for anonymous callers, and for holders of
- * the token.
- */
+/** Maximum number of rule sets with cached counts. Usually there are two: for anonymous callers and token holders. */
 const REMEMBERED_RULES = 8;
 /** Divides a timestamp into its day and its time of day, which is the last six digits. */
 const DAY_UNIT = 1_000_000;
@@ -53,8 +50,8 @@ interface VisibleDocuments {
 }
 
 /**
- * An embargo moves with the clock. It is rounded down to whole days, so that counts can be remembered for a day and
- * never include a document under embargo.
+ * An embargo moves with the clock. It is rounded down to whole days, so that counts can be cached for a day and never
+ * include a document under embargo.
  */
 export const wholeDay = (cutoff: number | undefined): number | undefined =>
   cutoff === undefined ? undefined : Math.floor(cutoff / DAY_UNIT) * DAY_UNIT;

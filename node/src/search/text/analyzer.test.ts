@@ -26,7 +26,7 @@ const FORMS: Readonly<Record<string, readonly [string, string]>> = {
   tr: ["kitaplar", "kitap"],
 };
 
-test("every stemmer has a known answer", () => {
+test("every stemmer has a test case", () => {
   expect(Object.keys(FORMS).toSorted()).toEqual([...STEMMERS.keys()].toSorted());
 });
 
@@ -41,13 +41,13 @@ test("numbers, short words and unknown languages stay whole", () => {
   expect(termOf("mountains", "xx")).toBe("mountains");
 });
 
-test("no word vanishes", () => {
+test("no word is lost", () => {
   for (const language of STEMMERS.keys()) {
     for (const word of ["lys", "ing", "sses", "ова", "ler", "ات"]) expect(termOf(word, language)).not.toBe("");
   }
 });
 
-test("a query is tried in every language of the index, equal forms once", () => {
+test("a query is analysed in every language of the index, without duplicate forms", () => {
   expect(queryForms("mountains", ["en", "ja"])).toEqual([["mountain"], ["mountains"]]);
   expect(queryForms("2014", ["en", "de", "fr"])).toEqual([["2014"]]);
   expect(queryForms("!?", ["en"])).toEqual([]);

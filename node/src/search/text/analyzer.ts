@@ -4,7 +4,7 @@
  */
 import { spellingsOf } from "./spellings.ts";
 import { STEMMERS } from "./stemmers.ts";
-import { foldWord, visitWords, withoutInvisible } from "./tokens.ts";
+import { foldWord, hasPhraseLigature, visitWords, withLigatureSpaces, withoutInvisible } from "./tokens.ts";
 
 /** Name of these rules. Change it whenever a change here, in tokens.ts or in stemmers.ts changes any term. */
 export const ANALYZER = "archivestream-2";
@@ -50,6 +50,10 @@ export function queryForms(text: string, languages: readonly string[]): readonly
       const terms = analyse(spelling, language);
       if (terms.length > 0) forms.set(terms.join(" "), terms);
     }
+  }
+  if (hasPhraseLigature(asked)) {
+    const spacedForms = Array.from(forms.values(), (terms) => terms.map(withLigatureSpaces));
+    for (const terms of spacedForms) forms.set(terms.join(" "), terms);
   }
   return [...forms.values()];
 }

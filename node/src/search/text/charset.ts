@@ -119,7 +119,7 @@ export function decodeAs(bytes: Uint8Array, charset: string): string {
   );
 }
 
-/** The reverse, for a charset that the decoder knows. Characters that it lacks become query marks. */
+/** The reverse, for a charset that the decoder knows. Characters that it lacks become question marks. */
 export const encodeAs = (text: string, charset: string): Buffer => iconv.encode(text, charset);
 
 /** The charset that the text itself declares. */
@@ -144,7 +144,7 @@ export function decodeText(bytes: Uint8Array, contentType: string | undefined, m
   const declared = declaredCharset(contentType) ?? (markup ? innerCharset(bytes) : undefined);
   const charset = declared === undefined ? detectCharset(bytes) : corrected(declared, bytes);
   const text = decodeAs(bytes, charset);
-  // When all characters beyond ASCII came out as U+FFFD, the declaration is wrong: pages may claim to be UTF-8.
+  // If all characters beyond ASCII were decoded as U+FFFD, the declaration is wrong: pages may claim to be UTF-8.
   if (declared === undefined || !text.includes("\ufffd") || /[^\0-\x7f\ufffd]/.test(text)) return { text, charset };
   const detected = detectCharset(bytes);
   return { text: decodeAs(bytes, detected), charset: detected };

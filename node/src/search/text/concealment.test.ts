@@ -41,7 +41,7 @@ test.each([
   styled("text-indent:-999em"),
   styled("clip: rect(0 0 0 0); position: absolute"),
   styled("color:#fff;background:#FFF"),
-])("words in %.60s gain a page nothing, though they find it", (concealed) => {
+])("words in %.60s match, but add nothing to the score", (concealed) => {
   const honest = documentOf("");
   const stuffed = documentOf(concealed);
   expect(stuffed.impacts.get("casino")).toBe(0);
@@ -53,7 +53,7 @@ test.each([
   ["a template", `<template>${STUFFED}</template>`],
   ["a comment", `<!-- ${STUFFED} -->`],
   ["a style", `<style>${STUFFED}</style>`],
-])("words in %s do not even find the page", (_name, unseen) => {
+])("words in %s do not match", (_name, unseen) => {
   expect(documentOf(unseen)).toEqual(documentOf(""));
 });
 
@@ -65,18 +65,18 @@ test.each([
   ["a box that has no height of its own", "<div style='height:0'>boots</div>"],
   ["text behind an element that is hidden", "<p hidden>a<p>boots"],
   ["text behind a hidden element without an end", "<img hidden alt=x><br hidden>boots"],
-])("%s counts", (_name, seen) => {
+])("%s adds to the score", (_name, seen) => {
   expect(documentOf(seen).impacts.get("boot") ?? documentOf(seen).impacts.get("boots")).toBeGreaterThan(0);
 });
 
-test("of texts in attributes only as much counts as a person would write", () => {
+test("text in attributes is limited to a plausible length", () => {
   const long = `shoes ${"and more ".repeat(50)} casino`;
   const page = documentOf(`<meta name="description" content="${long}"><img alt="${long}">`);
   expect(page.impacts.has("casino")).toBe(false);
   expect(page.passages[0]?.text).toContain("shoes and more");
 });
 
-test("a style of megabytes takes no time", () => {
+test("a style of several megabytes is processed quickly", () => {
   const startedMs = performance.now();
   documentOf(`<p style="${"/*".repeat(1_000_000)}">boots`);
   expect(performance.now() - startedMs).toBeLessThan(2_000);

@@ -5,7 +5,7 @@ import { DEFAULT_CAPS, extractText } from "./text-extractor.ts";
 const still = (): number => 0;
 const extract = (html: string, caps = DEFAULT_CAPS) => extractHtml(html, caps, still);
 
-test("keeps title, headings and words apart; leaves scripts and styles out, and furniture to the end", () => {
+test("separates title, headings and body; skips scripts and styles, and moves boilerplate to the end", () => {
   const page = extract(`<!doctype html><html lang="de-CH"><head><title> Der
     See </title><style>p{}</style><script>var x = "hidden"</script><meta name="description" content="Ein Teich."></head>
     <body><nav>Start Impressum</nav><h1>Am <em>Ufer</em></h1><p>Ein<b>zel</b>wort</p><p>neu</p>
@@ -31,11 +31,11 @@ test("entities are decoded in texts and attributes, also where the text is parse
   expect(page.concealed).toBe("seen by nobody");
 });
 
-test("markup that is never closed still gives its text", () => {
+test("the text of unclosed markup is extracted", () => {
   expect(extract("<title>T</title><p>one<p>two<div><b>three").body).toBe("one\ntwo\nthree");
 });
 
-test("a million nested elements end at the depth cap, with what came before", () => {
+test("a million nested elements stop at the depth limit, keeping the text before", () => {
   const page = extract(`<p>before</p>${"<div>".repeat(1_000_000)}after`);
   expect(page).toMatchObject({ body: "before", complete: false });
 });
@@ -45,7 +45,7 @@ test("attributes of megabytes are not text", () => {
   expect(page).toMatchObject({ body: "seen", complete: true });
 });
 
-test("body, headings and title are cut at their caps", () => {
+test("body, headings and title are truncated at their limits", () => {
   const caps = { ...DEFAULT_CAPS, bodyChars: 100, headingChars: 10, titleChars: 5 };
   const page = extract(`<title>${"t".repeat(50)}</title>${"<h1>head</h1>".repeat(20_000)}`, caps);
   expect(page.title).toBe("ttttt");
@@ -84,7 +84,7 @@ test("a page without a title takes its first heading, then the name of its file"
   expect(of("<p>text</p>")).toBe("Jäger.html");
 });
 
-test("other types give the name of their file only", () => {
+test("other types are indexed by their file name only", () => {
   const input = { url: "https://www.example.org/report.pdf", mime: "application/pdf", contentType: undefined };
   expect(extractText({ ...input, body: Buffer.from("%PDF") }, DEFAULT_CAPS, still)).toMatchObject({
     title: "report.pdf",

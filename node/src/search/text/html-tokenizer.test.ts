@@ -5,7 +5,7 @@ import { visitMarkup } from "./html-tokenizer.ts";
 /** Tags, and the texts between them as one each. */
 type Found = (string | Record<string, string>)[];
 
-/** The attributes that count. Ours may give others, too. */
+/** The relevant attributes. Our tokenizer may report others too. */
 const COUNTS = /^(?:alt|content|hidden|lang|name|open|style)$/;
 
 function addText(found: Found, text: string): void {
@@ -28,7 +28,7 @@ function ours(html: string): Found {
   return found;
 }
 
-/** The same by the tokenizer of htmlparser2, which looks at each character. */
+/** The same from the tokenizer of htmlparser2, which examines each character. */
 function theirs(html: string): Found {
   const found: Found = [];
   let tag: { readonly name: string; readonly attributes: Record<string, string> } | undefined;
@@ -108,10 +108,10 @@ const PIECES = [
   "</xmp>",
 ];
 
-/** Ends whatever is open: the other tokenizer treats the unfinished end of a page in ways of its own. */
+/** Closes whatever is open, because the other tokenizer handles an unterminated page differently. */
 const END = "\"'>-->]]></title></script></style></textarea></xmp>";
 
-/** Numbers from 0 on below `below`, the same in every run (the generator of Lehmer). */
+/** Repeatable pseudo-random numbers from 0 to below `below` (Lehmer generator). */
 function numbers(seed: number): (below: number) => number {
   let state = seed;
   return (below) => {
@@ -120,7 +120,7 @@ function numbers(seed: number): (below: number) => number {
   };
 }
 
-test("finds the same tags and texts in any markup as a tokenizer that looks at each character", () => {
+test("finds the same tags and texts as htmlparser2 in any markup", () => {
   for (let seed = 1; seed <= 5_000; seed += 1) {
     const next = numbers(seed);
     const pieces = Array.from({ length: 1 + next(24) }, () => PIECES[next(PIECES.length)] ?? "");

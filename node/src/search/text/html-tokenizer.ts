@@ -26,7 +26,7 @@ const RAW: ReadonlyMap<string, RegExp | undefined> = new Map([
 /** Entities are still decoded in these. */
 const DECODED = new Set(["textarea", "title"]);
 
-/** Attributes are told apart by length and first letter. */
+/** Attributes are distinguished by length and first letter. */
 const shapeOf = (length: number, first: number): number => length * 128 + (first | 0x20);
 /** Attributes that are relevant to the text. A few others have the same shape, which is harmless. */
 const TOLD = new Set(
@@ -201,7 +201,11 @@ class Tokenizer {
     return at;
   }
 
-  /** Gives the text of an element that holds nothing else. @returns where its end tag begins */
+  /**
+   * Visits the text of a raw text element.
+   *
+   * @returns where its end tag begins
+   */
   #readRaw(name: string, from: number): number {
     const endTag = RAW.get(name);
     if (endTag !== undefined) endTag.lastIndex = from;

@@ -16,7 +16,7 @@ const TEXTS = [
   "Tüm insanlar özgür, onur ve haklar bakımından eşit doğarlar. 😀 Don't 'quote' 1234 <b>",
 ];
 
-/** All texts, their beginnings, two languages in one text, and texts that are longer than what is looked at. */
+/** All texts, their prefixes, two languages in one text, and texts that are longer than the sample. */
 const samples = TEXTS.flatMap((text, at) => [
   text,
   ...[1, 3, 8, 20, 45].map((length) => text.slice(0, length)),
@@ -24,7 +24,7 @@ const samples = TEXTS.flatMap((text, at) => [
   `${text} `.repeat(6),
 ]);
 
-test("finds the same languages as eld, and is as sure", () => {
+test("detects the same languages as eld, with the same confidence", () => {
   const known = [...samples, "", " ", "1234 !?"].map((text) => {
     const found = eld.detect(text);
     return found.language === "" ? undefined : { code: found.language, isSure: found.isReliable() };

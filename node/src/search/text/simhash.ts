@@ -47,7 +47,11 @@ function tallyGroups(hashes: Int32Array, weights: Uint8Array): Int32Array {
   return tally;
 }
 
-/** The bits set by weighted majority. @param first - the tally group of the lowest bits */
+/**
+ * The bits set by weighted majority.
+ *
+ * @param first - the tally group of the lowest bits
+ */
 function half(tally: Int32Array, first: number): number {
   let value = 0;
   for (let bit = 0; bit < BITS; bit += 1) {

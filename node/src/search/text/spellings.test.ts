@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { queryForms } from "./analyzer.ts";
 import { spellingsOf } from "./spellings.ts";
 
-/** Two ways to write the same, of which each has to find the other. */
+/** Pairs of spellings, each of which must find the other. */
 const PAIRS: readonly (readonly [string, string, string])[] = [
   ["simplified and traditional Chinese", "图书馆", "圖書館"],
   ["a character with several traditional ones", "头发", "頭髮"],
@@ -26,7 +26,7 @@ test.each(PAIRS)("%s find each other", (_name, one, other) => {
   expect(queryForms(other, ["en", "ar"])).toContainEqual(indexed(one));
 });
 
-test("other texts are written in one way", () => {
+test("other texts have only one spelling", () => {
   for (const text of ["library", "Bücherei", "библиотека", "도서관", "ห้องสมุด"])
     expect(spellingsOf(text)).toEqual([text]);
 });

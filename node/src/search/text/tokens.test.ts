@@ -64,7 +64,7 @@ test.each([
   expect(foldWord(word)).toBe(folded);
 });
 
-test("folding again changes nothing", () => {
+test("folding is idempotent", () => {
   fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (word) => {
       expect(foldWord(foldWord(word))).toBe(foldWord(word));
@@ -75,4 +75,14 @@ test("folding again changes nothing", () => {
 test("the spacing form of a vowel mark leaves no space in a word", () => {
   expect(foldWord("كتب\ufe70")).toBe("كتب");
   expect(foldWord("\ufe70")).toBe("");
+});
+
+test("no character folds to text with a space or a quote", () => {
+  const offending: string[] = [];
+  for (let code = 0x80; code <= 0x1ffff; code += 1) {
+    for (const word of wordsOf(String.fromCodePoint(code))) {
+      if (/["\s]/.test(foldWord(word))) offending.push(code.toString(16));
+    }
+  }
+  expect(offending).toEqual([]);
 });

@@ -122,17 +122,37 @@ const STROKED = /[ßæœøłđðþı]/g;
 /** Latin, Greek and Cyrillic accents, Hebrew points, Arabic vowel marks. Marks of Indic scripts are vowels: they stay. */
 const ACCENTS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c4\u05c5\u05c7\u064b-\u0652\u0670\u0640]/g;
 
-/** The spacing form of a mark, such as U+FE70, decomposes into a space and the mark. */
-const SPACE_BEFORE_MARK = / (?=\p{M})/gu;
+/**
+ * Some letters decompose into text with spaces: the spacing forms of marks, such as U+FE70, and the ligatures below. A
+ * term must have none, because OpenSearch splits terms at them.
+ */
+const SPACES = / /g;
 
 /** A word without accents, in compatibility form. */
 export function foldWord(word: string): string {
   if (ASCII.test(word)) return word;
   return word
     .normalize("NFKD")
-    .replace(SPACE_BEFORE_MARK, "")
+    .replace(SPACES, "")
     .replace(ACCENTS, "")
     .toLowerCase()
     .replace(STROKED, (letter) => STROKES[letter] ?? letter)
     .normalize("NFC");
+}
+
+/** The Arabic ligatures that stand for several words. */
+const PHRASE_LIGATURES = ["\ufdfa", "\ufdfb"];
+
+export function hasPhraseLigature(text: string): boolean {
+  return PHRASE_LIGATURES.some((ligature) => text.includes(ligature));
+}
+
+/**
+ * A term as earlier versions index it, with spaces between the words of a ligature. Their indexes have the same
+ * `ANALYZER` and are not rebuilt, so queries search for both terms.
+ */
+export function withLigatureSpaces(term: string): string {
+  let spaced = term;
+  for (const ligature of PHRASE_LIGATURES) spaced = spaced.replaceAll(foldWord(ligature), ligature.normalize("NFKC"));
+  return spaced;
 }

@@ -33,7 +33,7 @@ async function search(query: string, peers: Readonly<Record<string, PeerAnswers>
   return answer;
 }
 
-test("the path to a page leads to this archive's own capture, though another's newer one is shown", async () => {
+test("the replay path leads to this archive's own capture, even if a peer's newer one is shown", async () => {
   expect((await search("q=word", { peer })).json()).toMatchObject({
     hits: [{ collection: "news", sources: ["peer", SELF], replay: "/web/20240101000000id_/https://own.example/" }],
   });

@@ -14,7 +14,7 @@ export interface SearchRoutesOptions {
   readonly federated: FederatedSearchService;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
-  /** Of this node. */
+  /** This node's id. */
   readonly nodeId: () => string;
   /** Deadline of the whole request, in milliseconds. */
   readonly deadlineMs: number;

@@ -60,7 +60,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         const retryAfterMs = (isTrusted ? forTrusted : forUntrusted).take(searcherOf(caller, request));
         if (retryAfterMs > 0) {
           const { perSecond } = isTrusted ? SEARCH_LIMITS.trusted : SEARCH_LIMITS;
-          const detail = `at most ${perSecond} searches a second`;
+          const detail = `at most ${perSecond} searches per second`;
           throw new HttpProblem("rate-limited", detail, { retryAfterMs });
         }
       },
@@ -91,9 +91,9 @@ export function admitSearch(
   request: FastifyRequest,
   { callerOf, isPrivate, hasSearch }: LeafSearchRoutesOptions,
 ): void {
-  if (!hasSearch) throw new HttpProblem("feature-unsupported", "this node lacks the capability search");
+  if (!hasSearch) throw new HttpProblem("feature-unsupported", "this node does not have the capability search");
   if (isKnown(callerOf(request)) || !isPrivate()) return;
-  throw new HttpProblem("auth-required", "this node is private: handshake with a key that its trust document names");
+  throw new HttpProblem("auth-required", "this node is private: handshake with a key that its trust document lists");
 }
 
 /** The key by which a caller's queries are rate-limited. */

@@ -1,4 +1,4 @@
-/** How an index that is asked alone deals with the time of a question. */
+/** Deadlines of a local-only search. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
@@ -39,21 +39,21 @@ function archive(isCut: () => boolean) {
   return { ask, scoringMs };
 }
 
-test("the index scores for a part of the time that a question has", async () => {
+test("the index uses a fraction of the timeout for scoring", async () => {
   const { ask, scoringMs } = archive(() => true);
   await ask(100);
   await ask(1_000);
   expect(scoringMs).toEqual([60, 600]);
 });
 
-test("an answer that was cut short says so, and is not given again", async () => {
+test("a partial result has a notice, and is not cached", async () => {
   let isCut = true;
   const { ask, scoringMs } = archive(() => isCut);
   expect(await ask()).toMatchObject({
     total: 7,
     totalIsLowerBound: true,
     ranking: "approximate",
-    notice: expect.stringContaining("the time was over") as string,
+    notice: expect.stringContaining("time ran out") as string,
     coverage: { local: { status: "partial" } },
   });
   isCut = false;

@@ -1,0 +1,201 @@
+/**
+ * Builds the response that the user gets: the requested page of hits, the status of each archive, the coverage, and a
+ * notice about what is missing. Pure.
+ */
+import type { AskedArchive, FederatedAnswer, FederatedHit, FederatedRequest } from "../../archive/archive.ts";
+import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
+import { SearchError } from "../../search/errors.ts";
+import { isCopy } from "../../search/query/diversify.ts";
+import type { KnownStatistics } from "./known-statistics.ts";
+import type { Merged } from "./merge.ts";
+import type { Outcome } from "./peer-client.ts";
+import type { PeerSearchStatus } from "./peer-selection.ts";
+
+/** What each archive of the federation contributed. */
+export interface Archives {
+  readonly self: string;
+  readonly local: Outcome;
+  /** The error of the local index, if it failed. */
+  readonly localError: Error | undefined;
+  readonly peers: ReadonlyMap<string, Outcome>;
+  readonly skipped: readonly AskedArchive[];
+  readonly statistics: Pick<KnownStatistics, "documentsOf" | "sampleOf">;
+}
+
+export function buildResponse(
+  request: FederatedRequest,
+  merged: Merged,
+  archives: Archives,
+): Omit<FederatedAnswer, "tookMs"> {
+  const { self, skipped, statistics } = archives;
+  const hits = pageOfHits(request, merged, archives);
+  const reportOf = (nodeId: string, { status, tookMs, leaf }: Outcome): AskedArchive =>
+    archiveReport({
+      nodeId,
+      status,
+      tookMs,
+      returned: leaf?.hits.filter(({ shown }) => shown !== undefined).length ?? 0,
+      used: hits.filter(({ sources }) => sources.includes(nodeId)).length,
+      documents: statistics.documentsOf(request, nodeId),
+    });
+  const local = reportOf(self, archives.local);
+  const queried = Array.from(archives.peers, ([nodeId, outcome]) => reportOf(nodeId, outcome));
+  const peers = [...queried, ...skipped];
+  const answered = [...archives.peers.values()].filter(({ leaf }) => leaf !== undefined).length;
+  const partial = queried.filter(({ status }) => status === "partial").length;
+  const failed = queried.length - answered;
+  // A peer whose summary shows no hits may have added a page since.
+  const isIncomplete = skipped.length > 0 || [local, ...queried].some(({ status }) => status !== "ok");
+  const notice = localNotice(archives) ?? noResultsNotice(merged.total, answered, failed);
+  return {
+    hits,
+    total: merged.total,
+    totalIsLowerBound: merged.totalIsLowerBound || isIncomplete,
+    facets: merged.facets,
+    ranking: merged.isExact && !isIncomplete ? "exact" : "approximate",
+    coverage: {
+      documents: documentsCovered([local, ...peers], (nodeId) => statistics.sampleOf(request, nodeId)),
+      local,
+      peers: { selected: queried.length, answered, partial, failed },
+    },
+    peers,
+    ...(notice === undefined ? {} : { notice }),
+  };
+}
+
+/** The requested hits, each marked with where it can be replayed from. */
+function pageOfHits({ offset, limit }: FederatedRequest, merged: Merged, { local, peers }: Archives): FederatedHit[] {
+  const localCaptures = new Map(local.leaf?.hits.map(({ urlkey, shown }) => [urlkey, shown]));
+  const servesNoCaptures = (nodeId: string): boolean => peers.get(nodeId)?.leaf?.showsCaptures === false;
+  return merged.hits.slice(offset, offset + limit).map(({ urlkey, ...hit }) => {
+    const here = localCaptures.get(urlkey);
+    if (here !== undefined) return { ...hit, here };
+    return hit.sources.every(servesNoCaptures) ? { ...hit, isOutOfReach: true } : hit;
+  });
+}
+
+/**
+ * Collapses near-duplicate pages into one hit with a count. Only hits on one result page are compared, so ranking,
+ * total and further pages are unaffected.
+ *
+ * @param hits - best first; the first of several similar ones stays
+ * @param untrusted - archives whose hits never hide pages of other archives. Otherwise a copy under another address
+ * could displace the original
+ */
+export function collapseSimilar(
+  hits: readonly FederatedHit[],
+  untrusted: ReadonlySet<string> = new Set(),
+): readonly FederatedHit[] {
+  const isTrusted = ({ sources }: FederatedHit): boolean => sources.some((nodeId) => !untrusted.has(nodeId));
+  const shown: FederatedHit[] = [];
+  for (const hit of hits) {
+    const at = shown.findIndex((other) => isSimilar(other, hit) && (isTrusted(other) || !isTrusted(hit)));
+    const other = shown[at];
+    if (other === undefined) shown.push(hit);
+    else shown[at] = { ...other, similar: (other.similar ?? 0) + 1 };
+  }
+  return shown;
+}
+
+/** Short texts under other titles can look alike, so the title has to be the same too. */
+function isSimilar(a: FederatedHit, b: FederatedHit): boolean {
+  return a.title === b.title && a.simhash !== undefined && b.simhash !== undefined && isCopy(a.simhash, b.simhash);
+}
+
+/** Human-readable reasons, so that a response can be understood without a reference table. */
+const REASONS: Readonly<Record<Exclude<PeerSearchStatus, "ok">, string>> = {
+  partial: "it ran out of time, ignored a word that occurs in too many of its pages, or sent some unusable hits",
+  timeout: "it did not respond in time",
+  unreachable: "there is no connection to it now",
+  breaker_open: "it failed recently, and is retried automatically",
+  dead: "it has not responded for a while",
+  refused: "it refused this query, or currently accepts no queries from this archive",
+  incompatible: "its response cannot be used, or is ranked by other rules: its hits come last",
+  not_selected: "other peers were preferred, up to the number that this archive is configured to query",
+  not_needed: "its summary shows no matches, but may lack pages of the last few minutes",
+};
+
+interface ArchiveResult {
+  readonly nodeId: string;
+  readonly status: PeerSearchStatus;
+  readonly tookMs?: number;
+  readonly returned?: number;
+  readonly used?: number;
+  readonly documents?: number | undefined;
+}
+
+export function archiveReport(result: ArchiveResult): AskedArchive {
+  const { nodeId, status, tookMs = 0, returned = 0, used = 0, documents } = result;
+  return {
+    node_id: nodeId,
+    status,
+    took_ms: tookMs,
+    returned,
+    used,
+    ...(documents === undefined ? {} : { documents }),
+    ...(status === "ok" ? {} : { reason: REASONS[status] }),
+  };
+}
+
+/** Steps of the coverage. It is rounded down, so that 1 means all documents. */
+const COVERAGE_STEPS = 1_000;
+
+/**
+ * Share of the known documents that belongs to archives that responded, 0 to 1. Documents that several archives hold
+ * count once, if all archives sent samples of their documents.
+ */
+export function documentsCovered(
+  archives: readonly AskedArchive[],
+  sampleOf: (nodeId: string) => string | undefined,
+): number {
+  const withCounts = archives.filter(({ documents }) => documents !== undefined);
+  const hasAllSamples = withCounts.every(({ node_id }) => sampleOf(node_id) !== undefined);
+  const count = (some: readonly AskedArchive[]): number =>
+    hasAllSamples
+      ? countOf(joinSamples(some.map(({ node_id }) => unpackSample(sampleOf(node_id) ?? ""))))
+      : some.reduce((sum, { documents = 0 }) => sum + documents, 0);
+  const known = count(withCounts);
+  if (known === 0) return archives.every(isCovered) ? 1 : 0;
+  return Math.floor((count(withCounts.filter(isCovered)) / known) * COVERAGE_STEPS) / COVERAGE_STEPS;
+}
+
+/** An archive is also covered if it was skipped because it has no matches. */
+function isCovered({ status }: AskedArchive): boolean {
+  return status === "ok" || status === "partial" || status === "not_needed";
+}
+
+export const NOTICES = {
+  queryTooLong: "only this archive was searched: the query is too long for its peers",
+  rateLimited:
+    "only this archive was searched: too many anonymous searches of the federation; try again in a second or send the token",
+  primaryUnavailable:
+    "only this archive was searched: its primary, which queries the peers, is unreachable or overloaded",
+  scoringTimedOut:
+    "time ran out before all matching pages were scored, so better ones may be missing: add a rarer word, or a site with host:",
+} as const;
+
+/**
+ * The notice that the local index contributed nothing, or ignored some words.
+ *
+ * @param ignoredWords - words of the query that it did not search for
+ */
+export function localIndexNotice(status: PeerSearchStatus, ignoredWords: readonly string[] = []): string | undefined {
+  if (status === "timeout") {
+    return "the index of this archive did not respond in time: try again, or with a longer timeout_ms";
+  }
+  if (status !== "ok" && status !== "partial")
+    return "the index of this archive did not respond: try again in a second";
+  if (ignoredWords.length === 0) return undefined;
+  return `ignored in this archive, because too many of its pages contain it: ${ignoredWords.join(", ")}`;
+}
+
+function localNotice({ local, localError }: Archives): string | undefined {
+  if (localError instanceof SearchError && localError.code === "BAD_QUERY") return localError.message;
+  return localIndexNotice(local.status, local.leaf?.leftOut);
+}
+
+/** An empty result may be due to peers that did not respond. */
+function noResultsNotice(total: number, responded: number, failed: number): string | undefined {
+  if (total > 0 || failed === 0) return undefined;
+  return `nothing was found in this archive and ${responded} others; ${failed} more did not respond`;
+}

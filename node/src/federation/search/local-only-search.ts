@@ -1,0 +1,106 @@
+/** Searches only this node's index, and responds in the same form as a federated search. */
+import type {
+  AskedArchive,
+  FederatedAnswer,
+  FederatedRequest,
+  FederatedSearchService,
+  ParsedQuery,
+  SearchAnswer,
+  SearchService,
+} from "../../archive/archive.ts";
+import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
+import { isLate } from "../../search/errors.ts";
+import { archiveReport, collapseSimilar, documentsCovered, localIndexNotice, NOTICES } from "./federated-response.ts";
+import type { KnownStatistics } from "./known-statistics.ts";
+import type { PeerSearchStatus } from "./peer-selection.ts";
+
+/** Applies when the user sets no timeout. The HTTP server ends a request sooner. */
+const DEFAULT_TIMEOUT_MS = 60_000;
+const NO_FACETS = { host: [], type: [], language: [], year: [] };
+
+export interface LocalOnlyDeps {
+  readonly local: SearchService;
+  /** This node's id. */
+  readonly self: string;
+  readonly statistics: KnownStatistics;
+  readonly clock: Clock;
+}
+
+interface LocalOnlyOptions {
+  readonly signal: AbortSignal;
+  /** The query of the request, if it is already parsed. */
+  readonly query?: ParsedQuery;
+  /** Peers that were not queried, each with the reason. */
+  readonly skipped?: readonly AskedArchive[];
+  /** Why no peer was queried. */
+  readonly notice?: string | undefined;
+}
+
+export async function searchLocalOnly(
+  { local, clock, self, statistics }: LocalOnlyDeps,
+  request: FederatedRequest,
+  { signal, query, skipped = [], notice: reason }: LocalOnlyOptions,
+): Promise<FederatedAnswer> {
+  const startedMs = clock.monotonicMs();
+  using deadline = new Deadline(clock, request.timeoutMs ?? DEFAULT_TIMEOUT_MS, signal);
+  const result = await local
+    .search({ ...request, parsed: query, budgetMs: deadline.leftMs }, deadline.signal)
+    .catch((error: unknown) => {
+      // With `scope=local` the user gets the error. With `scope=federation` the response contains whatever is
+      // available.
+      if (request.scope === "local" || !isLate(error)) throw error;
+      return undefined;
+    });
+  const status = statusOf(result);
+  if (result !== undefined) statistics.noteDocuments(request, self, result.documents);
+  const tookMs = Math.round(clock.monotonicMs() - startedMs);
+  const hits = result?.hits.map((hit) => ({ ...hit, sources: [self] })) ?? [];
+  const report = archiveReport({
+    nodeId: self,
+    status,
+    tookMs,
+    returned: hits.length,
+    used: hits.length,
+    documents: statistics.documentsOf(request, self),
+  });
+  const notice = reason ?? noticeOf(status, result?.leftOut);
+  const isComplete = result !== undefined && skipped.length === 0 && notice === undefined;
+  return {
+    total: result?.total ?? 0,
+    facets: result?.facets ?? NO_FACETS,
+    tookMs,
+    peers: skipped,
+    ...(result?.snapshot === undefined ? {} : { snapshot: result.snapshot }),
+    ...(result?.suggestion === undefined ? {} : { suggestion: result.suggestion }),
+    ranking: isComplete ? "exact" : "approximate",
+    totalIsLowerBound: result?.totalIsLowerBound !== false || !isComplete,
+    hits,
+    coverage: {
+      documents: documentsCovered([report, ...skipped], (nodeId) => statistics.sampleOf(request, nodeId)),
+      local: report,
+      peers: { selected: 0, answered: 0, partial: 0, failed: 0 },
+    },
+    ...(notice === undefined ? {} : { notice }),
+  };
+}
+
+/** @param result - `undefined` if the deadline passed without one */
+function statusOf(result: Pick<SearchAnswer, "isCut"> | undefined): PeerSearchStatus {
+  if (result === undefined) return "timeout";
+  return result.isCut === true ? "partial" : "ok";
+}
+
+function noticeOf(status: PeerSearchStatus, ignoredWords: readonly string[] | undefined): string | undefined {
+  return localIndexNotice(status, ignoredWords) ?? (status === "partial" ? NOTICES.scoringTimedOut : undefined);
+}
+
+/** The search of a read replica. Federated queries go to the primary first, and arrive here only if that failed. */
+export function createReplicaSearch(deps: LocalOnlyDeps): FederatedSearchService {
+  return {
+    search: async (request, signal) => {
+      const notice = request.scope === "local" ? undefined : NOTICES.primaryUnavailable;
+      const response = await searchLocalOnly(deps, request, { signal, notice });
+      return request.collapse === "similar" ? { ...response, hits: collapseSimilar(response.hits) } : response;
+    },
+  };
+}
