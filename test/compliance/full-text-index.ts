@@ -232,15 +232,15 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
   test(`${name}: an aborted query is rejected, and so is a query on a closed index`, async () => {
     const archive = await make();
     await archive.add([page("a", "word", { mime: "text/plain" })]);
-    const question: Question = {
+    const query: Question = {
       groups: [[{ kind: "words", field: "any", text: "word", exact: false }]],
       ...NOTHING_ELSE,
     };
     const range = { offset: 0, limit: 20 };
-    expect((await archive.index.match(question, range, AbortSignal.timeout(60_000))).total).toBe(1);
-    await expect(archive.index.match(question, range, AbortSignal.abort(new Error("gone")))).rejects.toThrow("gone");
+    expect((await archive.index.match(query, range, AbortSignal.timeout(60_000))).total).toBe(1);
+    await expect(archive.index.match(query, range, AbortSignal.abort(new Error("gone")))).rejects.toThrow("gone");
     await archive[Symbol.asyncDispose]();
-    await expect(archive.index.match(question, range, AbortSignal.timeout(60_000))).rejects.toMatchObject({
+    await expect(archive.index.match(query, range, AbortSignal.timeout(60_000))).rejects.toMatchObject({
       code: "CLOSED",
     });
   });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/index-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { checkAnswer } from "../federation/search/leaf-answer.ts";
+import { checkAnswer } from "../federation/search/leaf-response.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { makeDocument } from "./index/document.ts";
 import type { BatchEntry } from "./index/index-writer.ts";
@@ -35,16 +35,16 @@ async function ask(query: string, entries: readonly BatchEntry[]) {
   using index: IndexInProcess = openIndexInProcess(`${dir.path}/fulltext.db`);
   index.add(entries);
   const asked = { query, collections: ["web"], filters: {}, size: 20, features: true, stats: true };
-  const answer = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
+  const response = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
   const units = countUnits(parseQuestion(query).groups);
-  return { answer, checked: checkAnswer(answer, { nodeId: "a", size: 20, units }) };
+  return { response, checked: checkAnswer(response, { nodeId: "a", size: 20, units }) };
 }
 
 test.each([
   ["address", { url: `https://example.org/?${"a".repeat(20_000)}`, body: "zebra" }, 1],
   ["host", { url: `https://${"a".repeat(300)}.example/`, body: "zebra" }, 1],
   ["type", { url: "https://example.org/b", body: "zebra", mime: `text/${"a".repeat(300)}` }, 2],
-] as const)("a page with an endless %s does not spoil the answer for others", async (_name, page, found) => {
+] as const)("a page with an overlong %s does not invalidate the response", async (_name, page, found) => {
   const { checked } = await ask("zebra", [entry({ url: "https://example.org/a", body: "zebra" }), entry(page)]);
   expect(checked).toMatchObject({ dropped: 0 });
   expect(checked?.leaf.hits).toHaveLength(found);
@@ -54,11 +54,11 @@ test("a page is found by any spelling of its URL, and no other page is", async (
   const pages = ["https://example.org/a?b=1", "https://example.org/a", "https://other.example/a"];
   const entries = pages.map((url) => entry({ url, body: "zebra" }));
   for (const query of ["url:https://example.org/a", "url:HTTP://www.example.org:80/A#top", "zebra url:example.org/a"]) {
-    const { answer } = await ask(query, entries);
-    expect(answer.results.map(({ url }) => url)).toEqual(["https://example.org/a"]);
+    const { response } = await ask(query, entries);
+    expect(response.results.map(({ url }) => url)).toEqual(["https://example.org/a"]);
   }
-  const { answer } = await ask("zebra -url:example.org/a", entries);
-  expect(answer.results).toHaveLength(2);
+  const { response } = await ask("zebra -url:example.org/a", entries);
+  expect(response.results).toHaveLength(2);
 });
 
 /** It needs more pages than a sample has documents. */
@@ -69,9 +69,9 @@ test("the response to hundreds of common words stays within the size limit", { t
   const page = entry({ url: "https://example.org/", body: words.join(" ") });
   const pages = Array.from({ length: 1_030 }, (_none, at) => ({ ...page, urlkey: `org,example)/${at}` }));
   const clauses = Array.from({ length: 5 }, (_none, at) => words.slice(at * 40, at * 40 + 40).join("."));
-  const { answer, checked } = await ask(clauses.join(" "), pages);
+  const { response, checked } = await ask(clauses.join(" "), pages);
   expect(checked?.leaf.stats?.units).toHaveLength(words.length);
-  expect(JSON.stringify(answer).length).toBeLessThan(SEARCH_LIMITS.answerBytes);
+  expect(JSON.stringify(response).length).toBeLessThan(SEARCH_LIMITS.answerBytes);
 });
 
 test("a long query of rare words can be ranked exactly", async () => {
@@ -85,12 +85,12 @@ test("a response does not depend on pages that the caller may not see", async ()
   await using dir = await tempDir("leaf-search");
   using index: IndexInProcess = openIndexInProcess(`${dir.path}/fulltext.db`);
   const asked = { query: "zebra", collections: ["web"], filters: {}, size: 20, features: true, stats: true };
-  const answer = async () => {
+  const response = async () => {
     const found = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
     return { ...found, took_ms: 0 };
   };
   index.add([entry({ url: "https://example.org/a", body: "zebra" })]);
-  const before = await answer();
+  const before = await response();
   index.add([entry({ url: "https://example.org/b", body: "zebra" })], "private");
-  expect(await answer()).toEqual(before);
+  expect(await response()).toEqual(before);
 });

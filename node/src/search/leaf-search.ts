@@ -59,21 +59,22 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
   const scopesOf = (collections: readonly string[]) => collections.flatMap((name) => scopeOf(name) ?? []);
   return {
     profile: (collections, signal) => profile.of(scopesOf(collections), signal),
-    ask: async (asked, signal) => {
+    ask: async (request, signal) => {
       const startedMs = clock.monotonicMs();
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });
-      const scopes = scopesOf(asked.collections);
+      const scopes = scopesOf(request.collections);
       const parsed =
-        typeof asked.query === "string" ? parseQuestion(asked.query, boundsOf(asked.filters)) : asked.query;
-      const question = { ...parsed, scopes, languages: asked.languages ?? [] };
-      if (scopes.length === 0) return { ...nothing(asked), rest: 0, ...took(), timed_out: false };
-      using deadline = new Deadline(clock, asked.budgetMs, signal);
+        typeof request.query === "string" ? parseQuestion(request.query, boundsOf(request.filters)) : request.query;
+      const query = { ...parsed, scopes, languages: request.languages ?? [] };
+      if (scopes.length === 0) return { ...emptyResponse(request), rest: 0, ...took(), timed_out: false };
+      using deadline = new Deadline(clock, request.budgetMs, signal);
       try {
-        const answer = await answerOf(deps.index, asked, question, deadline);
+        const response = await respond(deps.index, request, query, deadline);
         signal.throwIfAborted();
-        return { ...(answer ?? { ...nothing(asked), timed_out: true }), ...took() };
+        return { ...(response ?? { ...emptyResponse(request), timed_out: true }), ...took() };
       } catch (error) {
-        if (deadline.signal.aborted && !signal.aborted) return { ...nothing(asked), ...took(), timed_out: true };
+        if (deadline.signal.aborted && !signal.aborted)
+          return { ...emptyResponse(request), ...took(), timed_out: true };
         throw toSearchError(error);
       }
     },
@@ -81,16 +82,16 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
 }
 
 /** `undefined` if the deadline passed before there was any result. */
-async function answerOf(
+async function respond(
   index: LeafSearchDeps["index"],
-  asked: LeafQuestion,
-  question: Question,
+  request: LeafQuestion,
+  query: Question,
   { leftMs, signal }: Deadline,
 ): Promise<SearchAnswerMessage | undefined> {
-  const limit = Math.max(RANKED_HITS, 2 * asked.size);
-  const range = { limit, shown: asked.size, isRankedAgain: asked.features, softMs: leftMs * SCORING_SHARE };
-  const found = await untilAborted(index.candidates(question, range, signal), signal);
-  return found && { ...toMessage(asked, found), timed_out: found.isCut };
+  const limit = Math.max(RANKED_HITS, 2 * request.size);
+  const range = { limit, shown: request.size, isRankedAgain: request.features, softMs: leftMs * SCORING_SHARE };
+  const found = await untilAborted(index.candidates(query, range, signal), signal);
+  return found && { ...toMessage(request, found), timed_out: found.isCut };
 }
 
 function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filters"] = {}) {
@@ -103,19 +104,19 @@ function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filter
 }
 
 /** An empty result: nothing is visible, or time ran out. */
-function nothing({ stats }: LeafQuestion): SearchAnswerMessage {
+function emptyResponse({ stats }: LeafQuestion): SearchAnswerMessage {
   const samples = { docs: "", units: [] };
   const none = { epoch: "", docs: 0, units: [], samples, analyzer: ANALYZER, scorer: SCORER };
   return { total: { value: 0, relation: "gte" }, ...(stats ? { stats: none } : {}), levels: [], results: [] };
 }
 
-function toMessage(asked: LeafQuestion, found: CandidateAnswer): SearchAnswerMessage {
+function toMessage(request: LeafQuestion, found: CandidateAnswer): SearchAnswerMessage {
   const candidates = new Map(found.candidates.map((candidate) => [candidate.doc, candidate]));
   const shown = new Set(found.shown.map(({ doc }) => doc));
   const last = found.levels.at(-1);
   const results = found.shown.flatMap((document) => {
     const candidate = candidates.get(document.doc);
-    return candidate === undefined ? [] : toResult(candidate, document, asked.features);
+    return candidate === undefined ? [] : toResult(candidate, document, request.features);
   });
   const others = found.candidates
     .filter(({ doc }) => !shown.has(doc))
@@ -123,17 +124,17 @@ function toMessage(asked: LeafQuestion, found: CandidateAnswer): SearchAnswerMes
       const { urlkey, digest, host } = candidate;
       return { urlkey, digest, host, features: featuresOf(candidate) };
     });
-  const sent = sendable(results, asked.features ? others : []);
+  const sent = sendable(results, request.features ? others : []);
   // A hit that is not sent could have had any rank, so `rest` is sent only with all hits.
   const isAll = sent.results.length + sent.others.length === results.length + others.length;
   return {
     total: { value: last?.total ?? 0, relation: last?.totalIsLowerBound === false ? "eq" : "gte" },
-    ...(asked.stats ? { stats: statsOf(found) } : {}),
-    ...(asked.features ? { levels: found.levels.map(toLevel) } : {}),
+    ...(request.stats ? { stats: statsOf(found) } : {}),
+    ...(request.features ? { levels: found.levels.map(toLevel) } : {}),
     ...(found.leftOut.length === 0 ? {} : { left_out: [...found.leftOut] }),
     results: sent.results,
-    ...(asked.features ? { others: sent.others } : {}),
-    ...(asked.features && isAll && found.rest !== undefined ? { rest: found.rest } : {}),
+    ...(request.features ? { others: sent.others } : {}),
+    ...(request.features && isAll && found.rest !== undefined ? { rest: found.rest } : {}),
   };
 }
 
@@ -143,14 +144,14 @@ function toMessage(asked: LeafQuestion, found: CandidateAnswer): SearchAnswerMes
  * make this node look broken.
  */
 function sendable(results: readonly SearchResultMessage[], others: readonly OtherHitMessage[]) {
-  let room = HITS_BYTES;
-  const hasRoom = (hit: object): boolean => {
-    room -= Buffer.byteLength(JSON.stringify(hit));
-    return room >= 0;
+  let bytesLeft = HITS_BYTES;
+  const fits = (hit: object): boolean => {
+    bytesLeft -= Buffer.byteLength(JSON.stringify(hit));
+    return bytesLeft >= 0;
   };
   return {
-    results: results.filter((result) => Result.Check(result) && hasRoom(result)),
-    others: others.filter((other) => OtherHit.Check(other) && hasRoom(other)),
+    results: results.filter((result) => Result.Check(result) && fits(result)),
+    others: others.filter((other) => OtherHit.Check(other) && fits(other)),
   };
 }
 
@@ -197,7 +198,7 @@ function featuresOf({ level, impacts, depth, simhash, look }: Candidate): Featur
 
 function statsOf({ statistics: { documents, units, samples, languages, estimated } }: CandidateAnswer): StatsMessage {
   const packed = samples.units.map(packSample);
-  const hasRoom = packed.reduce((sum, { length }) => sum + length, 0) <= SAMPLES_CHARS;
+  const fits = packed.reduce((sum, { length }) => sum + length, 0) <= SAMPLES_CHARS;
   return {
     epoch: "",
     docs: documents,
@@ -205,7 +206,7 @@ function statsOf({ statistics: { documents, units, samples, languages, estimated
     analyzer: ANALYZER,
     scorer: SCORER,
     languages: [...languages],
-    samples: { docs: packSample(samples.documents), units: hasRoom ? packed : [] },
+    samples: { docs: packSample(samples.documents), units: fits ? packed : [] },
     ...(estimated ? { estimated } : {}),
   };
 }

@@ -14,7 +14,7 @@ import { SnapshotSeal } from "./snapshot.ts";
 export interface LocalSearchDeps {
   readonly index: {
     readonly match: (
-      question: Question,
+      query: Question,
       range: PageRange & { readonly softMs?: number },
       signal: AbortSignal,
     ) => Promise<MatchAnswer>;
@@ -74,20 +74,20 @@ function outcomeOf(error: unknown): SearchOutcome {
   return error instanceof SearchError ? OUTCOME_OF[error.code] : "failed";
 }
 
-type LocalAnswer = Awaited<ReturnType<SearchService["search"]>>;
+type LocalResult = Awaited<ReturnType<SearchService["search"]>>;
 
-async function answer(
+async function search(
   deps: LocalSearchDeps & { readonly seal: SnapshotSeal },
   request: SearchRequest,
   signal: AbortSignal,
-): Promise<LocalAnswer> {
+): Promise<LocalResult> {
   const startedMs = deps.nowMs();
   const scopes = request.collections.flatMap((name) => deps.scopeOf(name) ?? []);
   const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
   const parsed = request.parsed ?? parseQuestion(request.q, request);
   const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
     field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
-  const question = {
+  const query = {
     ...parsed,
     scopes,
     filters: parsed.filters.flatMap(keysOf),
@@ -95,10 +95,10 @@ async function answer(
     ...(upTo === undefined ? {} : { upTo }),
   };
   if (request.offset + request.limit > MAX_PAGED) throw badQuery(`only the first ${MAX_PAGED} hits are available`);
-  if (scopes.length === 0) return nothing(deps.nowMs() - startedMs);
+  if (scopes.length === 0) return emptyResult(deps.nowMs() - startedMs);
   const { offset, limit, budgetMs } = request;
   const time = budgetMs === undefined ? {} : { softMs: budgetMs * SCORING_SHARE };
-  const matched = await deps.index.match(question, { offset, limit, ...time }, signal);
+  const matched = await deps.index.match(query, { offset, limit, ...time }, signal);
   return {
     total: matched.total,
     totalIsLowerBound: matched.totalIsLowerBound,
@@ -118,12 +118,12 @@ function taggedPages(keys: readonly string[]): readonly FacetFilter[] {
   return (keys.length === 0 ? [""] : keys).map((value) => ({ field: "tag", value }));
 }
 
-function suggestionOf(q: string, corrections: MatchAnswer["corrections"]): Pick<LocalAnswer, "suggestion"> {
+function suggestionOf(q: string, corrections: MatchAnswer["corrections"]): Pick<LocalResult, "suggestion"> {
   if (corrections.length === 0) return {};
   return { suggestion: corrections.reduce((text, { word, instead }) => text.replace(word, () => instead), q) };
 }
 
-function nothing(tookMs: number): LocalAnswer {
+function emptyResult(tookMs: number): LocalResult {
   const facets = { host: [], type: [], language: [], year: [] };
   return { total: 0, totalIsLowerBound: false, hits: [], facets, documents: 0, tookMs: Math.round(tookMs) };
 }
@@ -137,7 +137,7 @@ export function createLocalSearch(deps: LocalSearchDeps): SearchService {
       const observe = (outcome: SearchOutcome): void =>
         deps.metrics.observe(outcome, (deps.nowMs() - startedMs) / 1_000);
       try {
-        const found = await answer({ ...deps, seal }, request, signal);
+        const found = await search({ ...deps, seal }, request, signal);
         observe("ok");
         return found;
       } catch (error) {

@@ -8,8 +8,8 @@ import { answerWith, own } from "../../../test/testkit/one-page-archives.ts";
 /** All values of a metric that are not 0, by their labels. */
 async function valuesOf(registry: Registry, name: string): Promise<Readonly<Record<string, number>>> {
   const { values = [] } = (await registry.getSingleMetric(name)?.get()) ?? {};
-  const told = values.map(({ labels, value }) => [Object.values(labels).join(" "), value] as const);
-  return Object.fromEntries(told.filter(([, value]) => value !== 0));
+  const samples = values.map(({ labels, value }) => [Object.values(labels).join(" "), value] as const);
+  return Object.fromEntries(samples.filter(([, value]) => value !== 0));
 }
 
 /** A metric in the exposition format, with a line for each value. */

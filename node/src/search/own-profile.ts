@@ -9,13 +9,13 @@ import type { CollectionScope } from "./query/question.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
 
 /** A summary is served for this long before it is checked against the index. */
-const LEAST_AGE_MS = 30_000;
+const MIN_TTL_MS = 30_000;
 /** It is also served for this multiple of its build time, so that it costs at most 1% of a thread. */
-const AGE_FOR_WORK = 100;
+const TTL_PER_BUILD_TIME = 100;
 /** The lowest digits of a timestamp: minutes and seconds. */
 const HOUR = 10_000;
 
-interface Made {
+interface BuiltProfile {
   readonly epoch: string;
   readonly document: ProfileDocument;
   readonly untilMs: number;
@@ -25,8 +25,8 @@ export class OwnProfile {
   readonly #index: Pick<FullTextIndex, "profile">;
   readonly #monotonicMs: () => number;
   /** By the names of the collections that the caller may read. */
-  readonly #made = new Map<string, Made>();
-  readonly #making = new Map<string, Promise<Made>>();
+  readonly #built = new Map<string, BuiltProfile>();
+  readonly #building = new Map<string, Promise<BuiltProfile>>();
 
   constructor(index: Pick<FullTextIndex, "profile">, monotonicMs: () => number) {
     this.#index = index;
@@ -36,10 +36,10 @@ export class OwnProfile {
   /** @throws whatever the index throws, or the signal's reason */
   async of(scopes: readonly CollectionScope[], signal: AbortSignal): Promise<ProfileDocument> {
     const key = JSON.stringify(scopes.map(({ name }) => name));
-    const made = this.#made.get(key);
-    if (made !== undefined && this.#monotonicMs() < made.untilMs) return made.document;
+    const built = this.#built.get(key);
+    if (built !== undefined && this.#monotonicMs() < built.untilMs) return built.document;
     // Concurrent callers wait for the same summary.
-    const fresh = await unlessAborted(this.#making.get(key) ?? this.#begin(key, scopes), signal);
+    const fresh = await unlessAborted(this.#building.get(key) ?? this.#startBuild(key, scopes), signal);
     return fresh.document;
   }
 
@@ -47,18 +47,18 @@ export class OwnProfile {
    * The summary is cached even if all callers have left. Otherwise callers that disconnect could force constant
    * rebuilds.
    */
-  #begin(key: string, scopes: readonly CollectionScope[]): Promise<Made> {
-    const making = this.#make(scopes, this.#made.get(key))
+  #startBuild(key: string, scopes: readonly CollectionScope[]): Promise<BuiltProfile> {
+    const building = this.#build(scopes, this.#built.get(key))
       .then((fresh) => {
-        this.#made.set(key, fresh);
+        this.#built.set(key, fresh);
         return fresh;
       })
-      .finally(() => this.#making.delete(key));
-    this.#making.set(key, making);
-    return making;
+      .finally(() => this.#building.delete(key));
+    this.#building.set(key, building);
+    return building;
   }
 
-  async #make(scopes: readonly CollectionScope[], before: Made | undefined): Promise<Made> {
+  async #build(scopes: readonly CollectionScope[], before: BuiltProfile | undefined): Promise<BuiltProfile> {
     const startedMs = this.#monotonicMs();
     const { epoch, profile } = await this.#index.profile(
       scopes.map(toTheHour),
@@ -66,7 +66,7 @@ export class OwnProfile {
       new AbortController().signal,
     );
     const nowMs = this.#monotonicMs();
-    const untilMs = nowMs + Math.max(LEAST_AGE_MS, AGE_FOR_WORK * (nowMs - startedMs));
+    const untilMs = nowMs + Math.max(MIN_TTL_MS, TTL_PER_BUILD_TIME * (nowMs - startedMs));
     if (profile === undefined && before !== undefined) return { ...before, untilMs };
     const text = JSON.stringify(profile);
     return { epoch, document: { text, etag: createHash("sha256").update(text).digest("hex") }, untilMs };

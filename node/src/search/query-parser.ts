@@ -115,7 +115,7 @@ class QueryBuilder {
    * A query with only excluded words has no meaning as such. `-v` alone is probably the name of an option, and is
    * searched for as a word.
    */
-  askForSomething(): void {
+  requirePositiveClause(): void {
     if (this.groups.length + this.filters.length > 0 || this.years !== undefined) return;
     this.groups.push(...this.excluded.splice(0).map((clause) => [clause]));
   }
@@ -144,7 +144,7 @@ export function parseQuestion(
   bounds: QuestionBounds = {},
   scopes: readonly CollectionScope[] = [],
 ): Question {
-  const { groups, excluded, filters, excludedFilters, years } = parseQuery(text);
+  const { groups, excluded, filters, excludedFilters, years } = parseText(text);
   return {
     groups,
     excluded,
@@ -162,11 +162,11 @@ export function parseQuestion(
   };
 }
 
-function parseQuery(text: string): QueryBuilder {
+function parseText(text: string): QueryBuilder {
   if (text.length > MAX_QUERY_CHARS) throw badQuery(`shorten the query: at most ${MAX_QUERY_CHARS} characters`);
   const query = new QueryBuilder();
   for (const part of split(text.toWellFormed().normalize("NFC"))) query.add(part);
-  query.askForSomething();
+  query.requirePositiveClause();
   if (query.clauses > MAX_CLAUSES) throw badQuery(`use fewer words: at most ${MAX_CLAUSES}`);
   if (query.groups.length + query.filters.length === 0 && query.years === undefined) {
     throw badQuery("enter at least one word to search for");

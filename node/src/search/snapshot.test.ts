@@ -3,13 +3,13 @@ import { SnapshotSeal } from "./snapshot.ts";
 
 test("a snapshot can be decrypted only with the key that encrypted it", () => {
   const seal = new SnapshotSeal();
-  expect([1, 123_456_789].map((place) => seal.open(seal.seal(place)))).toEqual([1, 123_456_789]);
+  expect([1, 123_456_789].map((position) => seal.open(seal.seal(position)))).toEqual([1, 123_456_789]);
   expect(new SnapshotSeal().open(seal.seal(7))).toBeUndefined();
 });
 
 test("a snapshot reveals neither its position nor whether two are equal", () => {
   const seal = new SnapshotSeal();
-  const snapshots = [7, 7, 8, 1_000_000].map((place) => seal.seal(place));
+  const snapshots = [7, 7, 8, 1_000_000].map((position) => seal.seal(position));
   expect(new Set(snapshots).size).toBe(4);
   expect(new Set(snapshots.map((text) => text.length)).size).toBe(1);
 });

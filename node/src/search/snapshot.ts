@@ -9,7 +9,7 @@ const CIPHER = "aes-256-gcm";
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-const PLACE_BYTES = 6;
+const POSITION_BYTES = 6;
 
 /** Decrypts only its own snapshots: the key is never stored. */
 export class SnapshotSeal {
@@ -24,11 +24,11 @@ export class SnapshotSeal {
   /**
    * The same position gives a different value each time, so clients cannot see whether anything was archived meanwhile.
    */
-  seal(place: number): string {
+  seal(position: number): string {
     const nonce = this.#random(NONCE_BYTES);
     const cipher = createCipheriv(CIPHER, this.#key, nonce, { authTagLength: TAG_BYTES });
-    const bytes = Buffer.alloc(PLACE_BYTES);
-    bytes.writeUIntBE(place, 0, PLACE_BYTES);
+    const bytes = Buffer.alloc(POSITION_BYTES);
+    bytes.writeUIntBE(position, 0, POSITION_BYTES);
     const sealed = Buffer.concat([cipher.update(bytes), cipher.final()]);
     return Buffer.concat([nonce, sealed, cipher.getAuthTag()]).toString("base64url");
   }
@@ -36,15 +36,15 @@ export class SnapshotSeal {
   /** `undefined` for what was not sealed here, such as a snapshot from before a restart. */
   open(snapshot: string): number | undefined {
     const bytes = Buffer.from(snapshot, "base64url");
-    if (bytes.length !== NONCE_BYTES + PLACE_BYTES + TAG_BYTES) return undefined;
+    if (bytes.length !== NONCE_BYTES + POSITION_BYTES + TAG_BYTES) return undefined;
     const decipher = createDecipheriv(CIPHER, this.#key, bytes.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES });
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-    const place = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
+    const position = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
     try {
       decipher.final();
     } catch {
       return undefined;
     }
-    return place.readUIntBE(0, PLACE_BYTES);
+    return position.readUIntBE(0, POSITION_BYTES);
   }
 }

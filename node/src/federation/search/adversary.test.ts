@@ -9,7 +9,7 @@ import type { FederatedAnswer } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
-const STRANGER = { liar: { isTrusted: false } };
+const UNTRUSTED = { liar: { isTrusted: false } };
 /** A hit with the best features that the protocol allows. */
 const perfect = (url: string, more: Partial<SearchResultMessage> = {}): SearchResultMessage => ({
   url,
@@ -45,7 +45,7 @@ const honest = (count: number, from = 0): PeerAnswers =>
   );
 
 const ask = (peers: Readonly<Record<string, PeerAnswers>>): Promise<FederatedAnswer> =>
-  federationOf(own, { peers, known: STRANGER }).search(asked("word"), new AbortController().signal);
+  federationOf(own, { peers, known: UNTRUSTED }).search(asked("word"), new AbortController().signal);
 const isOfLiar = ({ sources }: FederatedAnswer["hits"][number]): boolean => sources.join() === "liar";
 
 test("a flood of pages with inflated scores takes two fifths of the first page at most", async () => {

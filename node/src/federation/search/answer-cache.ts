@@ -24,9 +24,9 @@ export class AnswerCache {
    * so that a response produced during a withdrawal is not reused.
    */
   keyOf({ timeoutMs: _timeoutMs, ...request }: FederatedRequest): string {
-    const members = Object.entries(request).toSorted(([a], [b]) => (a < b ? -1 : 1));
+    const fields = Object.entries(request).toSorted(([a], [b]) => (a < b ? -1 : 1));
     // Hashed, so that listing the store's keys reveals no queries.
-    return hash("sha256", JSON.stringify([this.#archive(), members]), "base64url");
+    return hash("sha256", JSON.stringify([this.#archive(), fields]), "base64url");
   }
 
   async get(key: string): Promise<FederatedAnswer | undefined> {
@@ -38,15 +38,15 @@ export class AnswerCache {
    * Caches a response if all archives responded and there are hits. Empty results are not cached, because matching
    * pages may be added at any time.
    */
-  offer(key: string, answer: FederatedAnswer, forMs: number): void {
-    if (forMs <= 0 || answer.total === 0 || !isComplete(answer)) return;
-    this.#store.keep(key, JSON.stringify(answer), forMs);
+  offer(key: string, response: FederatedAnswer, forMs: number): void {
+    if (forMs <= 0 || response.total === 0 || !isComplete(response)) return;
+    this.#store.keep(key, JSON.stringify(response), forMs);
   }
 }
 
-const NOTHING_MISSING: ReadonlySet<string> = new Set(["ok", "not_needed"]);
+const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed"]);
 
 /** True if all archives that may have hits were queried and responded in full. */
 function isComplete({ coverage, peers, notice }: FederatedAnswer): boolean {
-  return notice === undefined && [coverage.local, ...peers].every(({ status }) => NOTHING_MISSING.has(status));
+  return notice === undefined && [coverage.local, ...peers].every(({ status }) => COMPLETE_STATUSES.has(status));
 }

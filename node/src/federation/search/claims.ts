@@ -23,20 +23,22 @@ export interface AskedWords {
  * Other versions may extract slightly more text from a page. The tolerance is a tenth of the maximum impact and
  * proximity.
  */
-const SLACK = { impact: 26, proximity: 0.1 } as const;
+const TOLERANCE = { impact: 26, proximity: 0.1 } as const;
 /** Fraction of its words that a title must have in common with a line of its page. */
-const ALIKE = 0.75;
+const MIN_TITLE_OVERLAP = 0.75;
 
 /** @param found - what this node found in the page itself; `undefined` if it has no text */
-export function isTrue(claim: Claim, asked: AskedWords, found: ScoredPage | undefined): boolean {
-  if (found?.hit === undefined || !isOfPage(claim, found)) return false;
+export function isTrue(claim: Claim, searched: AskedWords, found: ScoredPage | undefined): boolean {
+  if (found?.hit === undefined || !isTitleOfPage(claim, found)) return false;
   const { level, impacts, look } = found.hit;
   const { title, features: claimed } = claim;
   return (
     claimed.level >= level &&
-    claimed.impacts.every((impact, unit) => impact <= (impacts[unit] ?? 0) + SLACK.impact) &&
-    (claimed.proximity ?? 0) <= (look?.proximity ?? 0) + SLACK.proximity &&
-    (claimed.title?.units ?? []).every((unit) => look?.title.units.includes(unit) || isIn(title, asked, unit))
+    claimed.impacts.every((impact, unit) => impact <= (impacts[unit] ?? 0) + TOLERANCE.impact) &&
+    (claimed.proximity ?? 0) <= (look?.proximity ?? 0) + TOLERANCE.proximity &&
+    (claimed.title?.units ?? []).every(
+      (unit) => look?.title.units.includes(unit) || titleHasWord(title, searched, unit),
+    )
   );
 }
 
@@ -44,12 +46,12 @@ export function isTrue(claim: Claim, asked: AskedWords, found: ScoredPage | unde
  * Whether a title closely matches that of the page, a line of its text, or the name of its file. The title given to an
  * untitled page depends on the program version, and on how much of a slow page was read.
  */
-function isOfPage({ url, title }: Claim, { title: own, text }: ScoredPage): boolean {
+function isTitleOfPage({ url, title }: Claim, { title: own, text }: ScoredPage): boolean {
   const claimed = wordsIn(title);
   return [own, fileName(url), ...text.split("\n")].some((line) => {
     const words = wordsIn(titleOf(line));
     const common = [...words].filter((word) => claimed.has(word));
-    return common.length >= ALIKE * Math.max(words.size, claimed.size);
+    return common.length >= MIN_TITLE_OVERLAP * Math.max(words.size, claimed.size);
   });
 }
 
@@ -60,7 +62,7 @@ function wordsIn(text: string): ReadonlySet<string> {
 }
 
 /** Whether a title has a word of the query, in any of its forms. */
-function isIn(title: string, { words, languages }: AskedWords, unit: number): boolean {
+function titleHasWord(title: string, { words, languages }: AskedWords, unit: number): boolean {
   const word = words[unit] ?? "";
   const isPrefix = word.endsWith("*");
   const forms = new Set(queryForms(word, languages).flat());

@@ -264,7 +264,7 @@ function merge(search: Search, outcomes: Outcomes, languages: readonly string[])
     shown: request.offset + request.limit,
     missing,
     languages,
-    strangers: new Set(untrustedPeers.map(({ nodeId }) => nodeId)),
+    untrusted: new Set(untrustedPeers.map(({ nodeId }) => nodeId)),
   });
   return { outcomes, leaves, merged, skipped };
 }

@@ -7,13 +7,13 @@ import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
 test("at most maxPeers peers are queried, the preferred ones first", async () => {
-  const peers = { far: quick, near: quick, light: quick, stranger: quick };
-  const known = { far: { rttMs: 90 }, light: { weight: 1 }, stranger: { isTrusted: false } };
+  const peers = { far: quick, near: quick, light: quick, untrusted: quick };
+  const known = { far: { rttMs: 90 }, light: { weight: 1 }, untrusted: { isTrusted: false } };
   const found = await federationOf(own, { peers, known, maxPeers: 2 }).search(
     asked("word"),
     new AbortController().signal,
   );
-  expect(statuses(found)).toEqual({ near: "ok", far: "ok", light: "not_selected", stranger: "not_selected" });
+  expect(statuses(found)).toEqual({ near: "ok", far: "ok", light: "not_selected", untrusted: "not_selected" });
 });
 
 test("a peer that failed three times is skipped for 5 s, then gets a trial", async () => {
@@ -64,10 +64,10 @@ test("slow peers lose their slots to responsive ones, even with short timeouts",
   const known = { far: { rttMs: 80 }, further: { rttMs: 90 } };
   const federation = federationOf(own, { peers: { hole: never, pit: never, ...well }, known, clock, maxPeers: 2 });
   const once = async () => {
-    const answer = federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
+    const response = federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
     await new Promise((resolve) => setTimeout(resolve));
     clock.advance(50);
-    return statuses(await answer);
+    return statuses(await response);
   };
   expect(await once()).toEqual({ hole: "timeout", pit: "timeout", far: "not_selected", further: "not_selected" });
   expect(await once()).toEqual({ hole: "not_selected", pit: "not_selected", far: "ok", further: "ok" });
@@ -95,15 +95,15 @@ test("a timeout that is too short for a trusted peer does not give its slot to a
   const clock = createFakeClock();
   let isSlow = true;
   const trusted: PeerAnswers = async () => (isSlow ? never() : { status: 200, body: answerWith("trusted") });
-  const known = { stranger: { isTrusted: false } };
-  const federation = federationOf(own, { peers: { trusted, stranger: quick }, known, clock, maxPeers: 1 });
+  const known = { untrusted: { isTrusted: false } };
+  const federation = federationOf(own, { peers: { trusted, untrusted: quick }, known, clock, maxPeers: 1 });
   const hurried = federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
   await new Promise((resolve) => setTimeout(resolve));
   clock.advance(50);
-  expect(statuses(await hurried)).toEqual({ trusted: "timeout", stranger: "not_selected" });
+  expect(statuses(await hurried)).toEqual({ trusted: "timeout", untrusted: "not_selected" });
   isSlow = false;
   const next = await federation.search(asked("word"), new AbortController().signal);
-  expect(statuses(next)).toEqual({ trusted: "ok", stranger: "not_selected" });
+  expect(statuses(next)).toEqual({ trusted: "ok", untrusted: "not_selected" });
 });
 
 test("an overloaded peer is skipped for its Retry-After, which does not count as a failure", async () => {
@@ -156,9 +156,9 @@ test("from a peer that does not support url:, only the requested page is shown",
   const older =
     (name: string): PeerAnswers =>
     async () => {
-      const { stats, ...answer } = answerWith(name);
-      if (stats === undefined) throw new Error("an answer has statistics");
-      return { status: 200, body: { ...answer, stats: { ...stats, units: Array(4).fill(stats.units[0]) } } };
+      const { stats, ...response } = answerWith(name);
+      if (stats === undefined) throw new Error("the response has no statistics");
+      return { status: 200, body: { ...response, stats: { ...stats, units: Array(4).fill(stats.units[0]) } } };
     };
   const federation = federationOf(own, { peers: { page: older("page"), other: older("other") } });
   const found = await federation.search(asked("word url:https://page.example/"), new AbortController().signal);
@@ -216,8 +216,8 @@ test("all archives are queried again when a new archive has pages in another lan
   let language = "de";
   const peer: PeerAnswers = async ({ languages }) => {
     asks.push(languages);
-    const { stats, ...answer } = answerWith("peer");
-    return { status: 200, body: { ...answer, stats: { ...stats, languages: [language] } } };
+    const { stats, ...response } = answerWith("peer");
+    return { status: 200, body: { ...response, stats: { ...stats, languages: [language] } } };
   };
   const federation = federationOf(own, { peers: { peer } });
   const once = () => federation.search(asked("word"), new AbortController().signal);
@@ -239,10 +239,10 @@ test("a peer that stalls on a follow-up request delays one search, and then none
   const federation = federationOf(own, { peers: { stalling, ...SIX_OTHERS }, clock });
   const once = async () => {
     calls = 0;
-    const answer = federation.search(asked("word", { timeoutMs: 2_000 }), new AbortController().signal);
+    const response = federation.search(asked("word", { timeoutMs: 2_000 }), new AbortController().signal);
     await new Promise((resolve) => setTimeout(resolve));
     clock.advance(2_000);
-    return (await answer).tookMs;
+    return (await response).tookMs;
   };
   expect([await once(), await once(), await once(), await once()]).toEqual([2_000, 0, 0, 0]);
   clock.advance(600_000);

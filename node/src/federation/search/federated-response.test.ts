@@ -33,11 +33,11 @@ test("pages with other titles, without words or with unknown texts are not dupli
 });
 
 test("a duplicate that only untrusted archives have does not hide the original", () => {
-  const [forged, real, again] = [["stranger"], ["here", "stranger"], ["stranger"]].map((sources, at) =>
+  const [forged, real, again] = [["untrusted"], ["here", "untrusted"], ["untrusted"]].map((sources, at) =>
     hit(`${at}`, [1, 1], "News", sources),
   );
   const hits = [forged, real, again].filter((one) => one !== undefined);
-  const found = collapseSimilar(hits, new Set(["stranger"])).map(({ url, similar }) => [url, similar]);
+  const found = collapseSimilar(hits, new Set(["untrusted"])).map(({ url, similar }) => [url, similar]);
   expect(found).toEqual([
     ["0", 1],
     ["1", undefined],

@@ -18,7 +18,7 @@ const status =
   async () => ({ status: code, body: undefined });
 
 interface Asked {
-  readonly answer: Promise<FederatedAnswer>;
+  readonly response: Promise<FederatedAnswer>;
   readonly clock: FakeClock;
   /** Runs all pending callbacks. */
   readonly settle: () => Promise<void>;
@@ -27,18 +27,18 @@ interface Asked {
 function ask(options: FederationOptions, services = own, timeoutMs = BUDGET_MS): Asked {
   const clock = createFakeClock();
   const federation = federationOf(services, { ...options, clock });
-  const answer = federation.search(asked("word", { timeoutMs }), new AbortController().signal);
-  answer.catch(() => {});
+  const response = federation.search(asked("word", { timeoutMs }), new AbortController().signal);
+  response.catch(() => {});
   const settle = async () => {
     for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   };
-  return { answer, clock, settle };
+  return { response, clock, settle };
 }
 
 test("a peer that never responds delays a search until its deadline and no longer, even if it ignores the abort", async () => {
-  const { answer, clock, settle } = ask({ peers: { quick, hole: never } });
+  const { response, clock, settle } = ask({ peers: { quick, hole: never } });
   let isAnswered = false;
-  void answer.then(() => {
+  void response.then(() => {
     isAnswered = true;
   });
   await settle();
@@ -46,7 +46,7 @@ test("a peer that never responds delays a search until its deadline and no longe
   await settle();
   expect(isAnswered).toBe(false);
   clock.advance(1);
-  const found = await answer;
+  const found = await response;
   expect(found.tookMs).toBe(BUDGET_MS);
   expect(statuses(found)).toEqual({ quick: "ok", hole: "timeout" });
   expect(found.coverage.peers).toEqual({ selected: 2, answered: 1, partial: 0, failed: 1 });
@@ -60,17 +60,17 @@ test("a call that is aborted at the deadline does not count as a timeout of the 
     heard = signal;
     return never();
   };
-  const { answer, clock, settle } = ask({ peers: { hole } });
+  const { response, clock, settle } = ask({ peers: { hole } });
   await settle();
   clock.advance(BUDGET_MS);
-  expect(statuses(await answer)).toEqual({ hole: "timeout" });
+  expect(statuses(await response)).toEqual({ hole: "timeout" });
   expect(heard?.reason).toMatchObject({ name: "AbortError" });
 });
 
 test("a search does not wait for peers that are disconnected, dead or skipped", async () => {
   const known = { off: { isConnected: false }, dead: { state: "dead" }, idle: { capabilities: ["store"] } } as const;
-  const { answer, clock } = ask({ peers: { quick, off: never, dead: never, idle: never }, known });
-  expect(statuses(await answer)).toEqual({ quick: "ok", off: "unreachable", dead: "dead" });
+  const { response, clock } = ask({ peers: { quick, off: never, dead: never, idle: never }, known });
+  expect(statuses(await response)).toEqual({ quick: "ok", off: "unreachable", dead: "dead" });
   expect(clock.monotonicMs()).toBe(0);
 });
 
@@ -91,7 +91,7 @@ test("each kind of failure has its status", async () => {
       body: { results: answerWith("simple").results.map(({ features: _features, ...result }) => result) },
     })) satisfies PeerAnswers,
   };
-  const found = await ask({ peers }).answer;
+  const found = await ask({ peers }).response;
   expect(statuses(found)).toEqual({
     refusing: "refused",
     busy: "refused",
@@ -110,10 +110,10 @@ test("each kind of failure has its status", async () => {
 });
 
 test("the local index has the same deadline; if it is late, the hits of peers are returned", async () => {
-  const { answer, clock, settle } = ask({ peers: { quick } }, { ...own, leaf: { ...own.leaf, ask: never } });
+  const { response, clock, settle } = ask({ peers: { quick } }, { ...own, leaf: { ...own.leaf, ask: never } });
   await settle();
   clock.advance(BUDGET_MS);
-  const found = await answer;
+  const found = await response;
   expect(found.hits.map(({ title }) => title)).toEqual(["quick"]);
   expect(found.notice).toContain("did not respond in time");
   expect(found.totalIsLowerBound).toBe(true);
@@ -128,10 +128,10 @@ test("the local index has the same deadline; if it is late, the hits of peers ar
 });
 
 test("when no archive responds in time, the response is empty and lists them all", async () => {
-  const { answer, clock, settle } = ask({ peers: { hole: never } }, { ...own, leaf: { ...own.leaf, ask: never } });
+  const { response, clock, settle } = ask({ peers: { hole: never } }, { ...own, leaf: { ...own.leaf, ask: never } });
   await settle();
   clock.advance(BUDGET_MS);
-  const found = await answer;
+  const found = await response;
   expect([found.hits, found.total, found.totalIsLowerBound, found.tookMs]).toEqual([[], 0, true, BUDGET_MS]);
   expect([found.coverage.local.status, statuses(found)]).toEqual(["timeout", { hole: "timeout" }]);
   expect(found.coverage).toMatchObject({ documents: 0, peers: { selected: 1, answered: 0, failed: 1 } });
@@ -146,10 +146,10 @@ const slow: typeof own = {
 };
 
 test("a timeout of the local index without peers is a status with scope=federation, and an error with scope=local", async () => {
-  const { answer, clock, settle } = ask({ peers: { dead: never }, known: { dead: { state: "dead" } } }, slow);
+  const { response, clock, settle } = ask({ peers: { dead: never }, known: { dead: { state: "dead" } } }, slow);
   await settle();
   clock.advance(BUDGET_MS);
-  const found = await answer;
+  const found = await response;
   expect(found).toMatchObject({
     hits: [],
     total: 0,
@@ -188,10 +188,10 @@ test("a spelling is suggested only within the remaining time", async () => {
   const ask = () => federation.search(asked("word", { timeoutMs: undefined }), new AbortController().signal);
   // With the first query, the archive learns that its peer has nothing.
   expect(statuses(await ask())).toEqual({ idle: "ok" });
-  const answer = ask();
+  const response = ask();
   await expect.poll(() => given).toEqual([BUDGET_MS / 2]);
   clock.advance(BUDGET_MS / 2);
-  expect(await answer).toMatchObject({
+  expect(await response).toMatchObject({
     total: 0,
     coverage: { local: { status: "ok" } },
     peers: [{ status: "not_needed" }],
@@ -203,18 +203,18 @@ test("archives that do not respond count with their last statistics for the same
   let isWell = true;
   const moody: PeerAnswers = async () =>
     isWell ? { status: 200, body: answerWith("moody", 6) } : { status: 500, body: undefined };
-  const stranger: PeerAnswers = async () => ({ status: 500, body: undefined });
-  const federation = federationOf(own, { peers: { quick, moody, stranger }, clock });
+  const untrustedPeer: PeerAnswers = async () => ({ status: 500, body: undefined });
+  const federation = federationOf(own, { peers: { quick, moody, untrusted: untrustedPeer }, clock });
   const search = (more: Parameters<typeof asked>[1] = {}) =>
     federation.search(asked("word", { timeoutMs: BUDGET_MS, ...more }), new AbortController().signal);
   const documents = ({ coverage, peers }: FederatedAnswer) => ({
     covered: coverage.documents,
     ...Object.fromEntries([coverage.local, ...peers].map((one) => [one.node_id, one.documents])),
   });
-  expect(documents(await search())).toEqual({ covered: 1, self: 1, quick: 1, moody: 6, stranger: undefined });
+  expect(documents(await search())).toEqual({ covered: 1, self: 1, quick: 1, moody: 6, untrusted: undefined });
   isWell = false;
   // Two of eight.
-  expect(documents(await search())).toEqual({ covered: 0.25, self: 1, quick: 1, moody: 6, stranger: undefined });
+  expect(documents(await search())).toEqual({ covered: 0.25, self: 1, quick: 1, moody: 6, untrusted: undefined });
   expect(documents(await search({ audience: "member" }))).toMatchObject({ covered: 1, moody: undefined });
   expect(documents(await search({ scope: "local" }))).toEqual({ covered: 1, self: 2 });
   clock.advance(25 * 3_600_000);
@@ -227,7 +227,7 @@ test("peers are sent the remaining time and the audience", async () => {
     seen.push(message);
     return { status: 200, body: answerWith("peer") };
   };
-  await ask({ peers: { peer }, known: { peer: { rttMs: 140 } } }).answer;
+  await ask({ peers: { peer }, known: { peer: { rttMs: 140 } } }).response;
   expect(seen).toMatchObject([{ query: "word", timeout_ms: 1_850, hops: 0, size: 14, audience: "public" }]);
 });
 

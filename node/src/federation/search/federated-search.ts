@@ -140,9 +140,9 @@ function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analy
       const profile = profiles.of(audience, peer.nodeId);
       return expectedGain(peer, profile === undefined ? 1 : mayMatch(profile, analyzed), health);
     },
-    isOpen: (nodeId) => health.isBreakerOpen(nodeId),
+    isBreakerOpen: (nodeId) => health.isBreakerOpen(nodeId),
     isTrialDue: (nodeId) => health.isTrialDue(nodeId),
-    isResting: (nodeId) => health.isThrottled(nodeId),
+    isThrottled: (nodeId) => health.isThrottled(nodeId),
     missesOf: (nodeId) => health.missesOf(nodeId),
   });
 }

@@ -27,7 +27,7 @@ test(
     const peer = peerWith(`urn:text:${URL_OF_PAGE}`, "text/plain", "The seahorse swims");
     const fetched = await fetchPage(peer as unknown as Pick<PeerCalls, "stream">, "a", HIT, signal);
     expect(fetched).toMatchObject({ isShownText: true });
-    const question = { ...parseQuestion("seahorse"), languages: ["en"] };
+    const query = { ...parseQuestion("seahorse"), languages: ["en"] };
     const page = {
       url: URL_OF_PAGE,
       urlkey: surt(URL_OF_PAGE),
@@ -35,7 +35,7 @@ test(
       mime: "text/html",
       title: "App",
     };
-    const found = fetched && (await scorePage({ ...page, ...fetched }, question, signal));
+    const found = fetched && (await scorePage({ ...page, ...fetched }, query, signal));
     expect(found).toMatchObject({ title: "App", text: "The seahorse swims" });
     expect(found?.hit).toBeDefined();
   },

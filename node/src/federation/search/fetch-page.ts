@@ -9,10 +9,10 @@ import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { LeafPresentation } from "./leaf-answer.ts";
 
 /** As much as the index reads of a page, and more than most documents have. */
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 /** The records in which crawlers store browser-rendered text. The date of a hit may be that of such a record. */
-const SHOWN_TEXTS = ["urn:text:", "urn:textFinal:"] as const;
+const RENDERED_TEXT_PREFIXES = ["urn:text:", "urn:textFinal:"] as const;
 
 export interface FetchedPage {
   readonly contentType: string | undefined;
@@ -37,7 +37,7 @@ export async function fetchPage(
 ): Promise<FetchedPage | undefined> {
   const page = await fetchCapture(calls, nodeId, shown, signal);
   if (page !== undefined) return { ...page, isShownText: false };
-  for (const urn of SHOWN_TEXTS) {
+  for (const urn of RENDERED_TEXT_PREFIXES) {
     const text = await fetchCapture(calls, nodeId, { ...shown, url: `${urn}${shown.url}` }, signal);
     if (text !== undefined) return { ...text, isShownText: true };
   }
@@ -64,12 +64,12 @@ async function fetchCapture(
     for await (const part of decodeContent({ http, body, length: undefined }, Number.MAX_SAFE_INTEGER)) {
       parts.push(part);
       length += part.length;
-      if (length > MOST_BYTES) break;
+      if (length > MAX_BYTES) break;
     }
   } catch (error) {
     // The index also uses the data before the damage.
     if (!(error instanceof WarcError)) throw error;
   }
-  const page = Buffer.concat(parts).subarray(0, MOST_BYTES);
-  return { contentType: headers["content-type"], body: page, isCut: length > MOST_BYTES };
+  const page = Buffer.concat(parts).subarray(0, MAX_BYTES);
+  return { contentType: headers["content-type"], body: page, isCut: length > MAX_BYTES };
 }

@@ -10,15 +10,15 @@ import { SCORER } from "../../search/query/ranking.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 
 /** Statistics that were not refreshed for this long expire. */
-const REMEMBERED_MS = 24 * 3_600_000;
+const TTL_MS = 24 * 3_600_000;
 /** Maximum number of query kinds cached. The least recently used is evicted first. */
-const MOST_KINDS = 64;
+const MAX_SCOPES = 64;
 /** Maximum number of cached word samples, each of up to 5 kB. */
-const MOST_WORDS = 4_000;
+const MAX_WORD_SAMPLES = 4_000;
 
 export type AskedFor = Pick<FederatedRequest, "audience" | "named">;
 
-interface Told {
+interface Reported {
   readonly documents: number;
   /** Sample of its documents; absent when it only reported their number. */
   readonly sample: string | undefined;
@@ -27,7 +27,7 @@ interface Told {
 }
 
 export class KnownStatistics {
-  readonly #byKind = new Map<string, Map<string, Told>>();
+  readonly #byScope = new Map<string, Map<string, Reported>>();
   /** Samples of the documents with a word, by kind, archive and word; the oldest first. */
   readonly #words = new Map<string, string>();
   readonly #monotonicMs: () => number;
@@ -38,16 +38,16 @@ export class KnownStatistics {
 
   /** @param words - the words of the query, from `wordsOf` */
   note(
-    asked: AskedFor,
+    scope: AskedFor,
     nodeId: string,
     { docs, samples, languages = [] }: StatsMessage,
     words: readonly string[],
   ): void {
-    const kind = kindOf(asked);
-    this.#tell(kind, nodeId, { documents: docs, sample: samples?.docs, languages, atMs: this.#monotonicMs() });
+    const scopeKey = scopeKeyOf(scope);
+    this.#set(scopeKey, nodeId, { documents: docs, sample: samples?.docs, languages, atMs: this.#monotonicMs() });
     words.forEach((word, at) => {
       const sample = samples?.units[at];
-      if (sample !== undefined) keep(this.#words, wordKey(kind, nodeId, word), sample, MOST_WORDS);
+      if (sample !== undefined) setNewest(this.#words, wordKey(scopeKey, nodeId, word), sample, MAX_WORD_SAMPLES);
     });
   }
 
@@ -57,29 +57,29 @@ export class KnownStatistics {
     nodeId: string,
     { documents, sample, languages = new Set() }: Profile,
   ): void => {
-    const told = { documents, sample, languages: [...languages], atMs: this.#monotonicMs() };
-    this.#tell(kindOf({ audience, named: undefined }), nodeId, told);
+    const reported = { documents, sample, languages: [...languages], atMs: this.#monotonicMs() };
+    this.#set(scopeKeyOf({ audience, named: undefined }), nodeId, reported);
   };
 
-  noteDocuments(asked: AskedFor, nodeId: string, documents: number): void {
-    const kind = kindOf(asked);
-    const { sample, languages = [] } = this.#told(kind, nodeId) ?? {};
-    this.#tell(kind, nodeId, { documents, sample, languages, atMs: this.#monotonicMs() });
+  noteDocuments(scope: AskedFor, nodeId: string, documents: number): void {
+    const scopeKey = scopeKeyOf(scope);
+    const { sample, languages = [] } = this.#get(scopeKey, nodeId) ?? {};
+    this.#set(scopeKey, nodeId, { documents, sample, languages, atMs: this.#monotonicMs() });
   }
 
   /** `undefined` if the archive never reported a count, or it has expired. */
-  documentsOf(asked: AskedFor, nodeId: string): number | undefined {
-    return this.#told(kindOf(asked), nodeId)?.documents;
+  documentsOf(scope: AskedFor, nodeId: string): number | undefined {
+    return this.#get(scopeKeyOf(scope), nodeId)?.documents;
   }
 
-  sampleOf(asked: AskedFor, nodeId: string): string | undefined {
-    return this.#told(kindOf(asked), nodeId)?.sample;
+  sampleOf(scope: AskedFor, nodeId: string): string | undefined {
+    return this.#get(scopeKeyOf(scope), nodeId)?.sample;
   }
 
   /** Languages of the pages of all archives, as far as these reported them. */
-  languagesFor(asked: AskedFor): readonly string[] {
-    const told = [...(this.#byKind.get(kindOf(asked))?.values() ?? [])];
-    return [...new Set(told.flatMap(({ languages }) => languages))].sort().slice(0, SEARCH_LIMITS.languages);
+  languagesFor(scope: AskedFor): readonly string[] {
+    const reported = [...(this.#byScope.get(scopeKeyOf(scope))?.values() ?? [])];
+    return [...new Set(reported.flatMap(({ languages }) => languages))].sort().slice(0, SEARCH_LIMITS.languages);
   }
 
   /**
@@ -88,16 +88,17 @@ export class KnownStatistics {
    *
    * @param absent - for each word whether the archive certainly has no page with it
    */
-  of(asked: AskedFor, nodeId: string, words: readonly string[], absent: readonly boolean[] = []): StatsMessage {
-    const kind = kindOf(asked);
-    const told = this.#told(kind, nodeId);
-    const known = words.map((word) => this.#words.get(wordKey(kind, nodeId, word)));
-    const isAllKnown = told?.sample !== undefined && known.every((one, at) => one !== undefined || absent[at] === true);
+  of(scope: AskedFor, nodeId: string, words: readonly string[], absent: readonly boolean[] = []): StatsMessage {
+    const scopeKey = scopeKeyOf(scope);
+    const reported = this.#get(scopeKey, nodeId);
+    const known = words.map((word) => this.#words.get(wordKey(scopeKey, nodeId, word)));
+    const isAllKnown =
+      reported?.sample !== undefined && known.every((one, at) => one !== undefined || absent[at] === true);
     return {
       epoch: "",
-      docs: told?.documents ?? 0,
+      docs: reported?.documents ?? 0,
       units: words.map(() => []),
-      samples: { docs: told?.sample ?? "", units: known.map((sample) => sample ?? "") },
+      samples: { docs: reported?.sample ?? "", units: known.map((sample) => sample ?? "") },
       analyzer: ANALYZER,
       scorer: SCORER,
       ...(isAllKnown ? {} : { estimated: true }),
@@ -106,35 +107,35 @@ export class KnownStatistics {
 
   /** Forgets all other archives. */
   keepOnly(nodeIds: ReadonlySet<string>): void {
-    for (const told of this.#byKind.values()) {
-      for (const nodeId of told.keys()) if (!nodeIds.has(nodeId)) told.delete(nodeId);
+    for (const reported of this.#byScope.values()) {
+      for (const nodeId of reported.keys()) if (!nodeIds.has(nodeId)) reported.delete(nodeId);
     }
   }
 
-  #told(kind: string, nodeId: string): Told | undefined {
-    const told = this.#byKind.get(kind)?.get(nodeId);
-    return told === undefined || this.#monotonicMs() - told.atMs > REMEMBERED_MS ? undefined : told;
+  #get(scopeKey: string, nodeId: string): Reported | undefined {
+    const reported = this.#byScope.get(scopeKey)?.get(nodeId);
+    return reported === undefined || this.#monotonicMs() - reported.atMs > TTL_MS ? undefined : reported;
   }
 
-  #tell(kind: string, nodeId: string, told: Told): void {
-    const archives = this.#byKind.get(kind) ?? new Map<string, Told>();
-    archives.set(nodeId, told);
-    keep(this.#byKind, kind, archives, MOST_KINDS);
+  #set(scopeKey: string, nodeId: string, reported: Reported): void {
+    const archives = this.#byScope.get(scopeKey) ?? new Map<string, Reported>();
+    archives.set(nodeId, reported);
+    setNewest(this.#byScope, scopeKey, archives, MAX_SCOPES);
   }
 }
 
 /** Makes an entry the newest one, and removes the oldest when there are too many. */
-function keep<V>(map: Map<string, V>, key: string, value: V, most: number): void {
+function setNewest<V>(map: Map<string, V>, key: string, value: V, max: number): void {
   map.delete(key);
   map.set(key, value);
   const [oldest] = map.keys();
-  if (map.size > most && oldest !== undefined) map.delete(oldest);
+  if (map.size > max && oldest !== undefined) map.delete(oldest);
 }
 
-function kindOf({ audience, named }: AskedFor): string {
+function scopeKeyOf({ audience, named }: AskedFor): string {
   return JSON.stringify([audience, named?.toSorted() ?? null]);
 }
 
-function wordKey(kind: string, nodeId: string, word: string): string {
-  return `${kind}\n${nodeId}\n${word}`;
+function wordKey(scopeKey: string, nodeId: string, word: string): string {
+  return `${scopeKey}\n${nodeId}\n${word}`;
 }

@@ -20,7 +20,7 @@ const RESULT: SearchResultMessage = {
   features: { ...FEATURES, impacts: [...FEATURES.impacts] },
 };
 const STATS = { epoch: "1", docs: 9, units: [[{ term: "a", df: 3 }], []], analyzer: ANALYZER, scorer: SCORER };
-const answer = (result: Partial<SearchResultMessage>, more: Partial<SearchAnswerMessage> = {}) => ({
+const response = (result: Partial<SearchResultMessage>, more: Partial<SearchAnswerMessage> = {}) => ({
   stats: STATS,
   results: [{ ...RESULT, ...result }],
   levels: [],
@@ -35,33 +35,36 @@ test.each([
   ["http://Example.org:8080/a?b=1", "org,example:8080)/a?b=1"],
   ["ftp://example.org/a", "org,example)/a"],
 ])("a hit is accepted: %s as %s", (url, urlkey) => {
-  expect(checkAnswer(answer({ url, urlkey }), EXPECTED)).toMatchObject({ dropped: 0, leaf: { hits: [{ urlkey }] } });
+  expect(checkAnswer(response({ url, urlkey }), EXPECTED)).toMatchObject({ dropped: 0, leaf: { hits: [{ urlkey }] } });
 });
 
 test("a valid response is accepted", () => {
-  expect(hits(answer({}))).toMatchObject([{ host: "example.org", shown: { title: "A title" } }]);
+  expect(hits(response({}))).toMatchObject([{ host: "example.org", shown: { title: "A title" } }]);
 });
 
 test.each([
   ["no object", "text"],
   ["no results", { stats: STATS }],
-  ["an impact beyond a byte", answer(features({ impacts: [256, 1] }))],
-  ["a level that is none", answer(features({ level: 3 }))],
-  ["proximity beyond 1", answer(features({ proximity: 2, title: { units: [], length: 1 } }))],
-  ["a score that is text", answer({ score: "9" as unknown as number })],
-  ["more documents than there are", answer({}, { stats: { ...STATS, docs: 1e15 } })],
+  ["an impact beyond a byte", response(features({ impacts: [256, 1] }))],
+  ["a level that is none", response(features({ level: 3 }))],
+  ["proximity beyond 1", response(features({ proximity: 2, title: { units: [], length: 1 } }))],
+  ["a score that is text", response({ score: "9" as unknown as number })],
+  ["more documents than there are", response({}, { stats: { ...STATS, docs: 1e15 } })],
 ])("a response is rejected: %s", (_name, body) => {
   expect(checkAnswer(body, EXPECTED)).toBeUndefined();
 });
 
 test.each([
-  ["a script for a URL", answer({ url: "javascript:alert(1)" })],
-  ["a file for a URL", answer({ url: "file:///etc/passwd" })],
-  ["a link to another host than that of the page", answer({ url: "https://elsewhere.example/" })],
-  ["impacts of another question", answer(features({ impacts: [9] }))],
-  ["a match that matches nothing", answer(features({ impacts: [0, 0] }))],
-  ["a title with more matches than words", answer(features({ proximity: 1, title: { units: [0, 1], length: 1 } }))],
-  ["a title with a word that nobody asked for", answer(features({ proximity: 1, title: { units: [2], length: 3 } }))],
+  ["a script for a URL", response({ url: "javascript:alert(1)" })],
+  ["a file for a URL", response({ url: "file:///etc/passwd" })],
+  ["a link to another host than that of the page", response({ url: "https://elsewhere.example/" })],
+  ["impacts of another query", response(features({ impacts: [9] }))],
+  ["a match that matches nothing", response(features({ impacts: [0, 0] }))],
+  ["a title with more matches than words", response(features({ proximity: 1, title: { units: [0, 1], length: 1 } }))],
+  [
+    "a title with a word that is not in the query",
+    response(features({ proximity: 1, title: { units: [2], length: 3 } })),
+  ],
 ])("a hit is dropped: %s", (_name, body) => {
   expect(checkAnswer(body, EXPECTED)).toMatchObject({ dropped: 1, leaf: { hits: [] } });
 });
@@ -70,10 +73,10 @@ test.each([
   ["another analyser", { ...STATS, analyzer: "other" }],
   ["another scorer", { ...STATS, scorer: "other" }],
   ["more documents with a word than documents", { ...STATS, units: [[{ term: "a", df: 10 }], []] }],
-  ["statistics of another question", { ...STATS, units: [[]] }],
+  ["statistics of another query", { ...STATS, units: [[]] }],
   ["no statistics", undefined],
 ])("hits are not ranked with those of other archives: %s", (_name, stats) => {
-  const { results } = answer({});
+  const { results } = response({});
   const body = stats === undefined ? { results } : { results, stats };
   const leaf = checkAnswer(body, EXPECTED)?.leaf;
   expect([leaf?.stats, leaf?.hits[0]?.features, leaf?.hits.length]).toEqual([undefined, undefined, 1]);
@@ -84,7 +87,7 @@ test("no more hits are accepted than were requested", () => {
 });
 
 test("long texts are truncated", () => {
-  const [hit] = hits(answer({ title: "t".repeat(4_000), snippet: "s".repeat(4_000) })) ?? [];
+  const [hit] = hits(response({ title: "t".repeat(4_000), snippet: "s".repeat(4_000) })) ?? [];
   expect([hit?.shown?.title.length, hit?.shown?.snippet.length]).toEqual([300, 600]);
 });
 

@@ -76,7 +76,7 @@ export interface Leaf {
   readonly leftOut?: readonly string[] | undefined;
 }
 
-const Answer = Compile(SearchAnswerSchema);
+const ResponseValidator = Compile(SearchAnswerSchema);
 const TITLE_CHARS = 300;
 const SNIPPET_CHARS = 600;
 const DEFAULT_COLLECTION = "default";
@@ -98,14 +98,14 @@ export interface CheckedAnswer {
 
 /** Returns `undefined` when the body is not a search response. */
 export function checkAnswer(body: unknown, expected: Expected): CheckedAnswer | undefined {
-  if (!Answer.Check(body)) return undefined;
-  const answer: SearchAnswerMessage = body;
+  if (!ResponseValidator.Check(body)) return undefined;
+  const response: SearchAnswerMessage = body;
   const { nodeId, size } = expected;
   // A peer sends all hits of stricter levels, even if fewer were requested. They are always fewer than
-  // `ENOUGH_MATCHES`.
-  const results = answer.results.slice(0, Math.max(size, ENOUGH_MATCHES));
-  const others = (answer.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
-  const isComparable = isRankable(answer, expected.units);
+  // `MIN_MATCHES`.
+  const results = response.results.slice(0, Math.max(size, ENOUGH_MATCHES));
+  const others = (response.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
+  const isComparable = isRankable(response, expected.units);
   const hits = [
     ...results.map((result, rank) => resultHit(result, rank, isComparable ? expected.units : undefined)),
     ...(isComparable ? others.map((other) => otherHit(other, expected.units)) : []),
@@ -115,16 +115,16 @@ export function checkAnswer(body: unknown, expected: Expected): CheckedAnswer | 
     leaf: {
       nodeId,
       hits: kept,
-      stats: isComparable ? answer.stats : undefined,
-      levels: answer.levels ?? [],
-      total: answer.total,
-      showsCaptures: showsCaptures(answer),
-      leftOut: answer.left_out,
+      stats: isComparable ? response.stats : undefined,
+      levels: response.levels ?? [],
+      total: response.total,
+      showsCaptures: showsCaptures(response),
+      leftOut: response.left_out,
       // Hits that were left out could have had any rank, so the order is not known to be exact.
-      rest: kept.length === answer.results.length + (answer.others?.length ?? 0) ? answer.rest : undefined,
+      rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
     },
     dropped: hits.length - kept.length,
-    timedOut: answer.timed_out === true,
+    timedOut: response.timed_out === true,
   };
 }
 
@@ -187,7 +187,7 @@ function presentationOf(result: SearchResultMessage): LeafPresentation {
     title: titleOf(title),
     snippet: cleanSnippet(result.snippet),
     mime: mime ?? "",
-    language: language === undefined ? undefined : cut(language, TITLE_CHARS),
+    language: language === undefined ? undefined : truncate(language, TITLE_CHARS),
     collection: collection ?? DEFAULT_COLLECTION,
     captures: captures ?? { count: 1, first: timestamp, last: timestamp, times: [timestamp] },
   };
@@ -195,10 +195,10 @@ function presentationOf(result: SearchResultMessage): LeafPresentation {
 
 /** A page's title, truncated for display. */
 export function titleOf(title: string): string {
-  return cut(title, TITLE_CHARS);
+  return truncate(title, TITLE_CHARS);
 }
 
-function cut(text: string, chars: number): string {
+function truncate(text: string, chars: number): string {
   return text.slice(0, chars).toWellFormed();
 }
 
@@ -218,7 +218,7 @@ export function cleanSnippet(html: string): string {
     .map((part, index) => {
       const isMark = index % 2 === 1;
       const inner = isMark ? part.slice("<mark>".length, -"</mark>".length) : part;
-      const text = cut(
+      const text = truncate(
         inner.replace(/&(?:amp|lt|gt|quot|#39);/g, (entity) => ENTITIES[entity] ?? entity),
         left,
       );
@@ -240,18 +240,18 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
   }));
   const found = await withheld(pages, signal);
   if (found.size === 0) return leaf;
-  const out = new Set([...found].map(({ hit }) => hit));
+  const removed = new Set([...found].map(({ hit }) => hit));
   return {
     ...leaf,
-    hits: leaf.hits.filter((hit) => !out.has(hit)),
-    levels: leaf.levels.map((entry) => lowered(entry, [...out])),
-    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - out.size) },
+    hits: leaf.hits.filter((hit) => !removed.has(hit)),
+    levels: leaf.levels.map((entry) => withoutHits(entry, [...removed])),
+    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - removed.size) },
   };
 }
 
 /** Subtracts the withheld hits from this level, so that neither totals nor the list of sites reveal them. */
-function lowered(entry: LevelMessage, out: readonly LeafHit[]): LevelMessage {
-  const counted = out.filter(({ features }) => (features?.level ?? 0) <= entry.level);
+function withoutHits(entry: LevelMessage, removed: readonly LeafHit[]): LevelMessage {
+  const counted = removed.filter(({ features }) => (features?.level ?? 0) <= entry.level);
   const host = entry.facets.host.flatMap(({ value, count }) => {
     const left = count - counted.filter((hit) => hit.host === value).length;
     return left > 0 ? { value, count: left } : [];

@@ -32,13 +32,13 @@ export function wantedBy({ groups, filters, from, to }: ParsedQuery, languages: 
 
 function wordsOfClause({ kind, text }: Clause): readonly Word[] {
   if (kind === "prefix") return [() => undefined];
-  const asked = withoutInvisible(text);
+  const requested = withoutInvisible(text);
   // Archives search for all spelling variants, which are too many to test here, and for both terms of a ligature.
-  if (spellingsOf(asked).length > 1 || hasPhraseLigature(asked))
+  if (spellingsOf(requested).length > 1 || hasPhraseLigature(requested))
     return analyse(text, undefined).map(() => () => undefined);
   const forms = new Map<string | undefined, readonly string[]>();
   const formIn = (language: string | undefined): readonly string[] => {
-    const form = forms.get(language) ?? analyse(asked, language);
+    const form = forms.get(language) ?? analyse(requested, language);
     forms.set(language, form);
     return form;
   };
@@ -47,18 +47,18 @@ function wordsOfClause({ kind, text }: Clause): readonly Word[] {
 }
 
 /** The share of the query's words that the archive may have, up to 1; 0 when it certainly has no hit. */
-export function mayMatch(profile: Profile, wanted: Wanted): number {
-  if (!mayHoldPage(profile, wanted) || !mayHoldLanguage(profile, wanted) || !mayHoldTime(profile, wanted)) return 0;
-  const { groups, words } = wanted;
+export function mayMatch(profile: Profile, query: Wanted): number {
+  if (!mayHoldPage(profile, query) || !mayHoldLanguage(profile, query) || !mayHoldTime(profile, query)) return 0;
+  const { groups, words } = query;
   // A clause without a word that an index could have matches nothing.
-  const isThere = (group: readonly Clause[]): boolean =>
+  const mayMatchGroup = (group: readonly Clause[]): boolean =>
     group
       .map((clause) => words.get(clause) ?? [])
-      .some((all) => all.length > 0 && all.every((word) => mayHave(profile, word, wanted)));
+      .some((all) => all.length > 0 && all.every((word) => mayHave(profile, word, query)));
   const plain = groups.filter(isPlain);
   const fixed = groups.filter((group) => !isPlain(group));
-  const found = plain.filter(isThere).length;
-  if (!fixed.every(isThere) || (plain.length > 0 && found === 0)) return 0;
+  const found = plain.filter(mayMatchGroup).length;
+  if (!fixed.every(mayMatchGroup) || (plain.length > 0 && found === 0)) return 0;
   return groups.length === 0 ? 1 : (found + fixed.length) / groups.length;
 }
 
@@ -68,16 +68,16 @@ export function wordsOf(groups: ParsedQuery["groups"]): readonly string[] {
 }
 
 /** Whether the archive may have each word of the query, in the order of `wordsOf`. */
-export function wordsThere(profile: Profile, wanted: Wanted): readonly boolean[] {
-  const { groups, words } = wanted;
-  return groups.flat().flatMap((clause) => (words.get(clause) ?? []).map((word) => mayHave(profile, word, wanted)));
+export function wordsThere(profile: Profile, query: Wanted): readonly boolean[] {
+  const { groups, words } = query;
+  return groups.flat().flatMap((clause) => (words.get(clause) ?? []).map((word) => mayHave(profile, word, query)));
 }
 
-function mayHave({ terms, languages = ALL_LANGUAGES }: Profile, word: Word, wanted: Wanted): boolean {
+function mayHave({ terms, languages = ALL_LANGUAGES }: Profile, word: Word, query: Wanted): boolean {
   const plain = word(undefined);
   if (terms === undefined || plain === undefined || terms.has(plain)) return true;
-  const lookedFor = [...new Set([...languages, ...wanted.languages])].filter((language) => STEMMERS.has(language));
-  return lookedFor.some((language) => terms.has(word(language) ?? plain));
+  const searched = [...new Set([...languages, ...query.languages])].filter((language) => STEMMERS.has(language));
+  return searched.some((language) => terms.has(word(language) ?? plain));
 }
 
 /** Whether pages without this part of the query can be hits too, when few have all of it. */
@@ -85,14 +85,14 @@ function isPlain(group: readonly Clause[]): boolean {
   return group.every(({ kind, field, exact }) => kind === "words" && field === "any" && !exact);
 }
 
-function mayHoldPage({ hosts, pages: held }: Profile, { filters }: Wanted): boolean {
+function mayHoldPage({ hosts, pages: pageFilter }: Profile, { filters }: Wanted): boolean {
   const keys = filters.filter(({ field }) => field === "urlkey").map(({ value }) => value);
-  if (held !== undefined && keys.length > 0 && !keys.some((key) => held.has(key))) return false;
+  if (pageFilter !== undefined && keys.length > 0 && !keys.some((key) => pageFilter.has(key))) return false;
   if (hosts === undefined) return true;
-  const asked = filters.filter(({ field }) => field === "host").map(({ value }) => value);
+  const requested = filters.filter(({ field }) => field === "host").map(({ value }) => value);
   const pages = keys.map(hostOfKey);
-  const isHeld = (name: string | undefined): boolean => name === undefined || mayHold(hosts, name);
-  return [asked, pages].every((names) => names.length === 0 || names.some(isHeld));
+  const mayHaveHost = (name: string | undefined): boolean => name === undefined || mayHold(hosts, name);
+  return [requested, pages].every((names) => names.length === 0 || names.some(mayHaveHost));
 }
 
 /**
@@ -105,8 +105,8 @@ function hostOfKey(urlkey: string): string | undefined {
 }
 
 function mayHoldLanguage({ languages }: Profile, { filters }: Wanted): boolean {
-  const asked = filters.filter(({ field }) => field === "language");
-  return languages === undefined || asked.length === 0 || asked.some(({ value }) => languages.has(value));
+  const requested = filters.filter(({ field }) => field === "language");
+  return languages === undefined || requested.length === 0 || requested.some(({ value }) => languages.has(value));
 }
 
 /** The year of a 14-digit timestamp. */

@@ -61,7 +61,7 @@ interface Page {
 /** Constant of reciprocal rank fusion (Cormack 2009). */
 const RECIPROCAL_RANK = 60;
 const SHOWN_HITS = 10;
-const NOBODY: ReadonlySet<string> = new Set();
+const NONE: ReadonlySet<string> = new Set();
 
 export interface MergeOptions {
   /** Number of first hits that matter. */
@@ -71,28 +71,28 @@ export interface MergeOptions {
    */
   readonly missing?: readonly StatsMessage[];
   /** Untrusted archives: those not listed in the trust document. */
-  readonly strangers?: ReadonlySet<string>;
+  readonly untrusted?: ReadonlySet<string>;
   /** Languages whose forms of the words were searched for in every archive. */
   readonly languages?: readonly string[];
 }
 
 export function mergeLeaves(
   unordered: readonly Leaf[],
-  { shown = SHOWN_HITS, missing = [], languages = [], strangers = NOBODY }: MergeOptions = {},
+  { shown = SHOWN_HITS, missing = [], languages = [], untrusted = NONE }: MergeOptions = {},
 ): Merged {
   // When several archives describe the same text, the first one counts. So trusted archives come first.
-  const isStranger = ({ nodeId }: Leaf): number => (strangers.has(nodeId) ? 1 : 0);
-  const leaves = unordered.toSorted((a, b) => isStranger(a) - isStranger(b) || compareText(a.nodeId, b.nodeId));
+  const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
+  const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || compareText(a.nodeId, b.nodeId));
   const scored = leaves.filter(({ stats }) => stats !== undefined);
-  const all = copiesOf(scored, strangers);
-  const copies = withoutForgeries(all, strangers);
+  const all = copiesOf(scored, untrusted);
+  const copies = withoutForgeries(all, untrusted);
   const level = chooseLevel(copies);
   const matching = copies.filter(({ features }) => features.level <= level);
   const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
   const pages = onePerPage(rank(matching, statistics));
-  const behind = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
-  const ordered = withSources([...diversify(pages), ...behind]);
-  const shared = shareOut(ordered, strangers, SHOWN_HITS);
+  const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
+  const ordered = withSources([...diversify(pages), ...unranked]);
+  const shared = shareOut(ordered, untrusted, SHOWN_HITS);
   return {
     hits: shared.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
       shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
@@ -113,13 +113,13 @@ export function mergeLeaves(
  * Finds the languages in which some archive has pages, but whose word forms another archive did not search for. Its
  * hits and its counts can lack pages then.
  *
- * @param asked - languages that every archive was asked to search for, in addition to its own
+ * @param requested - languages that every archive was asked to search for, in addition to its own
  */
-export function missedLanguages(leaves: readonly Leaf[], asked: readonly string[]): readonly string[] {
+export function missedLanguages(leaves: readonly Leaf[], requested: readonly string[]): readonly string[] {
   const own = leaves.map(({ stats }) => new Set(stats?.languages));
-  const told = new Set(own.flatMap((languages) => [...languages]));
+  const reported = new Set(own.flatMap((languages) => [...languages]));
   // Other languages have no forms of their own.
-  const distinct = [...told].filter((language) => STEMMERS.has(language) && !asked.includes(language));
+  const distinct = [...reported].filter((language) => STEMMERS.has(language) && !requested.includes(language));
   return distinct.filter((language) => own.some((languages) => !languages.has(language)));
 }
 
@@ -138,7 +138,7 @@ function union(...lists: readonly (readonly string[])[]): readonly string[] {
 }
 
 /** The same text of the same page from several nodes becomes one hit. Where the nodes differ, the first one counts. */
-function copiesOf(leaves: readonly Leaf[], strangers: ReadonlySet<string>): readonly Copy[] {
+function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): readonly Copy[] {
   const copies = new Map<string, Copy>();
   for (const { nodeId, hits } of leaves) {
     for (const hit of hits) {
@@ -146,35 +146,35 @@ function copiesOf(leaves: readonly Leaf[], strangers: ReadonlySet<string>): read
       const key = keyOf(hit);
       const known = copies.get(key);
       const copy: Copy = { ...hit, features: hit.features, sources: [nodeId], tie: tieOf(hit) };
-      copies.set(key, known === undefined ? copy : joined(known, copy, strangers));
+      copies.set(key, known === undefined ? copy : joined(known, copy, untrusted));
     }
   }
   return [...copies.values()];
 }
 
 /** Whether an archive that this node trusts has the text. */
-function isVouched({ sources }: Copy, strangers: ReadonlySet<string>): boolean {
-  return sources.some((nodeId) => !strangers.has(nodeId));
+function isTrusted({ sources }: Copy, untrusted: ReadonlySet<string>): boolean {
+  return sources.some((nodeId) => !untrusted.has(nodeId));
 }
 
 /**
  * Drops untrusted archives' versions of a page that a trusted archive also has. Otherwise anyone could place their own
  * text and title under the URL of another archive's page.
  */
-function withoutForgeries(copies: readonly Copy[], strangers: ReadonlySet<string>): readonly Copy[] {
-  const vouched = new Set(copies.filter((copy) => isVouched(copy, strangers)).map(({ urlkey }) => urlkey));
-  return copies.filter((copy) => isVouched(copy, strangers) || !vouched.has(copy.urlkey));
+function withoutForgeries(copies: readonly Copy[], untrusted: ReadonlySet<string>): readonly Copy[] {
+  const trustedKeys = new Set(copies.filter((copy) => isTrusted(copy, untrusted)).map(({ urlkey }) => urlkey));
+  return copies.filter((copy) => isTrusted(copy, untrusted) || !trustedKeys.has(copy.urlkey));
 }
 
-function joined(a: Copy, b: Copy, strangers: ReadonlySet<string>): Copy {
+function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
   const sources = union(a.sources, b.sources);
-  if (isVouched(a, strangers) && !isVouched(b, strangers)) return { ...a, sources };
+  if (isTrusted(a, untrusted) && !isTrusted(b, untrusted)) return { ...a, sources };
   const { proximity = b.features.proximity, title = b.features.title } = a.features;
-  const looked = proximity === undefined || title === undefined ? {} : { proximity, title };
+  const positionFeatures = proximity === undefined || title === undefined ? {} : { proximity, title };
   const level = Math.min(a.features.level, b.features.level) as Level;
   return {
     ...a,
-    features: { ...a.features, ...looked, level },
+    features: { ...a.features, ...positionFeatures, level },
     shown: joinShown(a.shown, b.shown),
     sources,
   };
@@ -190,10 +190,10 @@ function joinShown(a: LeafPresentation | undefined, b: LeafPresentation | undefi
 export function joinCaptures(a: LeafCaptures, b: LeafCaptures): LeafCaptures {
   const [first = ""] = [a.first, b.first].sort();
   const last = [a.last, b.last].sort().at(-1) ?? "";
-  const told = new Set([a, b].flatMap((one) => one.times ?? [one.first, one.last]));
-  const count = Math.max(a.count, b.count, told.size);
+  const reported = new Set([a, b].flatMap((one) => one.times ?? [one.first, one.last]));
+  const count = Math.max(a.count, b.count, reported.size);
   const isAll = a.times !== undefined && b.times !== undefined;
-  return { count, first, last, times: isAll ? [...told].sort() : undefined };
+  return { count, first, last, times: isAll ? [...reported].sort() : undefined };
 }
 
 /** The strictest level at which all indexes together have enough matches. */
@@ -225,14 +225,14 @@ function onePerPage(ranked: ReturnType<typeof rank>): readonly Page[] {
     pages.set(
       urlkey,
       known === undefined
-        ? { urlkey, digest, host, score, sources, shown: hit.shown, simhash: halves(features.simhash) }
+        ? { urlkey, digest, host, score, sources, shown: hit.shown, simhash: parseSimhash(features.simhash) }
         : { ...known, shown: known.shown ?? hit.shown, sources: union(known.sources, sources) },
     );
   }
   return [...pages.values()];
 }
 
-function halves(simhash: string): readonly [number, number] {
+function parseSimhash(simhash: string): readonly [number, number] {
   return [Number.parseInt(simhash.slice(0, 8), 16), Number.parseInt(simhash.slice(8), 16)];
 }
 
@@ -240,14 +240,14 @@ function halves(simhash: string): readonly [number, number] {
 function byOwnRank(leaves: readonly Leaf[]): readonly Page[] {
   return leaves
     .flatMap(({ nodeId, hits }) =>
-      hits.map(({ urlkey, digest, host, shown, rank: place }) => ({
+      hits.map(({ urlkey, digest, host, shown, rank: position }) => ({
         urlkey,
         digest,
         host,
         shown,
         simhash: [0, 0] as const,
         sources: [nodeId],
-        score: 1 / (RECIPROCAL_RANK + place + 1),
+        score: 1 / (RECIPROCAL_RANK + position + 1),
       })),
     )
     .toSorted((a, b) => b.score - a.score || compareKeys(a, b) || compareText(a.sources[0] ?? "", b.sources[0] ?? ""));
@@ -274,9 +274,9 @@ export interface JointStatistics extends Statistics {
 export function joinStatistics(stats: readonly StatsMessage[]): JointStatistics {
   const samples = stats.flatMap((one) => one.samples ?? []);
   const units = Math.max(0, ...stats.map((one) => one.units.length));
-  const isTold =
+  const hasAllSamples =
     samples.length === stats.length && stats.every((one) => one.samples?.units.length === one.units.length);
-  if (!isTold) return addUp(stats, units);
+  if (!hasAllSamples) return sumStatistics(stats, units);
   return {
     documents: countOf(joinSamples(samples.map(({ docs }) => unpackSample(docs)))),
     frequencies: Array.from({ length: units }, (_none, unit) =>
@@ -291,7 +291,7 @@ export function joinStatistics(stats: readonly StatsMessage[]): JointStatistics 
  * Adds up plain numbers when some archive sent no samples. Copies then count as often as they are held, and a word is
  * as common as the commonest of its terms.
  */
-function addUp(stats: readonly StatsMessage[], units: number): JointStatistics {
+function sumStatistics(stats: readonly StatsMessage[], units: number): JointStatistics {
   const frequencies = Array.from({ length: units }, (_none, unit) => {
     const byTerm = new Map<string, number>();
     for (const { term, df } of stats.flatMap((one) => one.units[unit] ?? [])) {
@@ -318,22 +318,22 @@ interface Sourced {
  *
  * @param shown - number of hits on the first page
  */
-export function shareOut<H extends Sourced>(hits: readonly H[], strangers: ReadonlySet<string>, shown: number): H[] {
-  const most = Math.max(1, Math.floor(UNTRUSTED_SHARE * shown));
-  const perStranger = new Map<string, number>();
+export function shareOut<H extends Sourced>(hits: readonly H[], untrusted: ReadonlySet<string>, shown: number): H[] {
+  const max = Math.max(1, Math.floor(UNTRUSTED_SHARE * shown));
+  const perArchive = new Map<string, number>();
   const first: H[] = [];
-  const waiting: H[] = [];
+  const deferred: H[] = [];
   let at = 0;
   for (; at < hits.length && first.length < shown; at += 1) {
     const hit = hits[at];
     if (hit === undefined) break;
     const [only = "", ...others] = hit.sources;
-    const isAlone = others.length === 0 && strangers.has(only);
-    const before = perStranger.get(only) ?? 0;
-    if (isAlone) perStranger.set(only, before + 1);
-    (isAlone && before >= most ? waiting : first).push(hit);
+    const isAlone = others.length === 0 && untrusted.has(only);
+    const before = perArchive.get(only) ?? 0;
+    if (isAlone) perArchive.set(only, before + 1);
+    (isAlone && before >= max ? deferred : first).push(hit);
   }
-  return [...first, ...waiting, ...hits.slice(at)];
+  return [...first, ...deferred, ...hits.slice(at)];
 }
 
 // Totals and facets
@@ -367,7 +367,7 @@ function countPages(leaves: readonly Leaf[], { level, pages, matching }: SentHit
     const own = leaf.stats === undefined ? leaf.hits : matching.filter(({ sources }) => sources.includes(leaf.nodeId));
     return { ...entry, sent: new Set(own.map(({ urlkey }) => urlkey)).size };
   });
-  const isEach = counted.every(({ relation }) => relation === "eq");
+  const areTotalsExact = counted.every(({ relation }) => relation === "eq");
   const isComplete = counted.every(({ value, sent }) => sent >= value);
   const holders = counted.filter(({ value }) => value > 0).length;
   const sent = counted.reduce((sum, one) => sum + one.sent, 0);
@@ -375,7 +375,7 @@ function countPages(leaves: readonly Leaf[], { level, pages, matching }: SentHit
   const total = isComplete || sent === 0 ? pages : Math.max(pages, Math.round((sum * Math.min(sent, pages)) / sent));
   return {
     total,
-    totalIsLowerBound: !isEach || (!isComplete && holders > 1),
+    totalIsLowerBound: !areTotalsExact || (!isComplete && holders > 1),
     facets: addFacets(
       leaves.map((leaf) => levelEntry(leaf, level)?.facets),
       sum === 0 ? 1 : Math.min(1, total / sum),
@@ -423,7 +423,7 @@ interface MergedRanking {
  */
 function isExact(ranking: MergedRanking, shown: number): boolean {
   if (!ranking.statistics.isExact) return false;
-  const ceiling = highestUnseen(ranking);
+  const ceiling = maxUnknownScore(ranking);
   if (ceiling === 0) return true;
   // The best hit that could be missing. It differs from all others in host and text, so nothing demotes it.
   const missing: Diverse = { host: "", score: ceiling, simhash: [0, 0] };
@@ -433,15 +433,15 @@ function isExact(ranking: MergedRanking, shown: number): boolean {
 }
 
 /** Upper bound for the scores that are not known exactly; 0 when all scores are known. */
-function highestUnseen({ leaves, hits, level, statistics }: MergedRanking): number {
+function maxUnknownScore({ leaves, hits, level, statistics }: MergedRanking): number {
   const weights = weightsOf(statistics);
   const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features?.impacts ?? [], weights) }));
   // In the order in which archives examine their hits, because many have the same score.
   const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, CLOSE_LOOKS);
-  const unlooked = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
-  const left = Math.max(0, ...leaves.map((leaf) => highestLeft(leaf, level, weights)));
-  const isLookedAt = best.length < CLOSE_LOOKS || (best.at(-1)?.score ?? 0) <= left;
-  return Math.max(isLookedAt ? left * MOST_RAISED : left, ...unlooked.map((score) => score * MOST_RAISED));
+  const notRescored = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
+  const left = Math.max(0, ...leaves.map((leaf) => maxOmittedScore(leaf, level, weights)));
+  const mayBeRescored = best.length < CLOSE_LOOKS || (best.at(-1)?.score ?? 0) <= left;
+  return Math.max(mayBeRescored ? left * MOST_RAISED : left, ...notRescored.map((score) => score * MOST_RAISED));
 }
 
 /**
@@ -449,11 +449,13 @@ function highestUnseen({ leaves, hits, level, statistics }: MergedRanking): numb
  * such a bound by its own statistics. Joint statistics raise a score at most as much as they raise the weight of any
  * single word.
  */
-function highestLeft({ stats, levels, rest }: Leaf, level: Level, weights: Float64Array): number {
+function maxOmittedScore({ stats, levels, rest }: Leaf, level: Level, weights: Float64Array): number {
   // Matches of stricter levels than the last that was tried are never left out.
   if (stats === undefined || (levels.at(-1)?.level ?? 0) > level || rest === 0) return 0;
   if (rest === undefined) return Number.POSITIVE_INFINITY;
   const own = joinStatistics([stats]);
-  const grown = weightsOf(own).map((weight, unit) => (own.frequencies[unit] === 0 ? 0 : (weights[unit] ?? 0) / weight));
-  return rest * Math.max(...grown);
+  const weightRatios = weightsOf(own).map((weight, unit) =>
+    own.frequencies[unit] === 0 ? 0 : (weights[unit] ?? 0) / weight,
+  );
+  return rest * Math.max(...weightRatios);
 }

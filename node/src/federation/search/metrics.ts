@@ -33,7 +33,7 @@ export interface FederatedMetrics {
   /** Records the result of a spot check. */
   checked(result: CheckResult): void;
   /** Records the quality of a response. */
-  answered(answer: Pick<FederatedAnswer, "ranking" | "coverage">): void;
+  answered(response: Pick<FederatedAnswer, "ranking" | "coverage">): void;
 }
 
 /** @param openBreakers - number of peers that are not queried because they failed */
@@ -46,13 +46,13 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
     registers: [registry],
   });
   for (const outcome of FEDERATED_OUTCOMES) duration.zero({ outcome });
-  const asked = new Counter({
+  const queried = new Counter({
     name: "archivestream_search_peers_asked_total",
     help: "Searches sent to peers, by result",
     labelNames: ["status"],
     registers: [registry],
   });
-  for (const status of STATUSES) asked.inc({ status }, 0);
+  for (const status of STATUSES) queried.inc({ status }, 0);
   new Gauge({
     name: "archivestream_search_breakers_open",
     help: "Peers that are temporarily not queried because they failed",
@@ -63,12 +63,12 @@ export function createFederatedMetrics(registry: Registry, openBreakers: () => n
   }).set(0);
   return {
     observe: (outcome, seconds) => duration.observe({ outcome }, seconds),
-    asked: (status) => asked.inc({ status }),
-    ...answerMetrics(registry),
+    asked: (status) => queried.inc({ status }),
+    ...responseMetrics(registry),
   };
 }
 
-function answerMetrics(registry: Registry): Pick<FederatedMetrics, "cache" | "checked" | "answered"> {
+function responseMetrics(registry: Registry): Pick<FederatedMetrics, "cache" | "checked" | "answered"> {
   const cache = new Counter({
     name: "archivestream_search_cache_total",
     help: "Look-ups in the cache of search responses, by result; nothing is counted while the cache is disabled",

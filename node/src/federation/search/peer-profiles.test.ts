@@ -40,9 +40,9 @@ function crowdOf(profiles: Readonly<Record<string, ProfileMessage>>, options: Pa
   });
   const ask = async (q: string) => {
     calls.length = 0;
-    const answer = await federation.search(asked(q), new AbortController().signal);
+    const response = await federation.search(asked(q), new AbortController().signal);
     await settled();
-    return answer;
+    return response;
   };
   return { ask, calls };
 }
@@ -152,10 +152,10 @@ const PEER: KnownPeer = {
   weight: 100,
 };
 
-/** The summaries of one peer, which responds with the current `answer`. */
-async function summaryOf(answer: () => Promise<number>) {
+/** The summaries of one peer, which responds with the current `response`. */
+async function summaryOf(response: () => Promise<number>) {
   const clock = createFakeClock();
-  const json = async () => ({ status: await answer(), headers: {}, body: profileWith("www.peer.example") });
+  const json = async () => ({ status: await response(), headers: {}, body: profileWith("www.peer.example") });
   const profiles = new PeerProfiles({
     calls: { json },
     directory: { known: () => [PEER] },
@@ -179,11 +179,11 @@ test("a summary stays valid while its archive is too busy to confirm it", async 
 });
 
 test("a summary that was in flight when the archive was proved wrong is discarded", async () => {
-  let answer = Promise.resolve(200);
-  const { clock, profiles, isKnown } = await summaryOf(() => answer);
+  let response = Promise.resolve(200);
+  const { clock, profiles, isKnown } = await summaryOf(() => response);
   expect(isKnown()).toBe(true);
   const later = Promise.withResolvers<number>();
-  answer = later.promise;
+  response = later.promise;
   clock.advance(30_000);
   profiles.disproved(PEER.nodeId);
   later.resolve(200);
@@ -198,8 +198,8 @@ test("more than sixteen archives are queried if they are trusted and responsive"
     const found = await federationOf(own, { peers, ...options }).search(asked("word"), new AbortController().signal);
     return found.coverage.peers.selected;
   };
-  const strangers = Object.fromEntries(names.map((name) => [name, { isTrusted: false }]));
-  expect([await selected({}), await selected({ known: strangers }), await selected({ maxPeers: 20 })]).toEqual([
+  const untrusted = Object.fromEntries(names.map((name) => [name, { isTrusted: false }]));
+  expect([await selected({}), await selected({ known: untrusted }), await selected({ maxPeers: 20 })]).toEqual([
     40, 16, 20,
   ]);
 });

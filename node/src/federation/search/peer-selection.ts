@@ -21,7 +21,7 @@ export type PeerSearchStatus =
   /** Its summary shows that it has no hits. */
   | "not_needed";
 
-interface Unasked {
+interface SkippedPeer {
   readonly peer: KnownPeer;
   readonly status: PeerSearchStatus;
 }
@@ -32,21 +32,21 @@ export interface Selection {
    * Peers that did not respond before, and occasionally one whose summary shows no hits. They are queried too, but only
    * `not_selected` ones are awaited, and only briefly. Those that do not respond keep this status.
    */
-  readonly tried: readonly Unasked[];
-  readonly others: readonly Unasked[];
+  readonly tried: readonly SkippedPeer[];
+  readonly others: readonly SkippedPeer[];
 }
 
 export interface SelectionRules {
   readonly self: string;
   /** From the settings. Absent: 16, plus all others that are trusted and responsive, up to 64. */
   readonly maxPeers: number | undefined;
-  readonly isOpen: (nodeId: string) => boolean;
+  readonly isBreakerOpen: (nodeId: string) => boolean;
   /** Whether a peer that failed may be tried again. */
   readonly isTrialDue: (nodeId: string) => boolean;
   /** Number of recent consecutive queries to which a peer did not respond. */
   readonly missesOf: (nodeId: string) => number;
   /** Whether a peer reported overload, or its concurrency limit is reached. */
-  readonly isResting: (nodeId: string) => boolean;
+  readonly isThrottled: (nodeId: string) => boolean;
   /** How much a peer is expected to add to the response in a given time; 0: it certainly has nothing. */
   readonly gainOf: (peer: KnownPeer) => number;
   /** Returns a random number from 0 to 1. */
@@ -57,22 +57,26 @@ export function selectPeers(known: readonly KnownPeer[], rules: SelectionRules):
   const eligible = known.filter((peer) => peer.nodeId !== rules.self && maySearch(peer));
   const gains = new Map(eligible.map((peer) => [peer.nodeId, rules.gainOf(peer)]));
   const needed = eligible.filter(({ nodeId }) => gains.get(nodeId) !== 0);
-  const idle = eligible.filter(({ nodeId }) => gains.get(nodeId) === 0);
-  const judged = needed.map((peer) => ({ peer, status: obstacle(peer, rules) }));
-  const ready = judged.flatMap(({ peer, status }) => (status === undefined ? peer : []));
-  const chosen = choose(ready.toSorted(preferred(rules, gains)), rules);
-  const hindered = judged.flatMap(({ peer, status }) => (status === undefined ? [] : { peer, status }));
-  const isDue = ({ peer, status }: Unasked): boolean => status === "breaker_open" && rules.isTrialDue(peer.nodeId);
-  const left = ready.filter((peer) => !chosen.sure.includes(peer) && !chosen.unsure.includes(peer));
+  const unneeded = eligible.filter(({ nodeId }) => gains.get(nodeId) === 0);
+  const checked = needed.map((peer) => ({ peer, status: skipReason(peer, rules) }));
+  const ready = checked.flatMap(({ peer, status }) => (status === undefined ? peer : []));
+  const chosen = choose(ready.toSorted(byPreference(rules, gains)), rules);
+  const blocked = checked.flatMap(({ peer, status }) => (status === undefined ? [] : { peer, status }));
+  const isDue = ({ peer, status }: SkippedPeer): boolean => status === "breaker_open" && rules.isTrialDue(peer.nodeId);
+  const left = ready.filter((peer) => !chosen.preferred.includes(peer) && !chosen.exploratory.includes(peer));
   const hasMissed = ({ nodeId }: KnownPeer): boolean => rules.missesOf(nodeId) > 0;
-  const doubted = chooseDoubted(idle, rules);
+  const summaryChecks = chooseSummaryCheck(unneeded, rules);
   return {
-    asked: [...chosen.sure, ...chosen.unsure.filter((peer) => !hasMissed(peer))],
-    tried: [...hindered.filter(isDue), ...chosen.unsure.filter(hasMissed).map(notSelected), ...doubted.map(notNeeded)],
+    asked: [...chosen.preferred, ...chosen.exploratory.filter((peer) => !hasMissed(peer))],
+    tried: [
+      ...blocked.filter(isDue),
+      ...chosen.exploratory.filter(hasMissed).map(notSelected),
+      ...summaryChecks.map(notNeeded),
+    ],
     others: [
-      ...hindered.filter((one) => !isDue(one)),
+      ...blocked.filter((one) => !isDue(one)),
       ...left.map(notSelected),
-      ...idle.filter((peer) => !doubted.includes(peer)).map(notNeeded),
+      ...unneeded.filter((peer) => !summaryChecks.includes(peer)).map(notNeeded),
     ],
   };
 }
@@ -99,76 +103,76 @@ export function expectedGain({ nodeId, rttMs }: KnownPeer, matchShare: number, h
  * local search, and would otherwise be refused intermittently because of those peers.
  */
 export function withoutSummaryChecks({ asked, tried, others }: Selection): Selection {
-  const isCheck = ({ status }: Unasked): boolean => status === "not_needed";
+  const isCheck = ({ status }: SkippedPeer): boolean => status === "not_needed";
   return { asked, tried: tried.filter((one) => !isCheck(one)), others: [...others, ...tried.filter(isCheck)] };
 }
 
-const notSelected = (peer: KnownPeer): Unasked => ({ peer, status: "not_selected" });
-const notNeeded = (peer: KnownPeer): Unasked => ({ peer, status: "not_needed" });
+const notSelected = (peer: KnownPeer): SkippedPeer => ({ peer, status: "not_selected" });
+const notNeeded = (peer: KnownPeer): SkippedPeer => ({ peer, status: "not_needed" });
 
 /**
  * Fraction of queries that also go to one peer whose summary shows no hits. Otherwise a wrong summary would never be
  * detected.
  */
-const DOUBTED_SHARE = 0.05;
+const SUMMARY_CHECK_RATE = 0.05;
 
-function chooseDoubted(idle: readonly KnownPeer[], rules: SelectionRules): readonly KnownPeer[] {
-  if (rules.random() < 1 - DOUBTED_SHARE) return [];
-  const able = idle.filter((peer) => obstacle(peer, rules) === undefined);
-  return able.slice(Math.floor(rules.random() * able.length)).slice(0, 1);
+function chooseSummaryCheck(unneeded: readonly KnownPeer[], rules: SelectionRules): readonly KnownPeer[] {
+  if (rules.random() < 1 - SUMMARY_CHECK_RATE) return [];
+  const available = unneeded.filter((peer) => skipReason(peer, rules) === undefined);
+  return available.slice(Math.floor(rules.random() * available.length)).slice(0, 1);
 }
 
 /** Default number of peers queried, trusted or not. */
-const USUAL_PEERS = 16;
+const DEFAULT_PEERS = 16;
 /** The default maximum if the additional peers are trusted and responsive. */
-const MOST_PEERS = 64;
+const MAX_PEERS = 64;
 /**
  * Maximum number of peers that missed a query and are retried with the next. A peer may have missed it because this
  * node was busy, and its pages would otherwise be missing for minutes.
  */
-const MOST_RETRIED = 8;
+const MAX_RETRIED = 8;
 
 /**
  * A tenth of the slots go to random other peers. Otherwise a peer that is never queried could never show what it has.
  */
-const TRIED_SHARE = 0.1;
+const EXPLORATION_SHARE = 0.1;
 
 interface Chosen {
-  readonly sure: readonly KnownPeer[];
+  readonly preferred: readonly KnownPeer[];
   /** Chosen at random, or missed a query. */
-  readonly unsure: readonly KnownPeer[];
+  readonly exploratory: readonly KnownPeer[];
 }
 
 /** @param ready - the preferred ones first */
 function choose(ready: readonly KnownPeer[], rules: SelectionRules): Chosen {
   const { maxPeers, missesOf } = rules;
   if (maxPeers !== undefined) return chooseSome(ready, maxPeers, rules);
-  const usual = chooseSome(ready, USUAL_PEERS, rules);
-  const others = ready.filter((peer) => !usual.sure.includes(peer) && !usual.unsure.includes(peer));
-  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MOST_PEERS - USUAL_PEERS);
+  const usual = chooseSome(ready, DEFAULT_PEERS, rules);
+  const others = ready.filter((peer) => !usual.preferred.includes(peer) && !usual.exploratory.includes(peer));
+  const further = others.filter(({ isTrusted }) => isTrusted).slice(0, MAX_PEERS - DEFAULT_PEERS);
   const hasMissed = ({ nodeId }: KnownPeer): boolean => missesOf(nodeId) > 0;
   return {
-    sure: [...usual.sure, ...further.filter((peer) => !hasMissed(peer))],
-    unsure: [...usual.unsure, ...further.filter(hasMissed).slice(0, MOST_RETRIED)],
+    preferred: [...usual.preferred, ...further.filter((peer) => !hasMissed(peer))],
+    exploratory: [...usual.exploratory, ...further.filter(hasMissed).slice(0, MAX_RETRIED)],
   };
 }
 
 function chooseSome(ready: readonly KnownPeer[], maxPeers: number, { random }: SelectionRules): Chosen {
-  if (ready.length <= maxPeers) return { sure: ready, unsure: [] };
-  const sure = ready.slice(0, maxPeers - Math.floor(maxPeers * TRIED_SHARE));
-  const others = ready.slice(sure.length);
+  if (ready.length <= maxPeers) return { preferred: ready, exploratory: [] };
+  const preferred = ready.slice(0, maxPeers - Math.floor(maxPeers * EXPLORATION_SHARE));
+  const others = ready.slice(preferred.length);
   const chosen: KnownPeer[] = [];
-  while (sure.length + chosen.length < maxPeers) {
+  while (preferred.length + chosen.length < maxPeers) {
     chosen.push(...others.splice(Math.floor(random() * others.length), 1));
   }
-  return { sure, unsure: chosen };
+  return { preferred, exploratory: chosen };
 }
 
-function obstacle(peer: KnownPeer, { isOpen, isResting }: SelectionRules): PeerSearchStatus | undefined {
+function skipReason(peer: KnownPeer, { isBreakerOpen, isThrottled }: SelectionRules): PeerSearchStatus | undefined {
   if (peer.state === "dead") return "dead";
-  if (isOpen(peer.nodeId)) return "breaker_open";
+  if (isBreakerOpen(peer.nodeId)) return "breaker_open";
   if (!peer.isConnected) return "unreachable";
-  if (isResting(peer.nodeId)) return "refused";
+  if (isThrottled(peer.nodeId)) return "refused";
   return peer.weight === 0 ? "not_selected" : undefined;
 }
 
@@ -178,7 +182,7 @@ function obstacle(peer: KnownPeer, { isOpen, isResting }: SelectionRules): PeerS
  * ones. Next come peers that responded to their last query; otherwise peers that never respond would keep their slots
  * forever. Then the weight decides, and then the expected gain.
  */
-const preferred =
+const byPreference =
   ({ missesOf }: SelectionRules, gains: ReadonlyMap<string, number>) =>
   (a: KnownPeer, b: KnownPeer): number => {
     const suspicion = ({ state }: KnownPeer): number => (state === "suspect" ? 1 : 0);

@@ -68,14 +68,17 @@ async function shown(_nodeId: string, path: string) {
 const saying =
   (change: (result: SearchAnswerMessage["results"][number]) => object): PeerAnswers =>
   async (message, signal) => {
-    const answer = await leafPeer(peer.leaf)(message, signal);
-    const body = answer.body as SearchAnswerMessage;
-    return { ...answer, body: { ...body, results: body.results.map((result) => ({ ...result, ...change(result) })) } };
+    const response = await leafPeer(peer.leaf)(message, signal);
+    const body = response.body as SearchAnswerMessage;
+    return {
+      ...response,
+      body: { ...body, results: body.results.map((result) => ({ ...result, ...change(result) })) },
+    };
   };
 
 /** Searches, and returns the result of the spot check that follows and which peer the next query went to. */
 async function checked(
-  answers: PeerAnswers,
+  responses: PeerAnswers,
   captures: NonNullable<FederationOptions["captures"]> = shown,
   { isTrusted = true, fetchMs = FETCH_MS } = {},
 ) {
@@ -87,7 +90,7 @@ async function checked(
   };
   const registry = new Registry();
   const federation = federationOf(own, {
-    peers: { a: answers, b: leafPeer(own.leaf) },
+    peers: { a: responses, b: leafPeer(own.leaf) },
     known: { a: { isTrusted }, b: { isTrusted, weight: 80 } },
     captures,
     clock,
@@ -124,8 +127,8 @@ test("an untrusted peer that never sends the page is demoted", async () => {
     new Promise<undefined>((_resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason));
     });
-  const stranger = { isTrusted: false, fetchMs: 100 };
-  expect(await checked(leafPeer(peer.leaf), never, stranger)).toMatchObject({ result: "withheld", next: SECOND });
+  const untrustedPeer = { isTrusted: false, fetchMs: 100 };
+  expect(await checked(leafPeer(peer.leaf), never, untrustedPeer)).toMatchObject({ result: "withheld", next: SECOND });
 });
 
 test("a peer that does not serve the page is demoted only if it is untrusted", async () => {

@@ -18,20 +18,20 @@ import type { CheckResult, FederatedMetrics } from "./metrics.ts";
 import { isConnectionError, noLongerNeeded } from "./peer-client.ts";
 
 /** Fraction of responses with peer hits that are followed by a check. */
-const SHARE = 0.1;
+const CHECK_RATE = 0.1;
 /** A check takes about 300 ms of processor time. With this pause, checks take a hundredth of a core at most. */
 const PAUSE_MS = 30_000;
 /** Enough for a large page over a slow connection. */
 export const FETCH_MS = 20_000;
 const SCORE_MS = 30_000;
-const REMEMBERED_MS = 24 * 3_600_000;
+const TTL_MS = 24 * 3_600_000;
 
 export interface SpotChecksDeps {
   readonly calls: Pick<PeerCalls, "stream">;
   readonly directory: PeerDirectory;
   readonly scorePage: (
     page: RecordedPage,
-    question: Omit<Question, "scopes">,
+    query: Omit<Question, "scopes">,
     signal: AbortSignal,
   ) => Promise<ScoredPage | undefined>;
   readonly clock: Clock;
@@ -53,7 +53,7 @@ type CheckedQuery = ParsedQuery & { readonly languages: readonly string[] };
 export class SpotChecks {
   readonly #deps: SpotChecksDeps;
   /** By node id, when each false claim expires. */
-  readonly #lies = new Map<string, readonly number[]>();
+  readonly #falseClaims = new Map<string, readonly number[]>();
   readonly #closed = new AbortController();
   #nextMs = 0;
 
@@ -64,15 +64,15 @@ export class SpotChecks {
   /** The same peers, with weight and trust adjusted for false claims. */
   readonly known = (): readonly KnownPeer[] =>
     this.#deps.directory.known().map((peer) => {
-      const lies = this.#liesOf(peer.nodeId).length;
-      return lies === 0 ? peer : { ...peer, weight: peer.weight / 2 ** lies, isTrusted: false };
+      const falseClaims = this.#falseClaimsOf(peer.nodeId).length;
+      return falseClaims === 0 ? peer : { ...peer, weight: peer.weight / 2 ** falseClaims, isTrusted: false };
     });
 
   /** Occasionally checks one of these hits in the background. */
   offer(query: ParsedQuery, languages: readonly string[], hits: readonly Shown[]): void {
     const { clock, random } = this.#deps;
     const nowMs = clock.monotonicMs();
-    if (hits.length === 0 || nowMs < this.#nextMs || random() < 1 - SHARE) return;
+    if (hits.length === 0 || nowMs < this.#nextMs || random() < 1 - CHECK_RATE) return;
     this.#nextMs = nowMs + PAUSE_MS;
     const chosen = hits[Math.floor(random() * hits.length)];
     if (chosen !== undefined) void this.#check({ ...query, languages }, chosen);
@@ -88,10 +88,10 @@ export class SpotChecks {
     const languages = [...new Set([...query.languages, ...(stats?.languages ?? [])])];
     const result = await this.#resultOf({ ...query, languages }, nodeId, hit).catch((): CheckResult => "failed");
     metrics.checked(result);
-    const isStranger = !this.#deps.directory.known().some((peer) => peer.nodeId === nodeId && peer.isTrusted);
+    const isUntrusted = !this.#deps.directory.known().some((peer) => peer.nodeId === nodeId && peer.isTrusted);
     // Older versions serve no captures to peers. An untrusted peer that serves none is demoted anyway.
-    if (result !== "false" && !(result === "withheld" && isStranger)) return;
-    this.#lies.set(nodeId, [...this.#liesOf(nodeId), clock.monotonicMs() + REMEMBERED_MS]);
+    if (result !== "false" && !(result === "withheld" && isUntrusted)) return;
+    this.#falseClaims.set(nodeId, [...this.#falseClaimsOf(nodeId), clock.monotonicMs() + TTL_MS]);
     logger.warn(
       { peer: nodeId, url: hit.shown?.url, timestamp: hit.shown?.timestamp, claimed: hit.features, result },
       "a peer's hit failed a spot check: the peer is demoted for a day",
@@ -134,7 +134,7 @@ export class SpotChecks {
     }
   }
 
-  #liesOf(nodeId: string): readonly number[] {
-    return (this.#lies.get(nodeId) ?? []).filter((untilMs) => untilMs > this.#deps.clock.monotonicMs());
+  #falseClaimsOf(nodeId: string): readonly number[] {
+    return (this.#falseClaims.get(nodeId) ?? []).filter((untilMs) => untilMs > this.#deps.clock.monotonicMs());
   }
 }

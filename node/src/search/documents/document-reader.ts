@@ -37,7 +37,7 @@ export const DOCUMENT_LIMITS: DocumentLimits = {
   memoryBytes: 384 * MIB,
   wallMs: 120_000,
 };
-const LOOK_MS = 200;
+const POLL_MS = 200;
 
 export interface DocumentReader {
   /**
@@ -90,12 +90,12 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
 function watchThread(
   thread: WorkerCalls<DocumentCalls>,
   { cpuMs, graceMs, memoryBytes, wallMs }: DocumentLimits,
-  tooMuch: (error: DocumentError) => void,
+  onLimit: (error: DocumentError) => void,
 ): NodeJS.Timeout {
   const begunMs = performance.now();
   let startCpuMs: number | undefined;
-  const end = (reason: string) => tooMuch(new DocumentError("TOO_MUCH", { reason }));
-  const look = async (): Promise<void> => {
+  const end = (reason: string) => onLimit(new DocumentError("TOO_MUCH", { reason }));
+  const check = async (): Promise<void> => {
     const usage = await thread.usage();
     startCpuMs ??= usage?.cpuMs;
     const takenMs = (usage?.cpuMs ?? 0) - (startCpuMs ?? 0);
@@ -103,5 +103,5 @@ function watchThread(
     if (takenMs > cpuMs + graceMs) end(`a part of it takes more than ${graceMs / 1_000} s of processor time`);
     if (performance.now() - begunMs > wallMs) end(`it took more than ${wallMs / 1_000} s`);
   };
-  return setInterval(() => void look(), LOOK_MS);
+  return setInterval(() => void check(), POLL_MS);
 }

@@ -19,7 +19,7 @@ export interface ReadingLimits {
 }
 
 /** Default titles that programs generate, and source file names. */
-const SAYS_NOTHING =
+const GENERIC_TITLES =
   /^(?:untitled|unbenannt|sans titre|microsoft (?:word|powerpoint|excel)\b.*|powerpoint[ -]pr[eä]sentation|(?:slide|folie|document|dokument|layout|print) ?\d*|.*\.(?:docx?|rtf|odt|indd|qxd|p65|pmd|pdf|tex|dvi|e?ps|wpd|pptx?|odp|xlsx?|ods|html?|cdr|ai|pub))$/i;
 
 /** The cleaned-up title; empty if it does not describe the document. */
@@ -31,5 +31,5 @@ export function usefulTitle(title: unknown, maxChars: number): string {
           .replace(/[\s\0]+/g, " ")
           .trim()
       : "";
-  return /\p{L}/u.test(plain) && !SAYS_NOTHING.test(plain) ? plain : "";
+  return /\p{L}/u.test(plain) && !GENERIC_TITLES.test(plain) ? plain : "";
 }

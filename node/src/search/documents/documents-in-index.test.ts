@@ -35,13 +35,13 @@ test(
       await listed("minutes.docx", "application/msword", DOCX),
       await listed("page.html", "text/html", Buffer.from("<title>Lugworms</title><p>About lugworms")),
     ]);
-    const answer = await archive.ask("lugworms");
-    expect(answer.hits.map(({ title }) => title).toSorted()).toEqual([
+    const result = await archive.ask("lugworms");
+    expect(result.hits.map(({ title }) => title).toSorted()).toEqual([
       "Lugworms",
       "Report on the harbour",
       "minutes.docx",
     ]);
-    expect(answer.facets.type.map(({ value }) => value)).toContain("application/pdf");
+    expect(result.facets.type.map(({ value }) => value)).toContain("application/pdf");
     const [report] = (await archive.ask("dredging type:pdf")).hits;
     expect(report).toMatchObject({ title: "Report on the harbour", language: "en" });
     expect(report?.snippet).toContain("<mark>dredging</mark>");

@@ -7,7 +7,7 @@ import type { ZipParts } from "./zip-parts.ts";
 
 const CONTAINER = "META-INF/container.xml";
 /** Maximum nesting depth; deeper markup is malicious. */
-const MOST_DEPTH = 2_000;
+const MAX_DEPTH = 2_000;
 
 /**
  * @returns `undefined` for a ZIP file of another kind
@@ -29,7 +29,7 @@ export async function epubText(zip: ZipParts, limits: ReadingLimits): Promise<Do
     if (chars >= limits.bodyChars || limits.isLate()) break;
     const html = await zip.text(posix.join(posix.dirname(packagePath), href));
     // The caller tracks the time: this clock stays at 0 until the deadline passes.
-    const caps = { ...limits, timeMs: 0, depth: MOST_DEPTH };
+    const caps = { ...limits, timeMs: 0, depth: MAX_DEPTH };
     const page = extractHtml(html, caps, () => Number(limits.isLate()), "xhtml");
     pages.push(page);
     chars += page.body.length;
@@ -52,7 +52,7 @@ export async function epubText(zip: ZipParts, limits: ReadingLimits): Promise<Do
 function readPackage(xml: string, { isLate, titleChars }: ReadingLimits) {
   const paths = new Map<string, string>();
   const pages: string[] = [];
-  const told = { title: "", language: "" };
+  const metadata = { title: "", language: "" };
   let open = "";
   visitXml(xml, {
     open: (name, { id = "", href = "", idref = "" }) => {
@@ -65,15 +65,16 @@ function readPackage(xml: string, { isLate, titleChars }: ReadingLimits) {
     close: (name) => {
       open = "";
       // A book can have further titles, such as that of its series.
-      if (name === "title" && told.title.trim() !== "") told.title = `${told.title.trim()}\0`;
+      if (name === "title" && metadata.title.trim() !== "") metadata.title = `${metadata.title.trim()}\0`;
     },
     text: (text) => {
-      if (open === "title" && !told.title.endsWith("\0")) told.title = (told.title + text).slice(0, titleChars);
-      if (open === "language") told.language ||= text.trim();
+      if (open === "title" && !metadata.title.endsWith("\0"))
+        metadata.title = (metadata.title + text).slice(0, titleChars);
+      if (open === "language") metadata.language ||= text.trim();
     },
     isDone: isLate,
   });
-  return { pages, title: told.title, language: told.language };
+  return { pages, title: metadata.title, language: metadata.language };
 }
 
 function decoded(path: string): string {

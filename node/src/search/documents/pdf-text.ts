@@ -17,14 +17,14 @@ const FOLDER = dirname(createRequire(import.meta.url).resolve("pdfjs-dist/packag
 /** The library's parser. In Node it runs in the thread that loads it. */
 const PARSER = pathToFileURL(join(FOLDER, "legacy/build/pdf.worker.min.mjs")).href;
 /** Far longer than any book. */
-const MOST_PAGES = 10_000;
+const MAX_PAGES = 10_000;
 /** Minimum ratio of a title's font size to the page's usual font size. */
 const LARGER = 1.15;
 /** Tolerance for rounding when font sizes are compared. */
 const SAME_SIZE = 0.95;
 const TITLE_CHARS = { min: 4, max: 300 } as const;
 /** A word hyphenated at a line break. */
-const CUT_WORD = /(?<=\p{L})[-\u00ad\u2010]\n(?=\p{Ll})/gu;
+const HYPHENATED_WORD = /(?<=\p{L})[-\u00ad\u2010]\n(?=\p{Ll})/gu;
 
 /** Loads the library, which warns on the console that it cannot render. */
 async function loadPdfjs(): Promise<Pdfjs> {
@@ -94,7 +94,7 @@ async function textOf(document: PdfDocument, limits: ReadingLimits): Promise<Doc
   const pages: string[] = [];
   let chars = 0;
   let largest = "";
-  for (let number = 1; number <= Math.min(document.numPages, MOST_PAGES); number += 1) {
+  for (let number = 1; number <= Math.min(document.numPages, MAX_PAGES); number += 1) {
     if (chars >= limits.bodyChars || limits.isLate()) break;
     const items = await itemsOf(document, number);
     if (number === 1) largest = largestLetters(items);
@@ -127,19 +127,19 @@ function linesOf(items: readonly TextItem[]): string {
   return items
     .map(({ str, hasEOL }) => (hasEOL ? `${str}\n` : str))
     .join("")
-    .replace(CUT_WORD, "");
+    .replace(HYPHENATED_WORD, "");
 }
 
 /** The first text in the page's largest font, unless most of the page uses that size. */
 function largestLetters(items: readonly TextItem[]): string {
   const written = items.filter(({ str }) => /\p{L}/u.test(str));
   const heights = written.map(({ height }) => height).toSorted((a, b) => a - b);
-  const most = heights.at(-1) ?? 0;
-  if (most < (heights[heights.length >> 1] ?? 0) * LARGER) return "";
-  const isLarge = ({ height, str }: TextItem) => height >= most * SAME_SIZE || str.trim() === "";
-  const start = items.findIndex(({ height, str }) => height >= most * SAME_SIZE && /\p{L}/u.test(str));
-  const behind = items.findIndex((item, at) => at > start && !isLarge(item));
-  const title = linesOf(items.slice(start, behind < 0 ? undefined : behind)).trim();
+  const maxHeight = heights.at(-1) ?? 0;
+  if (maxHeight < (heights[heights.length >> 1] ?? 0) * LARGER) return "";
+  const isLarge = ({ height, str }: TextItem) => height >= maxHeight * SAME_SIZE || str.trim() === "";
+  const start = items.findIndex(({ height, str }) => height >= maxHeight * SAME_SIZE && /\p{L}/u.test(str));
+  const end = items.findIndex((item, at) => at > start && !isLarge(item));
+  const title = linesOf(items.slice(start, end < 0 ? undefined : end)).trim();
   return title.length >= TITLE_CHARS.min && title.length <= TITLE_CHARS.max ? title : "";
 }
 

@@ -3,8 +3,8 @@ import { fromBufferPromise, openPromise } from "yauzl";
 import { decodeText } from "../text/charset.ts";
 
 /** Total for all parts read from one file. Text with markup rarely reaches a tenth of this. */
-const MOST_UNPACKED_BYTES = 64 * 1_024 * 1_024;
-const MOST_PARTS = 100_000;
+const MAX_UNPACKED_BYTES = 64 * 1_024 * 1_024;
+const MAX_PARTS = 100_000;
 
 export interface ZipParts extends Disposable {
   readonly names: readonly string[];
@@ -25,10 +25,10 @@ export async function openZip(file: Uint8Array | string): Promise<ZipParts> {
     typeof file === "string"
       ? await openPromise(file, { autoClose: false })
       : await fromBufferPromise(Buffer.from(file.buffer, file.byteOffset, file.length));
-  if (zip.entryCount > MOST_PARTS) throw new Error(`it has ${zip.entryCount} parts`);
+  if (zip.entryCount > MAX_PARTS) throw new Error(`it has ${zip.entryCount} parts`);
   const entries = new Map<string, Parameters<typeof zip.openReadStreamPromise>[0]>();
   for await (const entry of zip.eachEntry()) entries.set(entry.fileName, entry);
-  let leftBytes = MOST_UNPACKED_BYTES;
+  let leftBytes = MAX_UNPACKED_BYTES;
   return {
     names: [...entries.keys()],
     text: async (name) => {

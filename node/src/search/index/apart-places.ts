@@ -18,21 +18,21 @@ export interface Chunk {
 }
 
 /** Splits a position list into chunks. */
-export function* chunksOf(places: Uint8Array): Generator<{ readonly bytes: Uint8Array; readonly count: number }> {
+export function* chunksOf(positions: Uint8Array): Generator<{ readonly bytes: Uint8Array; readonly count: number }> {
   let start = 0;
   let at = 0;
   let count = 0;
-  while (at < places.length) {
-    const next = skipPlaces(places, at);
+  while (at < positions.length) {
+    const next = skipPlaces(positions, at);
     if (count > 0 && next - start > CHUNK_BYTES) {
-      yield { bytes: places.subarray(start, at), count };
+      yield { bytes: positions.subarray(start, at), count };
       start = at;
       count = 0;
     }
     at = next;
     count += 1;
   }
-  if (count > 0) yield { bytes: places.subarray(start), count };
+  if (count > 0) yield { bytes: positions.subarray(start), count };
 }
 
 /** Appends a chunk to a chunk list. Such lists can be joined by concatenation. */

@@ -80,8 +80,9 @@ async function* capturesOf(
   await using source = await open(hash);
   for await (const entry of readArchive(source, signal)) {
     if (entry.kind === "damage" || !isAt(row.value, entry.record.place)) continue;
-    const shownOf = RENDERED_TEXT_URL.exec(row.value.url)?.[1];
-    if (shownOf !== undefined) yield { ...sourceCapture(row.value, entry.record, spoolFolder), ...shownText(shownOf) };
+    const renderedUrl = RENDERED_TEXT_URL.exec(row.value.url)?.[1];
+    if (renderedUrl !== undefined)
+      yield { ...sourceCapture(row.value, entry.record, spoolFolder), ...renderedText(renderedUrl) };
     else if (PAGE_URL.test(row.value.url)) yield sourceCapture(row.value, entry.record, spoolFolder);
     row = rows.next();
     if (row.done === true) return;
@@ -113,7 +114,7 @@ function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: s
   };
 }
 
-function shownText(url: string): Pick<SourceCapture, "url" | "urlkey" | "mime" | "isShownText"> {
+function renderedText(url: string): Pick<SourceCapture, "url" | "urlkey" | "mime" | "isShownText"> {
   return { url, urlkey: surt(url), mime: "text/html", isShownText: true };
 }
 
@@ -127,7 +128,7 @@ async function payloadOf(
 ): Promise<SourcePayload> {
   const opened = await openPayload(record);
   const contentType = opened.http === undefined ? record.contentType : fieldOf(opened.http.headers, "content-type");
-  const chunks = soundPart(decodeContent(opened, Number.MAX_SAFE_INTEGER));
+  const chunks = untilDamage(decodeContent(opened, Number.MAX_SAFE_INTEGER));
   const parts: Uint8Array[] = [];
   let length = 0;
   for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) {
@@ -143,7 +144,7 @@ async function payloadOf(
 }
 
 /** Yields the data before the first damage. */
-async function* soundPart(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+async function* untilDamage(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   try {
     yield* chunks;
   } catch (error) {

@@ -11,7 +11,7 @@ import type { TermPostings } from "./term-blocks.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
 /** The fields whose word positions are stored, in position order. Headings are part of the body. */
-const PLACED = ["title", "url", "body"] as const;
+const POSITIONAL_FIELDS = ["title", "url", "body"] as const;
 
 type PostedDocument = Pick<IndexDocument, "terms" | "words" | "impacts" | "vocabulary">;
 
@@ -50,14 +50,14 @@ export class BatchPostings {
     this.#documents += 1;
     if (this.#vocabulary !== vocabulary) this.#change(vocabulary);
     if (this.#used + 2 * terms.length > this.#postings.length) this.#reserve(2 * terms.length);
-    const { places, ends } = placesOf(words, terms.length);
+    const { positions, ends } = positionsOf(words, terms.length);
     for (let index = 0; index < terms.length; index += 1) {
       this.#postings[this.#used] = this.#idOf(terms[index] ?? 0);
       this.#postings[this.#used + 1] = this.#records.length;
       this.#used += 2;
       this.#records.integer(doc - this.#firstDoc);
       this.#records.byte(impacts[index] ?? 0);
-      this.#pack(places, index === 0 ? 0 : (ends[index - 1] ?? 0), ends[index] ?? 0);
+      this.#pack(positions, index === 0 ? 0 : (ends[index - 1] ?? 0), ends[index] ?? 0);
     }
   }
 
@@ -84,7 +84,7 @@ export class BatchPostings {
         doc |= ((bytes[at] ?? 0) & 0x7f) << shift;
       }
       writer.add(this.#firstDoc + doc, bytes[at + 1] ?? 0);
-      writer.places.copy(bytes, at + 2, skipPlaces(bytes, at + 2));
+      writer.positions.copy(bytes, at + 2, skipPlaces(bytes, at + 2));
     }
   }
 
@@ -121,13 +121,13 @@ export class BatchPostings {
     return id;
   }
 
-  #pack(places: Uint32Array, from: number, to: number): void {
+  #pack(positions: Uint32Array, from: number, to: number): void {
     if (from === to) this.#records.integer(PLACES.nowhere * 2 + 1);
     let before = 0;
     for (let at = from; at < to; at += 1) {
-      const place = places[at] ?? 0;
-      this.#records.integer((place - before) * 2 + (at + 1 === to ? 1 : 0));
-      before = place;
+      const position = positions[at] ?? 0;
+      this.#records.integer((position - before) * 2 + (at + 1 === to ? 1 : 0));
+      before = position;
     }
   }
 
@@ -139,7 +139,7 @@ export class BatchPostings {
       const behind = (postings[at] ?? 0) + 1;
       ends[behind] = (ends[behind] ?? 0) + 1;
     }
-    addUp(ends);
+    toPrefixSums(ends);
     // Each entry is the offset for its term's next record, and so finally the term's end offset.
     const records = new Uint32Array(postings.length / 2);
     for (let at = 0; at < postings.length; at += 2) {
@@ -152,24 +152,30 @@ export class BatchPostings {
 }
 
 /** Converts list lengths into start offsets (prefix sums). */
-function addUp(counts: Uint32Array): void {
+function toPrefixSums(counts: Uint32Array): void {
   for (let at = 1; at < counts.length; at += 1) counts[at] = (counts[at] ?? 0) + (counts[at - 1] ?? 0);
 }
 
 /** A document's word positions, sorted by term, and the end offset of each term. */
-function placesOf(words: AnalysedFields, terms: number): { readonly places: Uint32Array; readonly ends: Uint32Array } {
-  const placed = PLACED.map((field) => ({ ...PLACES[field], known: words[field].slice(0, PLACES[field].words) }));
+function positionsOf(
+  words: AnalysedFields,
+  terms: number,
+): { readonly positions: Uint32Array; readonly ends: Uint32Array } {
+  const placed = POSITIONAL_FIELDS.map((field) => ({
+    ...PLACES[field],
+    known: words[field].slice(0, PLACES[field].words),
+  }));
   const ends = new Uint32Array(terms + 1);
   for (const { known } of placed) for (const term of known) ends[term + 1] = (ends[term + 1] ?? 0) + 1;
-  addUp(ends);
+  toPrefixSums(ends);
   // Each entry is the offset for its term's next position, and so finally the term's end offset.
-  const places = new Uint32Array(ends[terms] ?? 0);
+  const positions = new Uint32Array(ends[terms] ?? 0);
   for (const { known, from } of placed) {
     for (let at = 0; at < known.length; at += 1) {
       const term = known[at] ?? 0;
-      places[ends[term] ?? 0] = from + at;
+      positions[ends[term] ?? 0] = from + at;
       ends[term] = (ends[term] ?? 0) + 1;
     }
   }
-  return { places, ends };
+  return { positions, ends };
 }

@@ -67,7 +67,7 @@ export class BlobRemoval {
    */
   step(blob: number): boolean {
     const pages = this.#sql.pages.all(blob, PAGES_PER_STEP).map((row) => Number(row["page"]));
-    for (const page of pages) this.#leavePage(blob, page);
+    for (const page of pages) this.#removeFromPage(blob, page);
     if (pages.length === PAGES_PER_STEP || !this.#segments.purge()) return false;
     this.#sql.dropWaiting.run(blob);
     this.#sql.dropFailure.run(blob);
@@ -75,7 +75,7 @@ export class BlobRemoval {
     return true;
   }
 
-  #leavePage(blob: number, page: number): void {
+  #removeFromPage(blob: number, page: number): void {
     const docs = this.#sql.docsOf.all(blob, page).map((row) => Number(row["doc"]));
     this.#sql.dropSightings.run(blob, page);
     const remainders = this.#remainders(page);

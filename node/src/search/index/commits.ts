@@ -7,7 +7,7 @@ import type { IndexSource } from "./source.ts";
 /** Blobs fetched per listing. Their pages are committed at the end of the list at the latest. */
 export const BLOBS_PER_LOOK = 1_000;
 /** At most this many blobs are reported one by one as set aside. */
-const TOLD = 10_000;
+const MAX_REPORTED = 10_000;
 
 export interface CommitDeps {
   readonly source: IndexSource;
@@ -48,7 +48,7 @@ export async function removeWithdrawn(
 
 /** Reports all blobs that are set aside. */
 export function tellSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
-  post({ kind: "set-aside", blobs: writer.setAside(TOLD) });
+  post({ kind: "set-aside", blobs: writer.setAside(MAX_REPORTED) });
 }
 
 const MIN_BATCH_MS = 3_000;

@@ -104,8 +104,8 @@ export class DocumentRenewal {
     this.#sql.drop.run(doc);
     this.#sql.dropText.run(doc * PASSAGE_IDS, PASSAGE_IDS);
     this.#sql.noteRemoved.run(this.#nextRev(), doc);
-    const place = { page, urlkey, blob, digest, timestamp: first, rev: this.#nextRev() };
-    const added = this.#documents.add(place, document);
+    const location = { page, urlkey, blob, digest, timestamp: first, rev: this.#nextRev() };
+    const added = this.#documents.add(location, document);
     this.#sql.keepTimes.run({ first, last, doc: added.doc });
     this.#sql.moveSightings.run({ newDoc: added.doc, page, oldDoc: doc });
     this.#sql.lengthen.run({ added: added.length - Number(former?.["length"]), blob });

@@ -37,9 +37,9 @@ export class DocumentWriter {
   }
 
   /** @returns its id, and its length in terms; it can be found once the batch is flushed and committed */
-  add(place: DocumentPlace, document: IndexDocument): { readonly doc: number; readonly length: number } {
+  add(location: DocumentPlace, document: IndexDocument): { readonly doc: number; readonly length: number } {
     const { words } = document;
-    const { page, digest, timestamp, blob, rev } = place;
+    const { page, digest, timestamp, blob, rev } = location;
     const length = words.title.length + words.body.length;
     const [simhashA, simhashB] = document.simhash;
     const { lastInsertRowid } = this.#sql.addDoc.run({
@@ -56,7 +56,7 @@ export class DocumentWriter {
       timestamp,
       simhashA,
       simhashB,
-      tie: tieOf(place),
+      tie: tieOf(location),
       blob,
       rev,
     });

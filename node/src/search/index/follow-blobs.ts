@@ -16,9 +16,9 @@ const ATTEMPTS = 3;
  * Attempts per blob if only the whole node exited. Usually a user or the system stopped it, and the blob was not the
  * cause.
  */
-const ATTEMPTS_OF_NODES = 10;
+const ATTEMPTS_ACROSS_RESTARTS = 10;
 /** Retry interval for blobs that could not be read from the bucket, which may have recovered or have them again. */
-const BUCKET_AGAIN_MS = 15 * 60_000;
+const BUCKET_RETRY_MS = 15 * 60_000;
 
 export interface FollowDeps extends BlobDeps {
   readonly nowMs: () => number;
@@ -49,12 +49,12 @@ interface WaitingBlobs {
 }
 
 async function indexAll(deps: FollowDeps, { blobs, pace }: WaitingBlobs, signal: AbortSignal): Promise<void> {
-  let isCareful = false;
+  let commitsEachBlob = false;
   for (const blob of blobs) {
-    const begun = await indexNext(deps, { blob, pace }, signal);
+    const attempts = await indexNext(deps, { blob, pace }, signal);
     // A thread died in the batch that began here. Committing after each blob lets the next crash identify the blob.
-    isCareful ||= begun > 1;
-    if (isCareful) commit(deps);
+    commitsEachBlob ||= attempts > 1;
+    if (commitsEachBlob) commit(deps);
     // After a withdrawal, the list may contain blobs that are gone.
     if (signal.aborted || (await removeWithdrawn(deps, signal)).size > 0) return;
   }
@@ -75,20 +75,21 @@ export async function retryFailed(deps: FollowDeps, signal: AbortSignal): Promis
   }
 }
 
-const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs() / BUCKET_AGAIN_MS)}`;
+const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs() / BUCKET_RETRY_MS)}`;
 
 /** The marker stored with a blob that is set aside. It decides when the blob is retried. */
-const givenUpBy = (deps: FollowDeps, error: unknown): string => (isOfBucket(error) ? bucketTurn(deps) : deps.program);
+const retryMarker = (deps: FollowDeps, error: unknown): string =>
+  isBucketError(error) ? bucketTurn(deps) : deps.program;
 
-function isOfBucket(error: unknown): error is StorageError {
+function isBucketError(error: unknown): error is StorageError {
   return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "BUCKET_LOST");
 }
 
 async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
   const { cursor } = deps.writer;
   try {
-    const place = { skip: 0, inside: () => cursor, behind: cursor };
-    await indexBlob(deps, { blob, pace: new BatchPace(deps.nowMs) }, place, signal);
+    const cursors = { skip: 0, inside: () => cursor, behind: cursor };
+    await indexBlob(deps, { blob, pace: new BatchPace(deps.nowMs) }, cursors, signal);
     commit(deps);
     deps.writer.recovered(blob.sequence);
     tellSetAside(deps);
@@ -96,20 +97,20 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
     if (isDatabaseError(error)) throw error;
     commit(deps);
     if (signal.aborted) return;
-    deps.writer.blame(blob.sequence, reasonOf(error), givenUpBy(deps, error));
+    deps.writer.recordFailure(blob.sequence, reasonOf(error), retryMarker(deps, error));
     tellSetAside(deps);
   }
 }
 
 /** @returns how many attempts began at this position */
 async function indexNext(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<number> {
-  const begun = deps.writer.begin();
-  if (begun > (deps.lastEnd === undefined ? ATTEMPTS_OF_NODES : ATTEMPTS)) {
-    const reason = `indexing it crashed the thread ${begun - 1} times: ${deps.lastEnd ?? "the node exited"}`;
+  const attempts = deps.writer.begin();
+  if (attempts > (deps.lastEnd === undefined ? ATTEMPTS_ACROSS_RESTARTS : ATTEMPTS)) {
+    const reason = `indexing it crashed the thread ${attempts - 1} times: ${deps.lastEnd ?? "the node exited"}`;
     setAside(deps, work.blob, reason);
   } else await indexWithRetries(deps, work, signal);
-  if (signal.aborted) deps.writer.excuse();
-  return begun;
+  if (signal.aborted) deps.writer.discountAttempt();
+  return attempts;
 }
 
 async function indexWithRetries(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<void> {
@@ -134,16 +135,16 @@ async function indexWithRetries(deps: FollowDeps, work: Work, signal: AbortSigna
       failure = error;
     }
   }
-  setAside(deps, blob, reasonOf(failure), givenUpBy(deps, failure));
+  setAside(deps, blob, reasonOf(failure), retryMarker(deps, failure));
 }
 
 /** Without a pause, a bucket outage would set aside all of its blobs almost at once. */
 async function pauseAfter(error: unknown, { pause }: FollowDeps): Promise<void> {
-  if (isOfBucket(error) && error.code === "BUCKET_FAILED") await pause();
+  if (isBucketError(error) && error.code === "BUCKET_FAILED") await pause();
 }
 
-function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, givenUp = deps.program): void {
-  deps.writer.fail(blob, reason, givenUp);
+function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker = deps.program): void {
+  deps.writer.fail(blob, reason, marker);
   tellSetAside(deps);
   deps.post({ kind: "failed", sequence: blob.sequence, hash: blob.hash, reason });
 }

@@ -44,9 +44,9 @@ function isSearchable(capture: SourceCapture): boolean {
 
 /** True for generic media types and for misspelt HTML types. */
 function isUntyped(mime: string): boolean {
-  return !mime.includes("/") || SAYS_NOTHING.test(mime);
+  return !mime.includes("/") || GENERIC_TYPES.test(mime);
 }
-const SAYS_NOTHING =
+const GENERIC_TYPES =
   /unknown|download|octet-?stream|^\*|^text\/(?:htm|xhtml|html\/)$|^application\/(?:html?|x-httpd-php)$/;
 
 interface FoundBody extends SourcePayload {
@@ -94,7 +94,7 @@ export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps:
   if (capture.revisit || deps.holds(blob.collection, urlkey, digest)) {
     return { entry: { urlkey, timestamp, digest, bringsText: !capture.revisit, document: undefined } };
   }
-  if (capture.isShownText === true) return { entry: await shownText(capture, blob, deps) };
+  if (capture.isShownText === true) return { entry: await renderedText(capture, blob, deps) };
   const found = await readBody(capture);
   if (found === undefined) return { entry: undefined };
   const { mime, body, long } = found;
@@ -112,13 +112,17 @@ export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps:
 }
 
 /** Minimum ratio of rendered words to the page's own words. Below it, the rendered text adds nothing. */
-const LONGER = 1.1;
+const MIN_RENDERED_RATIO = 1.1;
 
 /**
  * The browser-rendered text of a page is indexed as another version of that page. It is skipped if it adds nothing to
  * the page's own text.
  */
-async function shownText(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BatchEntry | undefined> {
+async function renderedText(
+  capture: SourceCapture,
+  blob: SourceBlob,
+  deps: BatchDeps,
+): Promise<BatchEntry | undefined> {
   const { url, urlkey, timestamp, digest } = capture;
   const { contentType = "text/plain", body } = await capture.payload(PAYLOAD_CAP_BYTES);
   const mime = contentType.split(";", 1)[0]?.trim().toLowerCase() ?? "";
@@ -126,7 +130,7 @@ async function shownText(capture: SourceCapture, blob: SourceBlob, deps: BatchDe
   const page = deps.latest(blob.collection, urlkey);
   const isTitled = mime === "text/html";
   const document = makeDocument(capture, isTitled || page === undefined ? text : { ...text, title: page.title });
-  if (document.words.body.length <= (page?.length ?? 0) * LONGER) return undefined;
+  if (document.words.body.length <= (page?.length ?? 0) * MIN_RENDERED_RATIO) return undefined;
   return { urlkey, timestamp, digest, bringsText: true, isShownText: true, document };
 }
 

@@ -13,7 +13,7 @@ import type { BatchEntry, IndexCursor } from "./index-writer.ts";
 import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
-const CAPTURES_PER_TURN = 16;
+const CAPTURES_PER_YIELD = 16;
 /** A document that is read within this time causes no noticeable delay. */
 const SOON_MS = 1_000;
 
@@ -40,18 +40,18 @@ export interface Place {
 }
 
 /** @throws when the blob cannot be read; or the signal's reason */
-export async function indexBlob(deps: BlobDeps, work: Work, place: Place, signal: AbortSignal): Promise<void> {
+export async function indexBlob(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal): Promise<void> {
   // Parser and language detector take 120 MB: they are loaded with the first file, not with an empty archive.
   const { beginEntry } = await import("./index-batch.ts");
   // Cancels pending documents when the blob is abandoned.
-  const left = new AbortController();
-  const run = new BlobRun(deps, work, place, AbortSignal.any([signal, left.signal]));
+  const abandoned = new AbortController();
+  const run = new BlobRun(deps, work, cursors, AbortSignal.any([signal, abandoned.signal]));
   try {
     for await (const capture of deps.source.captures(work.blob, signal)) {
       signal.throwIfAborted();
       if (!run.isNext()) continue;
       await run.take(capture, beginEntry);
-      if (run.ordinal % CAPTURES_PER_TURN !== 0) continue;
+      if (run.ordinal % CAPTURES_PER_YIELD !== 0) continue;
       await setImmediate();
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
     }
@@ -60,30 +60,30 @@ export async function indexBlob(deps: BlobDeps, work: Work, place: Place, signal
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
     }
   } finally {
-    left.abort();
+    abandoned.abort();
   }
   signal.throwIfAborted();
-  deps.writer.finish(work.blob, run.ordinal, place.behind);
+  deps.writer.finish(work.blob, run.ordinal, cursors.behind);
 }
 
 /** One pass over a blob. */
 class BlobRun {
   readonly #deps: BlobDeps;
   readonly #work: Work;
-  readonly #place: Place;
+  readonly #cursors: Place;
   readonly #signal: AbortSignal;
   readonly #extraction: BatchDeps;
-  readonly #later = new LaterEntries();
+  readonly #pending = new PendingEntries();
   /** Captures seen so far. */
   ordinal = 0;
 
-  constructor(deps: BlobDeps, work: Work, place: Place, signal: AbortSignal) {
+  constructor(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal) {
     this.#deps = deps;
     this.#work = work;
-    this.#place = place;
+    this.#cursors = cursors;
     this.#signal = signal;
     this.#extraction = {
-      holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, place.isRenewed),
+      holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, cursors.isRenewed),
       latest: (collection, urlkey) => deps.writer.texts.latest(collection, urlkey),
       nowMs: deps.cpuMs,
       readDocument: (body, url) => readDocument(deps, { blob: work.blob, body, url }, signal),
@@ -92,37 +92,37 @@ class BlobRun {
 
   /** Whether documents are being read. */
   get isReading(): boolean {
-    return this.#later.size > 0;
+    return this.#pending.size > 0;
   }
 
   /** Counts a capture, and returns whether it still has to be indexed. */
   isNext(): boolean {
     this.ordinal += 1;
-    return this.ordinal > this.#place.skip;
+    return this.ordinal > this.#cursors.skip;
   }
 
   async take(capture: SourceCapture, beginEntry: typeof import("./index-batch.ts").beginEntry): Promise<void> {
     const begun = await beginEntry(capture, this.#work.blob, this.#extraction);
-    if (begun.later !== undefined) this.#later.add(this.ordinal, begun);
-    const done = this.#later.takeDone();
+    if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
+    const done = this.#pending.takeDone();
     this.#add(begun.entry === undefined ? done : [...done, begun.entry]);
-    while (this.#later.isFull) await this.addDocuments();
+    while (this.#pending.isFull) await this.addDocuments();
   }
 
   /** Waits for a document. If that takes long, the other entries are committed first so that they become searchable. */
   async addDocuments(): Promise<void> {
-    if (!(await this.#later.isSoonDone(SOON_MS))) {
+    if (!(await this.#pending.isReadyWithin(SOON_MS))) {
       commit(this.#deps);
-      await this.#later.oneDone();
+      await this.#pending.oneDone();
     }
     this.#signal.throwIfAborted();
-    this.#add(this.#later.takeDone());
+    this.#add(this.#pending.takeDone());
   }
 
   #add(entries: readonly BatchEntry[]): void {
     const { writer } = this.#deps;
     const { blob, pace } = this.#work;
-    writer.add(blob, entries, this.#place.inside(this.#later.doneUpTo(this.ordinal)));
+    writer.add(blob, entries, this.#cursors.inside(this.#pending.doneUpTo(this.ordinal)));
     if (!pace.isDue(writer.pendingBytes)) return;
     commit(this.#deps);
     pace.next();
@@ -169,7 +169,7 @@ interface WaitingEntry {
 }
 
 /** The entries of documents that are being read while later captures of the blob are indexed. */
-class LaterEntries {
+class PendingEntries {
   /** By ordinal, in their order. */
   readonly #waiting = new Map<number, WaitingEntry>();
   #done: BatchEntry[] = [];
@@ -221,7 +221,7 @@ class LaterEntries {
   }
 
   /** Whether an entry is ready, or an error occurs, within the given time. */
-  async isSoonDone(withinMs: number): Promise<boolean> {
+  async isReadyWithin(withinMs: number): Promise<boolean> {
     const timer = new AbortController();
     const late = setTimeout(withinMs, false, { signal: timer.signal }).catch(() => false);
     const isSoon = await Promise.race([this.oneDone().then(() => true), late]);

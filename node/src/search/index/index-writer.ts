@@ -80,7 +80,7 @@ const statements = (database: DatabaseSync) => ({
        attempts = iif(sequence = ?1 AND ordinal = ?2, attempts, ?2 > 0)`,
   ),
   begin: database.prepare("UPDATE cursor SET attempts = attempts + 1 RETURNING attempts"),
-  excuse: database.prepare("UPDATE cursor SET attempts = max(0, attempts - 1)"),
+  discountAttempt: database.prepare("UPDATE cursor SET attempts = max(0, attempts - 1)"),
   withdrawn: database.prepare("SELECT withdrawn FROM cursor"),
   // If a withdrawn blob is partly indexed, the cursor moves past it. Otherwise its `ordinal` would apply to the next
   // blob.
@@ -100,7 +100,9 @@ const statements = (database: DatabaseSync) => ({
     `UPDATE failures SET program = iif(program GLOB 'bucket *', :bucketTurn, :program)
      WHERE sequence = (SELECT min(sequence) FROM failures WHERE program NOT IN (:program, :bucketTurn)) RETURNING sequence`,
   ),
-  blame: database.prepare("UPDATE failures SET reason = :reason, program = :program WHERE sequence = :sequence"),
+  recordFailure: database.prepare(
+    "UPDATE failures SET reason = :reason, program = :program WHERE sequence = :sequence",
+  ),
   recover: database.prepare("DELETE FROM failures WHERE sequence = ?"),
 });
 
@@ -196,7 +198,7 @@ export class IndexWriter {
    */
   add(blob: SourceBlob, entries: readonly BatchEntry[], cursor: IndexCursor): void {
     if (!this.#database.isTransaction) this.#database.exec("BEGIN IMMEDIATE");
-    this.#undoingFailures(() => {
+    this.#orRollBack(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
       this.#sql.addBlob.run({ blob: blob.sequence, hash: blob.hash, docs: lengths.length, totalLength });
@@ -223,7 +225,7 @@ export class IndexWriter {
   flush(): readonly IndexedBlob[] {
     if (!this.#database.isTransaction) return [];
     const finished = this.#finished;
-    this.#undoingFailures(() => {
+    this.#orRollBack(() => {
       this.#store.flush();
       this.#database.exec("COMMIT");
     });
@@ -249,8 +251,8 @@ export class IndexWriter {
   }
 
   /** Discounts the last attempt, because it ended for a reason unrelated to the blob. */
-  excuse(): void {
-    this.#sql.excuse.run();
+  discountAttempt(): void {
+    this.#sql.discountAttempt.run();
   }
 
   /**
@@ -282,8 +284,8 @@ export class IndexWriter {
   }
 
   /** Records why a blob that is set aside failed again, and in which version. */
-  blame(sequence: number, reason: string, program: string): void {
-    this.#sql.blame.run({ reason, program, sequence });
+  recordFailure(sequence: number, reason: string, program: string): void {
+    this.#sql.recordFailure.run({ reason, program, sequence });
   }
 
   recovered(sequence: number): void {
@@ -292,14 +294,14 @@ export class IndexWriter {
 
   #transaction(work: () => void): void {
     this.#database.exec("BEGIN IMMEDIATE");
-    this.#undoingFailures(() => {
+    this.#orRollBack(() => {
       work();
       this.#database.exec("COMMIT");
     });
   }
 
   /** Runs part of a transaction. On failure, the whole transaction is rolled back. */
-  #undoingFailures(work: () => void): void {
+  #orRollBack(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -332,8 +334,8 @@ export class IndexWriter {
       return undefined;
     }
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
-    const place = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
-    const { doc, length } = this.#documents.add(place, document);
+    const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
+    const { doc, length } = this.#documents.add(location, document);
     const text = entry.isShownText === true ? SHOWN_TEXT : 1;
     this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
     if (this.#mayWait) this.#addWaiting({ collection: blob.collection, urlkey, digest }, page, doc);

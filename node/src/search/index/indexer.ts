@@ -57,11 +57,11 @@ export interface IndexerThreadData extends IndexerOptions {
 }
 
 /** Longest heartbeat interval. Each heartbeat wakes an idle node twice: the thread writes it, the watchdog reads it. */
-const LONGEST_BEAT_MS = 10_000;
+const MAX_HEARTBEAT_MS = 10_000;
 
 /** Heartbeat interval for a thread that may be blocked for `stallMs`. */
 export function beatMs(stallMs: number): number {
-  return Math.min(LONGEST_BEAT_MS, stallMs / 4);
+  return Math.min(MAX_HEARTBEAT_MS, stallMs / 4);
 }
 
 /** Startup timeout of a thread: on a busy machine, loading the program takes seconds even for an empty archive. */
@@ -99,12 +99,12 @@ export type IndexerCommand =
 /**
  * First and maximum delay between thread restarts. It doubles after each failure, and is reset when a blob is indexed.
  */
-const FIRST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 60_000;
+const INITIAL_PAUSE_MS = 1_000;
+const MAX_PAUSE_MS = 60_000;
 
 /** Pause before the next thread, milliseconds. */
 export function restartPause(failures: number): number {
-  return Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.min(failures - 1, 16));
+  return Math.min(MAX_PAUSE_MS, INITIAL_PAUSE_MS * 2 ** Math.min(failures - 1, 16));
 }
 
 function reasonOf(error: Error): string {
@@ -134,7 +134,7 @@ export class Indexer {
 
   /** Signals that a blob was committed. */
   wake(): void {
-    this.#tell({ kind: "wake" });
+    this.#send({ kind: "wake" });
   }
 
   /** Starts the next thread without its pause, because the cause of the last failure may be gone. */
@@ -150,7 +150,7 @@ export class Indexer {
    * @param inode - of the damaged file; ignored if it was already replaced
    */
   rebuild(inode: number): void {
-    this.#tell({ kind: "rebuild", inode });
+    this.#send({ kind: "rebuild", inode });
   }
 
   /** Stops after the current batch; the next start resumes there. */
@@ -160,11 +160,11 @@ export class Indexer {
     const worker = this.#worker;
     if (worker === undefined) return;
     const ended = new Promise<void>((resolve) => worker.once("exit", () => resolve()));
-    this.#tell({ kind: "stop" });
+    this.#send({ kind: "stop" });
     await ended;
   }
 
-  #tell(command: IndexerCommand): void {
+  #send(command: IndexerCommand): void {
     this.#worker?.postMessage(command);
   }
 
@@ -201,7 +201,7 @@ export class Indexer {
   }
 
   /** Terminates a thread whose event loop is blocked. */
-  #watch(worker: Worker, beat: Int32Array, hangs: (error: Error) => void): NodeJS.Timeout {
+  #watch(worker: Worker, beat: Int32Array, onHang: (error: Error) => void): NodeJS.Timeout {
     const { stallMs } = this.#options;
     let last = Atomics.load(beat, 0);
     let sinceMs = performance.now();
@@ -209,9 +209,9 @@ export class Indexer {
       const now = Atomics.load(beat, 0);
       if (now !== last) sinceMs = performance.now();
       last = now;
-      const patienceMs = now === 0 ? Math.max(stallMs, START_MS) : stallMs;
-      if (performance.now() - sinceMs < patienceMs) return;
-      hangs(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(patienceMs / 1_000)} s` }));
+      const limitMs = now === 0 ? Math.max(stallMs, START_MS) : stallMs;
+      if (performance.now() - sinceMs < limitMs) return;
+      onHang(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(limitMs / 1_000)} s` }));
       void worker.terminate();
     }, beatMs(stallMs));
     timer.unref();

@@ -21,7 +21,7 @@ if (port === null) throw new Error("indexer.worker.ts runs as a worker thread");
 const beat = new Int32Array(options.beat);
 // The first heartbeat signals that the code has loaded.
 Atomics.add(beat, 0, 1);
-const beating = setInterval(() => Atomics.add(beat, 0, 1), beatMs(options.stallMs));
+const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), beatMs(options.stallMs));
 releaseMemoryWhenIdle();
 const post = (event: IndexerEvent): void => port.postMessage(event);
 const stop = new AbortController();
@@ -64,7 +64,7 @@ try {
       ? openEmbeddedTarget(parts)
       : (await import("../opensearch/export-target.ts")).openExportTarget(parts, options.exportTo);
   const { writer, source } = target;
-  if (options.excused) writer.excuse();
+  if (options.excused) writer.discountAttempt();
   const { program, lastEnd } = options;
   const cpuMs = (): number => {
     const { user, system } = process.threadCpuUsage();
@@ -100,7 +100,7 @@ try {
   rebuild ||= isDamage(error);
   throw error;
 } finally {
-  clearInterval(beating);
+  clearInterval(heartbeatTimer);
   await documents.end();
   await archive.close();
   if (rebuild) setAside(options.file);

@@ -1,6 +1,6 @@
 /**
  * Encodes a term's postings as bytes. For each document, `docs` has the id delta (for the first, the id) and the term's
- * impact in one byte. `places` has the term's positions for the same documents in the same order. The lowest bit of a
+ * impact in one byte. `positions` has the term's positions for the same documents in the same order. The lowest bit of a
  * position marks the document's last one; the other bits are the delta to the previous position.
  */
 import { ByteWriter } from "./byte-writer.ts";
@@ -21,8 +21,8 @@ export const PLACES = {
 export interface PostingLists {
   readonly docs: Uint8Array;
   /** The packed positions, or the list of chunks that hold them. */
-  readonly places: Uint8Array;
-  /** Whether `places` is a list of chunks (`apart-places.ts`). */
+  readonly positions: Uint8Array;
+  /** Whether `positions` is a list of chunks (`apart-places.ts`). */
   readonly isApart: boolean;
 }
 
@@ -75,14 +75,14 @@ function countDocs(packed: Uint8Array): number {
  *
  * @param documents - how many to skip
  */
-export function skipPlaces(places: Uint8Array, start: number, documents = 1): number {
+export function skipPlaces(positions: Uint8Array, start: number, documents = 1): number {
   let at = start;
-  for (let left = documents; left > 0 && at < places.length; at += 1) {
-    let byte = places[at] ?? 0;
+  for (let left = documents; left > 0 && at < positions.length; at += 1) {
+    let byte = positions[at] ?? 0;
     left -= byte & 1;
     while (byte >= CONTINUES) {
       at += 1;
-      byte = places[at] ?? 0;
+      byte = positions[at] ?? 0;
     }
   }
   return at;
@@ -96,9 +96,9 @@ export class FoundPlaces {
   all = new Uint32Array(256);
   count = 0;
 
-  add(place: number): void {
+  add(position: number): void {
     if (this.count === this.all.length) this.grow();
-    this.all[this.count] = place;
+    this.all[this.count] = position;
     this.count += 1;
   }
 
@@ -120,7 +120,7 @@ export class FoundPlaces {
 export function readPlaces(packed: Uint8Array, start: number, into: FoundPlaces, most: number): number {
   let all = into.all;
   let count = 0;
-  let place = 0;
+  let position = 0;
   let at = start;
   for (let isLast = 0; isLast === 0 && at < packed.length && count < most; at += 1) {
     let byte = packed[at] ?? 0;
@@ -131,9 +131,9 @@ export function readPlaces(packed: Uint8Array, start: number, into: FoundPlaces,
       byte = packed[at] ?? 0;
       distance |= (byte & 0x7f) << shift;
     }
-    place += distance;
+    position += distance;
     if (count === all.length) all = into.grow();
-    all[count] = place;
+    all[count] = position;
     count += 1;
   }
   into.count = count;
@@ -141,9 +141,9 @@ export function readPlaces(packed: Uint8Array, start: number, into: FoundPlaces,
 }
 
 /** Offsets at which the positions of every `stride`-th document begin. */
-export function placeStarts(places: Uint8Array, documents: number, stride: number): Uint32Array {
+export function placeStarts(positions: Uint8Array, documents: number, stride: number): Uint32Array {
   const starts = new Uint32Array(Math.ceil(documents / stride));
-  for (let at = 1; at < starts.length; at += 1) starts[at] = skipPlaces(places, starts[at - 1] ?? 0, stride);
+  for (let at = 1; at < starts.length; at += 1) starts[at] = skipPlaces(positions, starts[at - 1] ?? 0, stride);
   return starts;
 }
 
@@ -172,12 +172,12 @@ function span(docs: Uint8Array): { readonly first: number; readonly rest: number
 /** Joins lists of the same term. The documents of later lists must have higher ids. */
 export class PostingsWriter {
   readonly #docs = new ByteWriter(1024);
-  readonly #places = new ByteWriter(1024);
+  readonly #positions = new ByteWriter(1024);
   #last = 0;
 
   clear(): void {
     this.#docs.clear();
-    this.#places.clear();
+    this.#positions.clear();
     this.#last = 0;
   }
 
@@ -189,16 +189,16 @@ export class PostingsWriter {
   }
 
   /** The packed positions of the term in the last document are added to this. */
-  get places(): ByteWriter {
-    return this.#places;
+  get positions(): ByteWriter {
+    return this.#positions;
   }
 
   /** Adds a whole list. Only the distance to its first document has to be re-encoded. */
-  append({ docs, places }: Pick<PostingLists, "docs" | "places">): void {
+  append({ docs, positions }: Pick<PostingLists, "docs" | "positions">): void {
     const { first, rest, last } = span(docs);
     this.#docs.integer(first - this.#last);
     this.#docs.append(docs.subarray(rest));
-    this.#places.append(places);
+    this.#positions.append(positions);
     this.#last = last;
   }
 
@@ -207,17 +207,17 @@ export class PostingsWriter {
    *
    * @returns how many documents are left
    */
-  appendWithout({ docs, places }: Pick<PostingLists, "docs" | "places">, gone: ReadonlySet<number>): number {
+  appendWithout({ docs, positions }: Pick<PostingLists, "docs" | "positions">, removed: ReadonlySet<number>): number {
     const count = countDocs(docs);
     const read = { docs: new Uint32Array(count), impacts: new Uint8Array(count) };
     readDocs(docs, read, 0);
     let kept = 0;
     let start = 0;
     read.docs.forEach((doc, index) => {
-      const end = skipPlaces(places, start);
-      if (!gone.has(doc)) {
+      const end = skipPlaces(positions, start);
+      if (!removed.has(doc)) {
         this.add(doc, read.impacts[index] ?? 0);
-        this.#places.append(places.subarray(start, end));
+        this.#positions.append(positions.subarray(start, end));
         kept += 1;
       }
       start = end;
@@ -226,7 +226,7 @@ export class PostingsWriter {
   }
 
   /** The joined lists; valid until the next change. */
-  get lists(): Pick<PostingLists, "docs" | "places"> {
-    return { docs: this.#docs.view(), places: this.#places.view() };
+  get lists(): Pick<PostingLists, "docs" | "positions"> {
+    return { docs: this.#docs.view(), positions: this.#positions.view() };
   }
 }

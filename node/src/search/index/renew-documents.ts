@@ -32,9 +32,9 @@ async function renewBlob(deps: FollowDeps, sequence: number, signal: AbortSignal
   const { writer, source, nowMs } = deps;
   const [blob] = await source.blobsAfter(sequence - 1, 1);
   const { cursor } = writer;
-  const place = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
+  const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
   try {
-    if (blob?.sequence === sequence) await indexBlob(deps, { blob, pace: new BatchPace(nowMs) }, place, signal);
+    if (blob?.sequence === sequence) await indexBlob(deps, { blob, pace: new BatchPace(nowMs) }, cursors, signal);
   } catch (error) {
     if (isDatabaseError(error)) throw error;
     // If a file cannot be read now, its documents stay unchanged.

@@ -42,9 +42,9 @@ function read(database: DatabaseSync, terms: Iterable<string>): Expected {
   for (const term of terms) {
     const list = lists.find(term);
     if (list === undefined) continue;
-    const places = lists.places(list);
+    const positions = lists.positions(list);
     const placesAt = (index: number): readonly number[] => {
-      const { all, count } = places.at(index);
+      const { all, count } = positions.at(index);
       return Array.from(all.subarray(0, count), (at) => at - 512);
     };
     found.set(term, new Map(Array.from(list.docs, (doc, index) => [doc, placesAt(index)])));

@@ -17,7 +17,7 @@ const FAN_IN = 8;
  */
 const SMALLEST_BYTES = 16_384;
 /** This many small segments in a row are merged even if their sizes differ. */
-const MOST_IN_A_ROW = 4 * FAN_IN;
+const MAX_SMALL_SEGMENTS = 4 * FAN_IN;
 /** A segment of this size is never merged again: merging larger ones costs more than reading several. */
 const LARGEST_BYTES = 32 * 1024 * 1024;
 /** Blocks read at once from each segment. */
@@ -48,8 +48,8 @@ const statements = (database: DatabaseSync) => ({
   ),
   dropBlock: database.prepare("DELETE FROM postings WHERE id = ?"),
   dropTerms: database.prepare("DELETE FROM term_blocks WHERE segment = ? AND first <= ?"),
-  addPlaces: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
-  takePlaces: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
+  addChunk: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
+  takeChunk: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
   renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
   gone: database.prepare("SELECT doc FROM removed_docs WHERE in_postings = 1"),
   purged: database.prepare("UPDATE removed_docs SET in_postings = 0 WHERE in_postings = 1 AND doc BETWEEN ? AND ?"),
@@ -68,7 +68,7 @@ export function chooseMerge(newestFirst: readonly Pick<Segment, "bytes">[]): num
     const larger = open.findIndex(({ bytes }) => sizeClass(bytes) > size);
     const run = larger === -1 ? open : open.slice(0, larger);
     const isDue = run.filter(({ bytes }) => sizeClass(bytes) === size).length >= FAN_IN;
-    if (isDue || run.length >= MOST_IN_A_ROW) return run.length;
+    if (isDue || run.length >= MAX_SMALL_SEGMENTS) return run.length;
   }
   return 0;
 }
@@ -102,7 +102,7 @@ export class SegmentWriter {
     const sources = chosen.map((segment) => this.#taken(segment.id));
     const bytes = this.#write(
       id,
-      joined(sources, (places) => this.#storePlaces(places)),
+      joined(sources, (positions) => this.#storePositions(positions)),
     );
     for (const segment of chosen) this.#sql.drop.run(segment.id);
     this.#sql.add.run({ id, bytes, first: oldest.first, last: newest.last });
@@ -114,12 +114,12 @@ export class SegmentWriter {
    * @returns true when no segment had any
    */
   purge(): boolean {
-    const gone = new Set(this.#sql.gone.all().map((row) => Number(row["doc"])));
-    const ids = [...gone];
+    const removed = new Set(this.#sql.gone.all().map((row) => Number(row["doc"])));
+    const ids = [...removed];
     const segment = this.#newestFirst().find(({ first, last }) => ids.some((doc) => doc >= first && doc <= last));
     if (segment === undefined) return true;
     // The new blocks get a temporary segment number, because the old ones are still being read.
-    const bytes = this.#write(-segment.id, without(this.#withPlaces(segment.id), gone));
+    const bytes = this.#write(-segment.id, without(this.#withPositions(segment.id), removed));
     this.#sql.drop.run(segment.id);
     this.#sql.renumber.run({ from: -segment.id, to: segment.id });
     if (bytes > 0) this.#sql.add.run({ id: segment.id, bytes, first: segment.first, last: segment.last });
@@ -140,27 +140,29 @@ export class SegmentWriter {
   /** Entries with long position lists stored separately. */
   *#shortened(entries: Iterable<TermPostings>): Generator<TermPostings> {
     for (const entry of entries) {
-      const isLong = !entry.isApart && entry.places.length > APART_BYTES;
-      yield isLong ? { ...entry, places: this.#storePlaces(entry.places), isApart: true } : entry;
+      const isLong = !entry.isApart && entry.positions.length > APART_BYTES;
+      yield isLong ? { ...entry, positions: this.#storePositions(entry.positions), isApart: true } : entry;
     }
   }
 
   /** @returns the list of the chunks that hold them now */
-  #storePlaces(places: Uint8Array): Uint8Array {
+  #storePositions(positions: Uint8Array): Uint8Array {
     const list = new ByteWriter();
-    for (const { bytes, count } of chunksOf(places)) {
-      writeChunk(list, { id: Number(this.#sql.addPlaces.run(bytes).lastInsertRowid), count });
+    for (const { bytes, count } of chunksOf(positions)) {
+      writeChunk(list, { id: Number(this.#sql.addChunk.run(bytes).lastInsertRowid), count });
     }
     return list.view();
   }
 
   /** Entries of a segment that is being rewritten, including separately stored positions. */
-  *#withPlaces(segment: number): Generator<TermPostings> {
+  *#withPositions(segment: number): Generator<TermPostings> {
     for (const entry of this.#taken(segment)) {
       if (!entry.isApart) yield entry;
       else {
-        const chunks = readChunks(entry.places).map(({ id }) => this.#sql.takePlaces.get(id)?.["chunk"] as Uint8Array);
-        yield { ...entry, places: Buffer.concat(chunks), isApart: false };
+        const chunks = readChunks(entry.positions).map(
+          ({ id }) => this.#sql.takeChunk.get(id)?.["chunk"] as Uint8Array,
+        );
+        yield { ...entry, positions: Buffer.concat(chunks), isApart: false };
       }
     }
   }
@@ -194,11 +196,11 @@ export class SegmentWriter {
  * Merges several segments, oldest first. An entry is valid until the next iteration. Separately stored positions stay
  * where they are.
  *
- * @param keepApart - stores other positions of the same term, too
+ * @param storeInChunks - stores other positions of the same term, too
  */
 function* joined(
   sources: readonly Iterator<TermPostings, void>[],
-  keepApart: (places: Uint8Array) => Uint8Array,
+  storeInChunks: (positions: Uint8Array) => Uint8Array,
 ): Generator<TermPostings> {
   const heads = sources.map((source) => source.next());
   const writer = new PostingsWriter();
@@ -208,8 +210,8 @@ function* joined(
     const isApart = heads.some((head) => head.done !== true && head.value.term === term && head.value.isApart);
     for (const [index, head] of heads.entries()) {
       if (head.done === true || head.value.term !== term) continue;
-      const { docs, places } = head.value;
-      writer.append({ docs, places: isApart && !head.value.isApart ? keepApart(places) : places });
+      const { docs, positions } = head.value;
+      writer.append({ docs, positions: isApart && !head.value.isApart ? storeInChunks(positions) : positions });
       count += head.value.count;
       heads[index] = sources[index]?.next() ?? head;
     }
@@ -230,11 +232,11 @@ function lowest(heads: readonly IteratorResult<TermPostings, void>[]): string | 
 /**
  * Entries without some documents; terms that only these had are left out. An entry is valid until the next iteration.
  */
-function* without(entries: Iterable<TermPostings>, gone: ReadonlySet<number>): Generator<TermPostings> {
+function* without(entries: Iterable<TermPostings>, removed: ReadonlySet<number>): Generator<TermPostings> {
   const writer = new PostingsWriter();
   for (const entry of entries) {
     writer.clear();
-    const count = writer.appendWithout(entry, gone);
+    const count = writer.appendWithout(entry, removed);
     if (count > 0) yield { ...entry, count, ...writer.lists };
   }
 }

@@ -13,23 +13,23 @@ const BEFORE = 0;
 const FIRST_DIGIT = 1;
 const BETWEEN = 11;
 const FIRST_LETTER = 12;
-const BEHIND = 38;
-const CODES = BEHIND + 1;
+const AFTER = 38;
+const CODES = AFTER + 1;
 
 function codeOf(unit: number): number {
   if (unit < 0x30) return BEFORE;
   if (unit <= 0x39) return FIRST_DIGIT + unit - 0x30;
   if (unit < 0x61) return BETWEEN;
-  return unit <= 0x7a ? FIRST_LETTER + unit - 0x61 : BEHIND;
+  return unit <= 0x7a ? FIRST_LETTER + unit - 0x61 : AFTER;
 }
 
 /** The first characters of a term as one number. What follows a character in a gap is ignored. */
-function beginningOf(term: string, characters: number): number {
+function prefixKeyOf(term: string, characters: number): number {
   let value = 0;
   let looked = Math.min(characters, term.length);
   for (let at = 0; at < characters; at += 1) {
     const code = at < looked ? codeOf(term.charCodeAt(at)) : BEFORE;
-    if (code === BEFORE || code === BETWEEN || code === BEHIND) looked = at;
+    if (code === BEFORE || code === BETWEEN || code === AFTER) looked = at;
     value = value * CODES + code;
   }
   return value;
@@ -41,7 +41,7 @@ export function sortedTerms(terms: readonly string[]): Uint32Array {
   // A key is a term's prefix and its number. The prefix has as many characters as a safe integer can hold.
   const characters = Math.floor(Math.log(Number.MAX_SAFE_INTEGER / (count + 1)) / Math.log(CODES));
   const keys = new Float64Array(count);
-  for (let at = 0; at < count; at += 1) keys[at] = beginningOf(terms[at] ?? "", characters) * count + at;
+  for (let at = 0; at < count; at += 1) keys[at] = prefixKeyOf(terms[at] ?? "", characters) * count + at;
   keys.sort();
   const sorted = new Uint32Array(count);
   const compare = (a: number, b: number): number => compareTerms(terms[a] ?? "", terms[b] ?? "");

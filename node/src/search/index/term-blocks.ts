@@ -46,8 +46,8 @@ interface TermBlock {
 export function* packBlocks(entries: Iterable<TermPostings>): Generator<TermBlock> {
   const writer = new ByteWriter(2 * BLOCK_BYTES);
   let first = "";
-  for (const { term, count, docs, places, isApart } of entries) {
-    const size = HEAD_BYTES + Buffer.byteLength(term, "utf8") + docs.length + places.length;
+  for (const { term, count, docs, positions, isApart } of entries) {
+    const size = HEAD_BYTES + Buffer.byteLength(term, "utf8") + docs.length + positions.length;
     if (writer.length > 0 && writer.length + size > BLOCK_BYTES) {
       yield { first, bytes: writer.view() };
       writer.clear();
@@ -56,9 +56,9 @@ export function* packBlocks(entries: Iterable<TermPostings>): Generator<TermBloc
     writer.text(term);
     writer.integer(count);
     writer.integer(docs.length);
-    writer.integer(places.length * 2 + Number(isApart));
+    writer.integer(positions.length * 2 + Number(isApart));
     writer.append(docs);
-    writer.append(places);
+    writer.append(positions);
   }
   if (writer.length > 0) yield { first, bytes: writer.view() };
 }
@@ -94,16 +94,16 @@ class BlockReader {
   lists(): Omit<TermPostings, "term"> {
     const count = this.integer();
     const docs = this.integer();
-    const places = this.integer();
-    return { count, docs: this.take(docs), places: this.take(places >>> 1), isApart: (places & 1) === 1 };
+    const positions = this.integer();
+    return { count, docs: this.take(docs), positions: this.take(positions >>> 1), isApart: (positions & 1) === 1 };
   }
 
   /** @returns the number of documents */
   skipLists(): number {
     const count = this.integer();
     const docs = this.integer();
-    const places = this.integer();
-    this.at += docs + (places >>> 1);
+    const positions = this.integer();
+    this.at += docs + (positions >>> 1);
     return count;
   }
 }

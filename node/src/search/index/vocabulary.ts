@@ -105,14 +105,14 @@ class WordTable {
  * Numbers stored per term: its possible index in the current document's list, and the two halves of its hash
  * (`simhash.ts`). They are adjacent because cache misses dominate the cost.
  */
-const FACTS = 3;
+const ATTRIBUTES = 3;
 /** Beyond this many words, a new vocabulary is started. A word takes about 100 bytes. */
-const MOST_WORDS = 600_000;
+const MAX_WORDS = 600_000;
 /**
  * The limit for the total characters of all terms. Lists of keys and checksums have 64-character words, which would
  * take several times the memory.
  */
-const MOST_CHARACTERS = 8_000_000;
+const MAX_CHARACTERS = 8_000_000;
 
 /** The words of the current text. */
 const found = new FoundWords();
@@ -122,13 +122,13 @@ export class Vocabulary {
   readonly #numbers = new Map<string, number>();
   /** The words of each language. Languages without a stemmer share theirs. */
   readonly #words = new Map<string, WordTable>();
-  #facts = new Int32Array(FACTS * 65_536);
+  #attributes = new Int32Array(ATTRIBUTES * 65_536);
   #characters = 0;
 
   get isFull(): boolean {
     let words = 0;
     for (const table of this.#words.values()) words += table.size;
-    return words > MOST_WORDS || this.#characters > MOST_CHARACTERS;
+    return words > MAX_WORDS || this.#characters > MAX_CHARACTERS;
   }
 
   /** The number of a term. Numbers are given in order, starting at 0. */
@@ -138,12 +138,12 @@ export class Vocabulary {
     const number = this.#terms.push(term) - 1;
     this.#numbers.set(term, number);
     this.#characters += term.length;
-    if (this.#terms.length * FACTS > this.#facts.length) {
-      const larger = new Int32Array(2 * this.#facts.length);
-      larger.set(this.#facts);
-      this.#facts = larger;
+    if (this.#terms.length * ATTRIBUTES > this.#attributes.length) {
+      const larger = new Int32Array(2 * this.#attributes.length);
+      larger.set(this.#attributes);
+      this.#attributes = larger;
     }
-    this.#facts.set(hashesOf(term), number * FACTS + 1);
+    this.#attributes.set(hashesOf(term), number * ATTRIBUTES + 1);
     return number;
   }
 
@@ -182,18 +182,18 @@ export class Vocabulary {
   hashesOf(terms: readonly number[]): Int32Array {
     const hashes = new Int32Array(2 * terms.length);
     for (let index = 0; index < terms.length; index += 1) {
-      const at = (terms[index] ?? 0) * FACTS;
-      hashes[2 * index] = this.#facts[at + 1] ?? 0;
-      hashes[2 * index + 1] = this.#facts[at + 2] ?? 0;
+      const at = (terms[index] ?? 0) * ATTRIBUTES;
+      hashes[2 * index] = this.#attributes[at + 1] ?? 0;
+      hashes[2 * index + 1] = this.#attributes[at + 2] ?? 0;
     }
     return hashes;
   }
 
   /** Indexes left by earlier documents need not be cleared: the list itself shows whether an index is valid. */
   #indexIn(terms: number[], term: number): number {
-    const index = this.#facts[term * FACTS] ?? 0;
+    const index = this.#attributes[term * ATTRIBUTES] ?? 0;
     if (terms[index] === term) return index;
-    this.#facts[term * FACTS] = terms.length;
+    this.#attributes[term * ATTRIBUTES] = terms.length;
     return terms.push(term) - 1;
   }
 

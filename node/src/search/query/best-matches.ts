@@ -16,19 +16,19 @@ export interface ScoredDocument {
 }
 
 /** Impacts read between deadline checks, about 2 ms. The first batch is always read. */
-const READ_AT_ONCE = 262_144;
-const MOST_DOCS_AT_ONCE = 4_096;
+const IMPACTS_PER_BATCH = 262_144;
+const MAX_DOCS_PER_BATCH = 4_096;
 
 /** Best impact of a unit in each document; 0 = the document does not have it, or was not read. */
-interface Plane {
+interface UnitImpacts {
   readonly unit: Unit;
   readonly best: Uint8Array;
 }
 
 /** Reads the impacts in all documents between two ids, both included. */
-function readImpacts({ unit, best }: Plane, first: number, last: number): void {
+function readImpacts({ unit, best }: UnitImpacts, first: number, last: number): void {
   for (const { docs, impacts } of unit.terms) {
-    for (let at = placeOf(docs, first); at < docs.length; at += 1) {
+    for (let at = lowerBound(docs, first); at < docs.length; at += 1) {
       const doc = docs[at] ?? 0;
       if (doc > last) break;
       const impact = impacts[at] ?? 0;
@@ -38,7 +38,7 @@ function readImpacts({ unit, best }: Plane, first: number, last: number): void {
 }
 
 /** Index of the first of some ascending ids that is not below a given one. */
-function placeOf(docs: Uint32Array, wanted: number): number {
+function lowerBound(docs: Uint32Array, wanted: number): number {
   let low = 0;
   let high = docs.length;
   while (low < high) {
@@ -50,8 +50,8 @@ function placeOf(docs: Uint32Array, wanted: number): number {
 }
 
 /** Whether a text's impact is at least as high as another's for every word. */
-function beats(planes: readonly Plane[], doc: number, other: number): boolean {
-  for (const { best } of planes) if ((best[doc] ?? 0) < (best[other] ?? 0)) return false;
+function dominates(unitsImpacts: readonly UnitImpacts[], doc: number, other: number): boolean {
+  for (const { best } of unitsImpacts) if ((best[doc] ?? 0) < (best[other] ?? 0)) return false;
   return true;
 }
 
@@ -60,35 +60,35 @@ function beats(planes: readonly Plane[], doc: number, other: number): boolean {
  * the one with the lower tie-breaker stays.
  */
 class TextsOfPages {
-  readonly #planes: readonly Plane[];
+  readonly #unitsImpacts: readonly UnitImpacts[];
   readonly #columns: DocColumns;
   /** The text of each page with which the others are compared; 0 = none so far. */
   readonly #best: Uint32Array;
 
-  constructor(planes: readonly Plane[], columns: DocColumns) {
-    this.#planes = planes;
+  constructor(unitsImpacts: readonly UnitImpacts[], columns: DocColumns) {
+    this.#unitsImpacts = unitsImpacts;
     this.#columns = columns;
     this.#best = new Uint32Array(columns.isOneEach ? 0 : columns.maxPage + 1);
   }
 
   /** Whether a better text of the page is known. If not, and the text dominates the known one, it replaces it. */
-  isBeaten(doc: number): boolean {
+  isDominated(doc: number): boolean {
     if (this.#columns.isOneEach) return false;
     const page = this.#columns.page[doc] ?? 0;
     const known = this.#best[page] ?? 0;
     if (known === doc) return false;
-    if (known !== 0 && beats(this.#planes, known, doc) && !this.#isSameButFirst(doc, known)) return true;
-    if (known === 0 || beats(this.#planes, doc, known)) this.#best[page] = doc;
+    if (known !== 0 && dominates(this.#unitsImpacts, known, doc) && !this.#winsTie(doc, known)) return true;
+    if (known === 0 || dominates(this.#unitsImpacts, doc, known)) this.#best[page] = doc;
     return false;
   }
 
-  #isSameButFirst(doc: number, known: number): boolean {
+  #winsTie(doc: number, known: number): boolean {
     const { tie } = this.#columns;
-    return beats(this.#planes, doc, known) && (tie[doc] ?? 0) < (tie[known] ?? 0);
+    return dominates(this.#unitsImpacts, doc, known) && (tie[doc] ?? 0) < (tie[known] ?? 0);
   }
 }
 
-interface Choice {
+interface TopOptions {
   /** Weight of each unit of the query. */
   readonly weights: Float64Array;
   /** At most this many documents are chosen by their scores. */
@@ -102,25 +102,25 @@ interface Choice {
 
 /** Scores matches and keeps the best. */
 class MatchScorer {
-  readonly #planes: readonly Plane[];
+  readonly #unitsImpacts: readonly UnitImpacts[];
   readonly #texts: TextsOfPages;
-  readonly #best: BestOf;
+  readonly #best: TopDocuments;
   readonly #scores: RoughScores;
   readonly #isOneEach: boolean;
 
-  constructor(units: readonly Unit[], { columns, weights, limit }: Choice, lend: () => Uint8Array) {
+  constructor(units: readonly Unit[], { columns, weights, limit }: TopOptions, lend: () => Uint8Array) {
     const nothing = new Uint8Array();
-    this.#planes = units.map((unit) => ({ unit, best: unit.terms.length === 0 ? nothing : lend() }));
-    this.#texts = new TextsOfPages(this.#planes, columns);
+    this.#unitsImpacts = units.map((unit) => ({ unit, best: unit.terms.length === 0 ? nothing : lend() }));
+    this.#texts = new TextsOfPages(this.#unitsImpacts, columns);
     this.#isOneEach = columns.isOneEach;
-    this.#best = new BestOf(limit, columns.tie);
-    const impacts = this.#planes.map(({ best }) => best);
-    this.#scores = new RoughScores(impacts, weights, MOST_DOCS_AT_ONCE);
+    this.#best = new TopDocuments(limit, columns.tie);
+    const impacts = this.#unitsImpacts.map(({ best }) => best);
+    this.#scores = new RoughScores(impacts, weights, MAX_DOCS_PER_BATCH);
   }
 
   /** @param docs - highest id first */
   score(docs: Uint32Array): void {
-    for (const plane of this.#planes) readImpacts(plane, docs.at(-1) ?? 0, docs[0] ?? 0);
+    for (const unitImpacts of this.#unitsImpacts) readImpacts(unitImpacts, docs.at(-1) ?? 0, docs[0] ?? 0);
     const scores = this.#scores.of(docs);
     if (this.#isOneEach) this.#best.offerAll(docs, scores);
     else this.#offerTexts(docs, scores);
@@ -129,18 +129,18 @@ class MatchScorer {
   #offerTexts(docs: Uint32Array, scores: Float64Array): void {
     for (let at = 0; at < docs.length; at += 1) {
       const doc = docs[at] ?? 0;
-      if (!this.#texts.isBeaten(doc)) this.#best.offer(doc, scores[at] ?? 0);
+      if (!this.#texts.isDominated(doc)) this.#best.offer(doc, scores[at] ?? 0);
     }
   }
 
   /** @param always - documents that are chosen in addition to the best */
   chosen(always: readonly number[]): { readonly best: readonly ScoredDocument[]; readonly rest: number } {
-    for (const plane of this.#planes) for (const doc of always) readImpacts(plane, doc, doc);
+    for (const unitImpacts of this.#unitsImpacts) for (const doc of always) readImpacts(unitImpacts, doc, doc);
     // Some were kept before the best text of their page was seen.
-    const docs = new Set([...[...this.#best.docs].filter((doc) => !this.#texts.isBeaten(doc)), ...always]);
+    const docs = new Set([...[...this.#best.docs].filter((doc) => !this.#texts.isDominated(doc)), ...always]);
     const impactsOf = (doc: number): Uint8Array => {
-      const impacts = new Uint8Array(this.#planes.length);
-      for (let unit = 0; unit < impacts.length; unit += 1) impacts[unit] = this.#planes[unit]?.best[doc] ?? 0;
+      const impacts = new Uint8Array(this.#unitsImpacts.length);
+      for (let unit = 0; unit < impacts.length; unit += 1) impacts[unit] = this.#unitsImpacts[unit]?.best[doc] ?? 0;
       return impacts;
     };
     return { best: Array.from(docs, (doc) => ({ doc, impacts: impactsOf(doc) })), rest: this.#best.rest };
@@ -151,14 +151,14 @@ class MatchScorer {
  * @param docs - all matches, highest id first
  * @returns the best matches, and the highest rough score that any other match can have; 0 when there is none
  */
-export function bestMatches(docs: Uint32Array, units: readonly Unit[], choice: Choice) {
-  return withScratchBytes(choice.columns.maxDoc + 1, (lend) => {
-    const scorer = new MatchScorer(units, choice, lend);
-    const step = Math.min(MOST_DOCS_AT_ONCE, Math.ceil(READ_AT_ONCE / Math.max(1, units.length)));
-    for (let from = 0; from < docs.length && (from === 0 || !choice.isLate()); from += step) {
+export function bestMatches(docs: Uint32Array, units: readonly Unit[], options: TopOptions) {
+  return withScratchBytes(options.columns.maxDoc + 1, (lend) => {
+    const scorer = new MatchScorer(units, options, lend);
+    const step = Math.min(MAX_DOCS_PER_BATCH, Math.ceil(IMPACTS_PER_BATCH / Math.max(1, units.length)));
+    for (let from = 0; from < docs.length && (from === 0 || !options.isLate()); from += step) {
       scorer.score(docs.subarray(from, from + step));
     }
-    return scorer.chosen(choice.always);
+    return scorer.chosen(options.always);
   });
 }
 
@@ -175,17 +175,17 @@ export class RoughScores {
   /**
    * @param impacts - of each unit by document; empty for a unit that no document has
    * @param weights - of each unit
-   * @param most - documents that are scored by one call
+   * @param batchSize - documents that are scored by one call
    */
-  constructor(impacts: readonly Uint8Array[], weights: Float64Array, most: number) {
+  constructor(impacts: readonly Uint8Array[], weights: Float64Array, batchSize: number) {
     const units = impacts.length;
     this.#impacts = impacts;
     this.#shares = Array.from(weights, (weight) =>
       new Float64Array(IMPACT_MAX + 1).map((_none, impact) => impactShare(impact, weight)),
     );
     this.#factors = new Float64Array(units + 1).map((_none, present) => presenceFactor(present, units));
-    this.#sums = new Float64Array(most);
-    this.#present = new Uint16Array(most);
+    this.#sums = new Float64Array(batchSize);
+    this.#present = new Uint16Array(batchSize);
   }
 
   /** Scores of documents in their order, valid until the next call. */
@@ -216,7 +216,7 @@ function addShares(
 }
 
 /** Keeps the `limit` best documents in a heap, whose root is the worst of them. */
-class BestOf {
+class TopDocuments {
   readonly #docs: Uint32Array;
   readonly #scores: Float64Array;
   readonly #ties: Uint32Array;
@@ -240,12 +240,12 @@ class BestOf {
 
   /** Offers many documents. Most are worse than all that are kept, and a plain loop skips them. */
   offerAll(docs: Uint32Array, scores: Float64Array): void {
-    let least = this.#least;
+    let minScore = this.#minScore;
     for (let at = 0; at < docs.length; at += 1) {
       const score = scores[at] ?? 0;
-      if (score < least) continue;
+      if (score < minScore) continue;
       this.#take(docs[at] ?? 0, score);
-      least = this.#least;
+      minScore = this.#minScore;
     }
     this.#offered += docs.length;
   }
@@ -256,17 +256,17 @@ class BestOf {
   }
 
   /** A document with a lower score is not kept. */
-  get #least(): number {
+  get #minScore(): number {
     return this.#count < this.#docs.length ? Number.NEGATIVE_INFINITY : (this.#scores[0] ?? 0);
   }
 
   #take(doc: number, score: number): void {
     if (this.#count < this.#docs.length) {
       this.#count += 1;
-      this.#rise(this.#count - 1, doc, score);
+      this.#siftUp(this.#count - 1, doc, score);
       return;
     }
-    if (this.#isWorse(this.#docs[0] ?? 0, this.#scores[0] ?? 0, doc, score)) this.#sink(doc, score);
+    if (this.#isWorse(this.#docs[0] ?? 0, this.#scores[0] ?? 0, doc, score)) this.#siftDown(doc, score);
   }
 
   #isWorse(doc: number, score: number, other: number, otherScore: number): boolean {
@@ -278,7 +278,7 @@ class BestOf {
     this.#scores[at] = score;
   }
 
-  #rise(from: number, doc: number, score: number): void {
+  #siftUp(from: number, doc: number, score: number): void {
     let at = from;
     while (at > 0) {
       const parent = (at - 1) >> 1;
@@ -292,7 +292,7 @@ class BestOf {
   }
 
   /** Replaces the root. */
-  #sink(doc: number, score: number): void {
+  #siftDown(doc: number, score: number): void {
     let at = 0;
     for (;;) {
       let child = 2 * at + 1;

@@ -23,21 +23,21 @@ export function typeNames(mime: string): readonly string[] {
   return [mime, family, subtype.replace(/^x-/, ""), ...(subtype === "xhtml+xml" ? ["html"] : [])];
 }
 
-type Fact = Exclude<FacetFilter["field"], "urlkey" | "tag">;
+type Attribute = Exclude<FacetFilter["field"], "urlkey" | "tag">;
 
-const JUDGES: Readonly<Record<Fact, (value: string, wanted: string) => boolean>> = {
+const MATCHERS: Readonly<Record<Attribute, (value: string, wanted: string) => boolean>> = {
   host: isHost,
   type: (mime, wanted) => typeNames(mime).includes(wanted),
   language: (language, wanted) => language === wanted,
 };
 
 /** Filters documents by one attribute; each value is evaluated when it is first seen. */
-function byFact(ids: Uint32Array, dictionary: Dictionary, isWanted: (value: string) => boolean): DocFilter {
-  const verdicts = new Int8Array(dictionary.size);
+function byAttribute(ids: Uint32Array, dictionary: Dictionary, isWanted: (value: string) => boolean): DocFilter {
+  const results = new Int8Array(dictionary.size);
   return (doc) => {
     const id = ids[doc] ?? 0;
-    verdicts[id] ||= isWanted(dictionary.value(id).toLowerCase()) ? 1 : -1;
-    return verdicts[id] === 1;
+    results[id] ||= isWanted(dictionary.value(id).toLowerCase()) ? 1 : -1;
+    return results[id] === 1;
   };
 }
 
@@ -47,40 +47,42 @@ function byFact(ids: Uint32Array, dictionary: Dictionary, isWanted: (value: stri
  * @param pagesOf - ids of the pages with a key
  */
 export function docFilters(
-  question: Question,
+  query: Question,
   columns: DocColumns,
   pagesOf: (urlkey: string) => readonly number[],
 ): readonly DocFilter[] {
   const { host, mime, language, collection, hosts, mimes, languages, collections } = columns;
-  const facts = { host: [host, hosts], type: [mime, mimes], language: [language, languages] } as const;
-  const isOnPage = (asked: readonly FacetFilter[]): DocFilter => {
-    const pages = new Set(asked.flatMap(({ value }) => pagesOf(value)));
+  const attributes = { host: [host, hosts], type: [mime, mimes], language: [language, languages] } as const;
+  const isOnPage = (requested: readonly FacetFilter[]): DocFilter => {
+    const pages = new Set(requested.flatMap(({ value }) => pagesOf(value)));
     return (doc) => pages.has(columns.page[doc] ?? 0);
   };
-  const anyOf = (filters: readonly FacetFilter[], field: Fact) => (value: string) =>
-    filters.some((filter) => JUDGES[field](value, filter.value.toLowerCase()));
+  const anyOf = (filters: readonly FacetFilter[], field: Attribute) => (value: string) =>
+    filters.some((filter) => MATCHERS[field](value, filter.value.toLowerCase()));
   const filters: DocFilter[] = [];
-  for (const [field, asked] of Map.groupBy(question.filters, (filter) => filter.field)) {
+  for (const [field, requested] of Map.groupBy(query.filters, (filter) => filter.field)) {
     filters.push(
-      field === "urlkey" || field === "tag" ? isOnPage(asked) : byFact(...facts[field], anyOf(asked, field)),
+      field === "urlkey" || field === "tag"
+        ? isOnPage(requested)
+        : byAttribute(...attributes[field], anyOf(requested, field)),
     );
   }
-  for (const [field, asked] of Map.groupBy(question.excludedFilters, (filter) => filter.field)) {
+  for (const [field, requested] of Map.groupBy(query.excludedFilters, (filter) => filter.field)) {
     if (field === "urlkey" || field === "tag") {
-      const isExcluded = isOnPage(asked);
+      const isExcluded = isOnPage(requested);
       filters.push((doc) => !isExcluded(doc));
       continue;
     }
-    const isAsked = anyOf(asked, field);
-    filters.push(byFact(...facts[field], (value) => !isAsked(value)));
+    const isRequested = anyOf(requested, field);
+    filters.push(byAttribute(...attributes[field], (value) => !isRequested(value)));
   }
-  const scopes = new Set(question.scopes.map(({ name }) => name));
+  const scopes = new Set(query.scopes.map(({ name }) => name));
   if (!collections.values.every((name) => scopes.has(name))) {
     // Names of collections are compared as they are.
-    const isAsked = Uint8Array.from({ length: collections.size }, (_, id) =>
+    const isRequested = Uint8Array.from({ length: collections.size }, (_, id) =>
       scopes.has(collections.value(id)) ? 1 : 0,
     );
-    filters.push((doc) => isAsked[collection[doc] ?? 0] === 1);
+    filters.push((doc) => isRequested[collection[doc] ?? 0] === 1);
   }
   return filters;
 }

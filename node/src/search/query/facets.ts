@@ -15,21 +15,21 @@ interface FoundDocs {
   readonly newest: Float64Array | undefined;
 }
 
-export function commonest(counts: readonly FacetCount[], most: number): FacetCount[] {
-  return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, most);
+export function commonest(counts: readonly FacetCount[], max: number): FacetCount[] {
+  return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, max);
 }
 
 /**
  * @param counts - how often each number occurred
- * @param most - maximum number of values; the commonest are kept
+ * @param max - maximum number of values; the commonest are kept
  */
-function top(counts: Uint32Array, name: (key: number) => string, most: number): FacetCount[] {
+function top(counts: Uint32Array, name: (key: number) => string, max: number): FacetCount[] {
   const found: FacetCount[] = [];
   for (let key = 0; key < counts.length; key += 1) {
     const count = counts[key] ?? 0;
     if (count > 0 && name(key) !== "") found.push({ value: name(key), count });
   }
-  return commonest(found, most);
+  return commonest(found, max);
 }
 
 /** How many documents have each number. One plain loop for each attribute, because this runs for every match. */

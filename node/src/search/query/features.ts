@@ -26,42 +26,44 @@ const TITLE_WORDS = 100;
 /**
  * Proximity of adjacent query words in a text: 1 = adjacent and in order, 0 = never near.
  *
- * @param placed - in the order of the text
+ * @param occurrences - in the order of the text
  * @param units - number of units in the query
  */
-function proximity(placed: readonly PlacedUnit[], units: number): number {
+function proximity(occurrences: readonly PlacedUnit[], units: number): number {
   if (units < 2) return 0;
   const lastAt = new Float64Array(units).fill(Number.NEGATIVE_INFINITY);
   const nearest = new Float64Array(units - 1).fill(PROXIMITY_SPAN);
-  const meet = (pair: number, distance: number): void => {
+  const recordDistance = (pair: number, distance: number): void => {
     if (distance < (nearest[pair] ?? 0)) nearest[pair] = distance;
   };
-  for (const { place, unit } of placed) {
-    lastAt[unit] = place;
-    meet(unit - 1, place - (lastAt[unit - 1] ?? 0));
+  for (const { place: position, unit } of occurrences) {
+    lastAt[unit] = position;
+    recordDistance(unit - 1, position - (lastAt[unit - 1] ?? 0));
     // Out of order counts half a step more.
-    meet(unit, place - (lastAt[unit + 1] ?? Number.NEGATIVE_INFINITY) + 0.5);
+    recordDistance(unit, position - (lastAt[unit + 1] ?? Number.NEGATIVE_INFINITY) + 0.5);
   }
   return nearest.reduce((sum, distance) => sum + (PROXIMITY_SPAN - distance) / (PROXIMITY_SPAN - 1), 0) / (units - 1);
 }
 
 /** @param length - words of the title */
-function titleFeature(placed: readonly PlacedUnit[], length: number): TitleFeature {
-  const units = placed.filter(({ place }) => place < TITLE_WORDS).map(({ unit }) => unit);
+function titleFeature(occurrences: readonly PlacedUnit[], length: number): TitleFeature {
+  const units = occurrences.filter(({ place: position }) => position < TITLE_WORDS).map(({ unit }) => unit);
   return { units, length: Math.min(TITLE_WORDS, length) };
 }
 
-/** @param placed - in position order */
-export function closeLook(placed: readonly PlacedUnit[], units: number, titleWords: number): CloseLook {
+/** @param occurrences - in position order */
+export function closeLook(occurrences: readonly PlacedUnit[], units: number, titleWords: number): CloseLook {
   const { from } = PLACES.body;
-  const inBody = placed.filter(({ place }) => place >= from && place < from + BODY_WORDS);
-  return { proximity: proximity(inBody, units), title: titleFeature(placed, titleWords) };
+  const inBody = occurrences.filter(({ place: position }) => position >= from && position < from + BODY_WORDS);
+  return { proximity: proximity(inBody, units), title: titleFeature(occurrences, titleWords) };
 }
 
 /** The occurrences in the body, with positions relative to its start. */
-export function bodyMarks(placed: readonly PlacedUnit[]): readonly PlacedUnit[] {
+export function bodyMarks(occurrences: readonly PlacedUnit[]): readonly PlacedUnit[] {
   const { from } = PLACES.body;
-  return placed.filter(({ place }) => place >= from).map(({ place, unit }) => ({ place: place - from, unit }));
+  return occurrences
+    .filter(({ place: position }) => position >= from)
+    .map(({ place: position, unit }): PlacedUnit => ({ place: position - from, unit }));
 }
 
 /** Computes the position features of documents for one query. */
@@ -83,25 +85,25 @@ export class CloseLooker {
   }
 
   look(doc: number, titleWords: number): CloseLook {
-    return closeLook(this.#placed(doc), this.#units, titleWords);
+    return closeLook(this.#occurrences(doc), this.#units, titleWords);
   }
 
   /** The query words in a document's body, in text order, with positions relative to its start. */
   marks(doc: number): readonly PlacedUnit[] {
-    return bodyMarks(this.#placed(doc));
+    return bodyMarks(this.#occurrences(doc));
   }
 
-  #placed(doc: number): readonly PlacedUnit[] {
+  #occurrences(doc: number): readonly PlacedUnit[] {
     const known = this.#known.get(doc);
     if (known !== undefined) return known;
-    const placed: PlacedUnit[] = [];
+    const occurrences: PlacedUnit[] = [];
     for (const { list, unit } of this.#terms) {
       const index = indexIn(list.docs, doc);
       if (index < 0) continue;
-      const { all, count } = this.#lists.places(list).at(index, MOST_PLACES);
-      for (let at = 0; at < count; at += 1) placed.push({ place: all[at] ?? 0, unit });
+      const { all, count } = this.#lists.positions(list).at(index, MOST_PLACES);
+      for (let at = 0; at < count; at += 1) occurrences.push({ place: all[at] ?? 0, unit });
     }
-    this.#known.set(doc, placed);
-    return placed.sort((a, b) => a.place - b.place);
+    this.#known.set(doc, occurrences);
+    return occurrences.sort((a, b) => a.place - b.place);
   }
 }

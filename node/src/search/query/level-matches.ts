@@ -19,7 +19,7 @@ import type { Visibility } from "./visibility.ts";
  */
 const SORTED_SHARE = 1 / 16;
 /** Documents tested between deadline checks. The first batch is always tested. */
-const TESTED_AT_ONCE = 4_096;
+const DOCS_PER_BATCH = 4_096;
 
 /** Lists per word that are counted even after the deadline: enough for its forms in several languages. */
 const ALWAYS_COUNTED = 4;
@@ -164,7 +164,7 @@ function candidates(groups: readonly GroupDocs[], level: Level, maxDoc: number):
 }
 
 /** The requirements for matching at a level. */
-interface Wanted {
+interface Requirements {
   readonly counts: GroupCounts;
   /** Minimum number of plain groups. */
   readonly least: number;
@@ -176,29 +176,29 @@ interface Wanted {
 /** @param among - highest id first, may contain duplicates; `undefined` = all documents */
 function visibleMatches(
   among: Uint32Array | undefined,
-  wanted: Wanted,
+  wanted: Requirements,
   { filters, visibility, columns, isLate }: MatchingParts,
 ): Pick<Matches, "docs" | "newest"> {
   const size = among?.length ?? columns.maxDoc;
   const docs = new Uint32Array(size);
   const newest = visibility.isEveryCapture ? undefined : new Float64Array(size);
-  const tested = new Uint32Array(Math.min(size, TESTED_AT_ONCE));
+  const tested = new Uint32Array(Math.min(size, DOCS_PER_BATCH));
   let count = 0;
-  for (let from = 0; from < size && (from === 0 || !isLate()); from += TESTED_AT_ONCE) {
-    const length = Math.min(size - from, TESTED_AT_ONCE);
+  for (let from = 0; from < size && (from === 0 || !isLate()); from += DOCS_PER_BATCH) {
+    const length = Math.min(size - from, DOCS_PER_BATCH);
     if (among === undefined) for (let at = 0; at < length; at += 1) tested[at] = columns.maxDoc - from - at;
     else tested.set(among.subarray(from, from + length));
     const matching = keepMatches(tested.subarray(0, length), wanted, docs[count - 1]);
     count =
       newest === undefined
         ? keepPassing(matching, { filters, columns }, { docs, count })
-        : keepSeen(matching, { filters, visibility }, { docs, newest, count });
+        : keepVisible(matching, { filters, visibility }, { docs, newest, count });
   }
   return { docs: docs.subarray(0, count), newest: newest?.subarray(0, count) };
 }
 
 /** Keeps the documents that match, each once. A plain loop over arrays, because it may run for every document. */
-function keepMatches(docs: Uint32Array, { counts, least, fixed, excluded }: Wanted, last = 0): Uint32Array {
+function keepMatches(docs: Uint32Array, { counts, least, fixed, excluded }: Requirements, last = 0): Uint32Array {
   const { plain, fixed: fixedCounts } = counts;
   let before = last;
   let count = 0;
@@ -240,7 +240,7 @@ function keepPassing(
  *
  * @returns the new number of matches
  */
-function keepSeen(
+function keepVisible(
   matching: Uint32Array,
   { filters, visibility }: Pick<MatchingParts, "filters" | "visibility">,
   found: { readonly docs: Uint32Array; readonly newest: Float64Array; readonly count: number },
@@ -293,7 +293,7 @@ function clauseMatches(
 /** A word of a sequence. */
 interface Step {
   readonly docs: Uint32Array;
-  readonly places: PlaceReader;
+  readonly positions: PlaceReader;
   /** Number of words before it in the sequence. */
   readonly offset: number;
   /** Index of the current document in the list, or of the next one. */
@@ -307,7 +307,7 @@ function sequenceMatches(
 ): Uint32Array {
   // The rarest word rules out most documents and positions.
   const steps = form
-    .map((list, offset): Step => ({ docs: list.docs, places: lists.places(list), offset, index: 0 }))
+    .map((list, offset): Step => ({ docs: list.docs, positions: lists.positions(list), offset, index: 0 }))
     .toSorted((a, b) => a.docs.length - b.docs.length);
   const [rarest, ...others] = steps;
   if (rarest === undefined) return new Uint32Array();
@@ -318,7 +318,7 @@ function sequenceMatches(
   for (; rarest.index < rarest.docs.length; rarest.index += 1) {
     if (rarest.index % DEADLINE_CHECK_INTERVAL === DEADLINE_CHECK_INTERVAL - 1 && isLate()) break;
     const doc = rarest.docs[rarest.index] ?? 0;
-    if (!others.every((step) => isThere(step, doc)) || !isSequence(steps, end, starts)) continue;
+    if (!others.every((step) => advanceTo(step, doc)) || !isSequence(steps, end, starts)) continue;
     found[count] = doc;
     count += 1;
   }
@@ -326,7 +326,7 @@ function sequenceMatches(
 }
 
 /** Advances to a document, which must come after the previous one. */
-function isThere(step: Step, doc: number): boolean {
+function advanceTo(step: Step, doc: number): boolean {
   const { docs } = step;
   let jump = 1;
   while ((docs[step.index + jump] ?? doc) < doc) jump *= 2;
@@ -350,27 +350,27 @@ function isThere(step: Step, doc: number): boolean {
 function isSequence([first, ...others]: readonly Step[], end: number, starts: FoundPlaces): boolean {
   starts.count = 0;
   if (first === undefined) return false;
-  const found = first.places.at(first.index);
+  const found = first.positions.at(first.index);
   for (let at = 0; at < found.count; at += 1) {
     const start = (found.all[at] ?? 0) - first.offset;
     if (start >= 0 && start < end && start !== PLACES.nowhere) starts.add(start);
   }
-  for (const { places, index, offset } of others) {
+  for (const { positions, index, offset } of others) {
     if (starts.count === 0) return false;
-    keepFollowed(starts, places.at(index), offset);
+    keepFollowed(starts, positions.at(index), offset);
   }
   return starts.count > 0;
 }
 
 /** Keeps the starts that are followed by one of the ascending positions at the given distance. */
-function keepFollowed(starts: FoundPlaces, { all: places, count }: FoundPlaces, distance: number): void {
+function keepFollowed(starts: FoundPlaces, { all: positions, count }: FoundPlaces, distance: number): void {
   const before = starts.count;
   starts.count = 0;
   let at = 0;
   for (let index = 0; index < before; index += 1) {
     const wanted = (starts.all[index] ?? 0) + distance;
-    while (at < count && (places[at] ?? 0) < wanted) at += 1;
+    while (at < count && (positions[at] ?? 0) < wanted) at += 1;
     if (at === count) return;
-    if (places[at] === wanted) starts.add(wanted - distance);
+    if (positions[at] === wanted) starts.add(wanted - distance);
   }
 }

@@ -33,7 +33,7 @@ function entry(number: number, title: string, body: string) {
 const words = (...texts: string[]): Question["groups"] =>
   texts.map((text) => [{ kind: "words", field: "any", text, exact: false }]);
 
-const question = (asked: Partial<Question>): Question => ({
+const query = (asked: Partial<Question>): Question => ({
   groups: [],
   excluded: [],
   filters: [],
@@ -67,14 +67,14 @@ async function withPages<T>(ask: (matcher: Matcher) => T): Promise<T> {
 
 test("the most relevant pages rank first, although they are the oldest of many matches", async () => {
   await withPages((matcher) => {
-    const one = matcher.match(question({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
+    const one = matcher.match(query({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
     expect([one.total, one.totalIsLowerBound]).toEqual([PAGES + 2, false]);
     expect(one.hits.slice(0, 2).map(({ doc }) => doc)).toEqual([1, 2]);
-    const two = matcher.match(question({ groups: words("zebra", "stripe") }), FIRST, NO_DEADLINE_MS);
+    const two = matcher.match(query({ groups: words("zebra", "stripe") }), FIRST, NO_DEADLINE_MS);
     expect([two.total, two.hits[0]?.doc]).toEqual([PAGES + 1, 2]);
-    const filtered = question({ groups: words("zebra"), filters: [{ field: "host", value: "example.org" }] });
+    const filtered = query({ groups: words("zebra"), filters: [{ field: "host", value: "example.org" }] });
     expect(matcher.match(filtered, FIRST, NO_DEADLINE_MS).hits[0]?.doc).toBe(1);
-    const without = question({ groups: words("zebra"), excluded: words("stripe").flat() });
+    const without = query({ groups: words("zebra"), excluded: words("stripe").flat() });
     expect(matcher.match(without, FIRST, NO_DEADLINE_MS).hits.map(({ doc }) => doc)).toEqual([1]);
   });
 });
@@ -98,7 +98,7 @@ test("at the deadline, the best matches scored so far are returned and marked as
   const ask = (looks: number) => {
     let left = looks;
     const matcher = new Matcher(reader, () => (left-- > 0 ? 0 : 2));
-    const { total, totalIsLowerBound, isCut, hits } = matcher.match(question({ groups: words("zebra") }), FIRST, 1);
+    const { total, totalIsLowerBound, isCut, hits } = matcher.match(query({ groups: words("zebra") }), FIRST, 1);
     return { total, totalIsLowerBound, isCut, best: hits.slice(0, 2).map(({ doc }) => doc) };
   };
   const oldest = 1;
@@ -117,13 +117,13 @@ test("at the deadline, the best matches scored so far are returned and marked as
 
 test("facets and totals count every match, also those that are not ranked", async () => {
   await withPages((matcher) => {
-    const { facets } = matcher.match(question({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
+    const { facets } = matcher.match(query({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
     expect(facets.host).toEqual([{ value: "example.org", count: PAGES + 2 }]);
     expect(facets.year).toEqual([{ value: "2024", count: PAGES + 2 }]);
     // A run that is too long for a word finds nothing, and hides nothing.
     const key = "0123456789".repeat(8);
-    expect(matcher.match(question({ groups: words(key) }), FIRST, NO_DEADLINE_MS).total).toBe(0);
-    expect(matcher.match(question({ groups: words("zebra", key) }), FIRST, NO_DEADLINE_MS).total).toBe(PAGES + 2);
+    expect(matcher.match(query({ groups: words(key) }), FIRST, NO_DEADLINE_MS).total).toBe(0);
+    expect(matcher.match(query({ groups: words("zebra", key) }), FIRST, NO_DEADLINE_MS).total).toBe(PAGES + 2);
   });
 });
 
@@ -140,7 +140,7 @@ test("suggestions do not reveal whether hidden pages contain a word", async () =
   using reader = openReader(file);
   const matcher = new Matcher(reader, () => 0);
   for (const word of ["mountaim", "mountaik"]) {
-    const { corrections } = matcher.match(question({ groups: words(word) }), FIRST, NO_DEADLINE_MS);
+    const { corrections } = matcher.match(query({ groups: words(word) }), FIRST, NO_DEADLINE_MS);
     expect(corrections).toEqual([{ word, instead: "mountain" }]);
   }
 });
@@ -152,6 +152,6 @@ test("a suggestion has the ending that was typed, whichever page has it", async 
   const pages = [entry(1, "first", "isolate"), entry(2, "second", "isolation")];
   new IndexWriter(writer).commit(BLOB, pages, { sequence: 1, ordinal: 0 });
   using reader = openReader(file);
-  const found = new Matcher(reader, () => 0).match(question({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
+  const found = new Matcher(reader, () => 0).match(query({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
   expect(found.corrections).toEqual([{ word: "isolatoin", instead: "isolation" }]);
 });

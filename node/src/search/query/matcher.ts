@@ -39,16 +39,16 @@ import { VisibleStatistics } from "./visible-statistics.ts";
 /** Maximum number of ranked documents returned: 50 pages of 20. */
 const MAX_RANKED = 1_000;
 /** Lists up to this size stay in memory for the next queries. */
-const REMEMBERED_BYTES = 16 * 1024 * 1024;
+const LIST_CACHE_BYTES = 16 * 1024 * 1024;
 /** Time beyond the deadline allowed for computing position features of the best hits. */
-const LOOKING_MS = 10;
+const RESCORING_MS = 10;
 /** The stems of a word are searched for in at most this many languages. An index has fewer, so none is left out. */
 const QUERY_LANGUAGES = 256;
 
 interface Evaluated {
   /** Matches of each level that was tried. Those of the last level are used. */
   readonly tried: readonly Matches[];
-  readonly looker: CloseLooker;
+  readonly features: CloseLooker;
   readonly last: Matches;
   readonly visibility: Visibility;
   readonly statistics: UnitFrequencies;
@@ -97,23 +97,23 @@ export class Matcher {
   }
 
   /** A page of hits, one for each page of the archive, with total and facets. */
-  match(question: Question, { offset, limit }: PageRange, deadlineMs: number): MatchAnswer {
-    return this.#inOneState(() => {
+  match(query: Question, { offset, limit }: PageRange, deadlineMs: number): MatchAnswer {
+    return this.#inTransaction(() => {
       // When pages have several texts, it is not known beforehand how many documents make up the wanted pages.
       const wanted = this.columns.isOneEach ? Math.max(WINDOW, offset + limit) : MAX_RANKED;
-      const evaluated = this.#evaluate(question, wanted, deadlineMs);
+      const evaluated = this.#evaluate(query, wanted, deadlineMs);
       const { last, ranked, reader, statistics } = evaluated;
       const pages = onePerPage(ranked, this.columns).map((hit) => reader.document(hit));
       const shown = diversify(pages, offset + limit).slice(offset, offset + limit);
-      const facts = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
+      const scores = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
       return {
         hits: this.#presenter
-          .present(question, evaluated.looker, [...facts.keys()])
-          .flatMap((document) => ({ ...document, ...(facts.get(document.doc) ?? UNRANKED) })),
+          .present(query, evaluated.features, [...scores.keys()])
+          .flatMap((document) => ({ ...document, ...(scores.get(document.doc) ?? UNRANKED) })),
         ...this.#counts(last, evaluated, SHOWN_VALUES),
         documents: statistics.documents,
-        lastDocument: question.upTo ?? this.columns.maxDoc,
-        corrections: this.#corrections(question, evaluated, deadlineMs),
+        lastDocument: query.upTo ?? this.columns.maxDoc,
+        corrections: this.#corrections(query, evaluated, deadlineMs),
         isCut: evaluated.isCut,
         leftOut: evaluated.leftOut,
       };
@@ -124,10 +124,10 @@ export class Matcher {
    * The best documents with their features and the statistics of this index, so that they can be ranked among the
    * documents of other indexes.
    */
-  candidates(question: Question, range: CandidateRange, deadlineMs: number): CandidateAnswer {
-    return this.#inOneState(() => {
-      const evaluated = this.#evaluate(question, range.limit, deadlineMs);
-      const { tried, statistics, ranked, reader, looker, rest, isCut, leftOut } = evaluated;
+  candidates(query: Question, range: CandidateRange, deadlineMs: number): CandidateAnswer {
+    return this.#inTransaction(() => {
+      const evaluated = this.#evaluate(query, range.limit, deadlineMs);
+      const { tried, statistics, ranked, reader, features, rest, isCut, leftOut } = evaluated;
       const levelOf = levelsByDocument(tried);
       const last = tried.at(-1)?.level ?? 0;
       const candidates = ranked
@@ -138,7 +138,7 @@ export class Matcher {
         ...this.#counts(matches, evaluated, ADDED_VALUES),
       }));
       const chosen = chooseShown({ candidates, levels }, range).map(({ doc }) => doc);
-      const shown = this.#presenter.present(question, looker, chosen);
+      const shown = this.#presenter.present(query, features, chosen);
       return { candidates, shown, levels, statistics, rest, isCut, leftOut };
     });
   }
@@ -150,7 +150,7 @@ export class Matcher {
    * @param deadlineMs - after this, words are left out of the profile
    */
   profile(scopes: readonly CollectionScope[], known: string | undefined, deadlineMs: number): ProfileAnswer {
-    return this.#inOneState(() => {
+    return this.#inTransaction(() => {
       const { columns } = this;
       const epoch = JSON.stringify([columns.rev, columns.count, scopes]);
       if (epoch === known) return { epoch, profile: undefined };
@@ -176,71 +176,71 @@ export class Matcher {
   }
 
   /** Runs within one transaction. Otherwise a segment could be merged into another one between two reads. */
-  #inOneState<T>(answer: () => T): T {
+  #inTransaction<T>(read: () => T): T {
     this.#database.exec("BEGIN");
     try {
       this.refresh();
-      return answer();
+      return read();
     } finally {
       this.#database.exec("COMMIT");
     }
   }
 
-  #read(question: Question, isLate: () => boolean): ReadQuestion {
+  #read(query: Question, isLate: () => boolean): ReadQuestion {
     // Lists stay in memory for the next queries, until the index changes or they use too much memory.
-    if (this.#lists.bytes > REMEMBERED_BYTES) this.#lists = new TermLists(this.#sql);
-    return readQuestion(question, this.#lists, {
-      languages: [...new Set([...this.columns.commonLanguages(QUERY_LANGUAGES), ...(question.languages ?? [])])],
+    if (this.#lists.bytes > LIST_CACHE_BYTES) this.#lists = new TermLists(this.#sql);
+    return readQuestion(query, this.#lists, {
+      languages: [...new Set([...this.columns.commonLanguages(QUERY_LANGUAGES), ...(query.languages ?? [])])],
       documents: this.columns.maxDoc,
       isLate,
       budgetBytes: this.#budgetBytes,
     });
   }
 
-  #evaluate(question: Question, limit: number, deadlineMs: number): Evaluated {
+  #evaluate(query: Question, limit: number, deadlineMs: number): Evaluated {
     const { columns } = this;
-    const visibility = new Visibility(this.#database, columns, question, this.#excluded.of(question.scopes));
+    const visibility = new Visibility(this.#database, columns, query, this.#excluded.of(query.scopes));
     // `isLate` is called only where a true result omits something, so `isCut` shows whether matches may be missing.
     let isCut = false;
     const isLate = (): boolean => {
       isCut ||= this.#nowMs() > deadlineMs;
       return isCut;
     };
-    const { resolved, leftOut } = this.#read(question, isLate);
+    const { resolved, leftOut } = this.#read(query, isLate);
     const lists = this.#lists;
     const units = resolved.groups.flatMap((group) => group.units);
     const wanted = { ...resolved, groups: resolved.groups.filter(({ isUnread }) => !isUnread) };
-    const filters = docFilters(question, columns, (urlkey) =>
-      question.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"]))),
+    const filters = docFilters(query, columns, (urlkey) =>
+      query.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"]))),
     );
     const tried = matchLevels(wanted, { lists, columns, visibility, filters, isLate });
-    const last = tried.at(-1) ?? NOTHING;
+    const last = tried.at(-1) ?? NO_MATCHES;
     const isSeen = (doc: number) => filters.every((passes) => passes(doc)) && visibility.newest(doc) !== 0;
-    const statistics = this.#statistics.of(question.scopes, units, isLate);
+    const statistics = this.#statistics.of(query.scopes, units, isLate);
     const { documents, units: samples } = statistics.samples;
     const ranking = { documents: countOf(documents), frequencies: samples.map(countOf) };
     // Matches of a stricter level are few, or no looser one would have been tried.
     const strict = tried.slice(0, -1).flatMap(({ docs }) => [...docs]);
     const weights = weightsOf(ranking);
     const chosen = bestMatches(last.docs, units, { weights, limit, columns, always: strict, isLate });
-    const looker = new CloseLooker(units, lists);
+    const features = new CloseLooker(units, lists);
     const isOver = (): boolean => {
-      const isTooLate = this.#nowMs() > deadlineMs + LOOKING_MS;
+      const isTooLate = this.#nowMs() > deadlineMs + RESCORING_MS;
       isCut ||= isTooLate;
       return isTooLate;
     };
-    const reader = new CandidateReader(this.#sql.key, columns, { looker, isLate: isOver });
+    const reader = new CandidateReader(this.#sql.key, columns, { features, isLate: isOver });
     const ranked = rankHits(chosen.best, ranking, reader);
     const rest = isCut || leftOut.length > 0 || visibility.undecided > 0 ? undefined : chosen.rest;
-    return { tried, looker, last, visibility, statistics, ranked, rest, reader, isSeen, isCut, leftOut };
+    return { tried, features, last, visibility, statistics, ranked, rest, reader, isSeen, isCut, leftOut };
   }
 
   /** Suggests only words of pages that the query may show, so that nothing about hidden pages is revealed. */
-  #corrections(question: Question, { isSeen, statistics }: Evaluated, deadlineMs: number): Correction[] {
+  #corrections(query: Question, { isSeen, statistics }: Evaluated, deadlineMs: number): Correction[] {
     if (statistics.units.every((terms) => terms.length > 0)) return [];
     const lists = this.#lists;
     const known = new Set(statistics.units.flat().map(({ term }) => term));
-    const misspelt = misspeltWords(question, {
+    const misspelt = misspeltWords(query, {
       lists,
       languages: this.columns.commonLanguages(QUERY_LANGUAGES),
       isKnown: (term) => known.has(term),
@@ -250,16 +250,16 @@ export class Matcher {
       const list = lists.find(term);
       if (list === undefined) return [];
       const seen: number[] = [];
-      for (let at = 0; at < list.docs.length && seen.length < READ_FOR_A_SPELLING; at += 1) {
+      for (let at = 0; at < list.docs.length && seen.length < PAGES_PER_SPELLING; at += 1) {
         if (isSeen(list.docs[at] ?? 0)) seen.push(at);
       }
-      const places = lists.places(list);
+      const positions = lists.positions(list);
       return seen.flatMap((at) => {
-        const { all } = places.at(at);
+        const { all } = positions.at(at);
         const doc = list.docs[at] ?? 0;
         const first = all[0] ?? PLACES.nowhere;
         const last = all.at(-1) ?? first;
-        return [...new Set([first, last])].map((place) => this.#presenter.wordAt(doc, place) ?? term);
+        return [...new Set([first, last])].map((position) => this.#presenter.wordAt(doc, position) ?? term);
       });
     };
     return misspelt.flatMap(({ word, terms }) => {
@@ -282,9 +282,9 @@ export class Matcher {
  * Number of pages read to find a term's word endings: a search for "isolatoin" should suggest "isolation", not
  * "isolate".
  */
-const READ_FOR_A_SPELLING = 4;
+const PAGES_PER_SPELLING = 4;
 const UNRANKED = { score: 0, simhash: [0, 0] } as const;
-const NOTHING: Matches = { level: 0, docs: new Uint32Array(), newest: undefined };
+const NO_MATCHES: Matches = { level: 0, docs: new Uint32Array(), newest: undefined };
 
 /** The strictest level at which each document matches. Documents that match only at the last level are not listed. */
 function levelsByDocument(tried: readonly Matches[]): ReadonlyMap<number, Level> {
@@ -316,19 +316,19 @@ const keyStatement = (database: DatabaseSync) => {
 class CandidateReader implements RankingSource<ScoredDocument> {
   readonly #key: ReturnType<typeof keyStatement>;
   readonly #columns: DocColumns;
-  readonly #looker: CloseLooker;
+  readonly #features: CloseLooker;
   readonly #isLate: () => boolean;
-  readonly #looks = new Map<number, CloseLook>();
+  readonly #cache = new Map<number, CloseLook>();
 
   /** @param isLate - whether the deadline has passed; position features are then no longer computed */
   constructor(
     key: ReturnType<typeof keyStatement>,
     columns: DocColumns,
-    { looker, isLate }: { readonly looker: CloseLooker; readonly isLate: () => boolean },
+    { features, isLate }: { readonly features: CloseLooker; readonly isLate: () => boolean },
   ) {
     this.#key = key;
     this.#columns = columns;
-    this.#looker = looker;
+    this.#features = features;
     this.#isLate = isLate;
   }
 
@@ -352,8 +352,8 @@ class CandidateReader implements RankingSource<ScoredDocument> {
 
   look({ doc }: ScoredDocument): CloseLook | undefined {
     if (this.#isLate()) return undefined;
-    const look = this.#looker.look(doc, this.#columns.titleWords[doc] ?? 0);
-    this.#looks.set(doc, look);
+    const look = this.#features.look(doc, this.#columns.titleWords[doc] ?? 0);
+    this.#cache.set(doc, look);
     return look;
   }
 
@@ -376,7 +376,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
       level,
       impacts: hit.impacts,
       depth: this.depth(hit),
-      look: this.#looks.get(hit.doc),
+      look: this.#cache.get(hit.doc),
     };
   }
 }

@@ -70,17 +70,17 @@ export class Presenter {
   /**
    * Presents documents in the order given. Documents without a capture in the requested period are left out.
    *
-   * @param looker - finds the words of the query, which the snippet marks
+   * @param features - finds the words of the query, which the snippet marks
    */
-  present(question: Question, looker: CloseLooker, docs: readonly number[]): PresentedDocument[] {
-    const hidden = this.#excluded.of(question.scopes);
+  present(query: Question, features: CloseLooker, docs: readonly number[]): PresentedDocument[] {
+    const hidden = this.#excluded.of(query.scopes);
     const shown = docs.flatMap((doc) => {
-      const times = this.#times(question, doc, hidden);
-      return times === undefined ? [] : [{ doc, times, marks: looker.marks(doc) }];
+      const times = this.#times(query, doc, hidden);
+      return times === undefined ? [] : [{ doc, times, marks: features.marks(doc) }];
     });
     const snippets = this.#snippets(shown);
     return shown.map(({ doc, times }, at) => ({
-      ...this.#facts(doc),
+      ...this.#attributes(doc),
       ...times,
       snippet: snippets[at] ?? "",
       file: this.#file(doc, times.timestamp),
@@ -88,12 +88,14 @@ export class Presenter {
   }
 
   /** The word at a position of a document, as written; `undefined` where no text is stored. */
-  wordAt(doc: number, place: number): string | undefined {
-    const isInTitle = place < PLACES.nowhere;
-    if (!isInTitle && place < PLACES.body.from) return undefined;
-    const wanted = place - (isInTitle ? PLACES.title.from : PLACES.body.from);
+  wordAt(doc: number, position: number): string | undefined {
+    const isInTitle = position < PLACES.nowhere;
+    if (!isInTitle && position < PLACES.body.from) return undefined;
+    const wanted = position - (isInTitle ? PLACES.title.from : PLACES.body.from);
     const passage = isInTitle ? undefined : this.#passage(doc, wanted);
-    const [text = ""] = isInTitle ? [this.#facts(doc).title] : unpackPassages(passage === undefined ? [] : [passage]);
+    const [text = ""] = isInTitle
+      ? [this.#attributes(doc).title]
+      : unpackPassages(passage === undefined ? [] : [passage]);
     let left = wanted - (passage?.word ?? 0);
     let found: string | undefined;
     visitWords(text, (word) => {
@@ -108,7 +110,7 @@ export class Presenter {
     return row === undefined ? undefined : String(row["hash"]);
   }
 
-  #facts(doc: number): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
+  #attributes(doc: number): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
     const { host, hosts, mime, mimes, language, languages, collection, collections } = this.#columns;
     // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
     const [url, title] = this.#sql.document.get(doc) as unknown as DocumentRow;

@@ -38,7 +38,7 @@ export interface RankingSource<H> {
   /** Impact of each unit, 0 to 255; 0 = the document does not have it. */
   readonly impacts: (hit: H) => ArrayLike<number>;
   readonly depth: (hit: H) => number;
-  /** `tieOf` of the hit's key. */
+  /** `tieBreakerOf` of the hit's key. */
   readonly tie: (hit: H) => number;
   readonly key: (hit: H) => HitKey;
   /** `undefined`: the hit keeps its rough score. */
@@ -131,8 +131,8 @@ export function rankHits<H>(
     b.score - a.score || source.tie(a.hit) - source.tie(b.hit) || compareKeys(source.key(a.hit), source.key(b.hit));
   const byRoughScore = hits.map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) })).toSorted(better);
   return byRoughScore
-    .map(({ hit, score }, place) => {
-      const look = place < CLOSE_LOOKS && weights.length > 0 ? source.look(hit) : undefined;
+    .map(({ hit, score }, rank) => {
+      const look = rank < CLOSE_LOOKS && weights.length > 0 ? source.look(hit) : undefined;
       return { hit, score: look === undefined ? score : score * boost(look, source.depth(hit), weights) };
     })
     .toSorted(better);

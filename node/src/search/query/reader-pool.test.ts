@@ -8,7 +8,7 @@ import { openFullTextIndex } from "./reader-pool.ts";
 const SIGNAL = AbortSignal.timeout(60_000);
 const FIRST = { offset: 0, limit: 20 };
 
-function question(text: string): Question {
+function query(text: string): Question {
   return {
     groups: [[{ kind: "words", field: "any", text, exact: false }]],
     excluded: [],
@@ -21,7 +21,7 @@ function question(text: string): Question {
 }
 
 /** More than a million distinct words: far more work than the hard deadline allows. The parser refuses such queries. */
-const ENDLESS = question(Array.from({ length: 1_500_000 }, (_, n) => `w${n.toString(36)}`).join(" "));
+const ENDLESS = query(Array.from({ length: 1_500_000 }, (_, n) => `w${n.toString(36)}`).join(" "));
 const OPTIONS = { readers: 1, softMs: 100, hardMs: 3_000, queue: 2 };
 
 test("a query past the hard deadline terminates its thread, and a new thread runs the next", async () => {
@@ -32,7 +32,7 @@ test("a query past the hard deadline terminates its thread, and a new thread run
   const index = openFullTextIndex({ ...OPTIONS, file, hardMs });
   // Retried, because on a busy machine even this query can miss the short deadline.
   const simpleQuery = () =>
-    waitUntil("a result", () => index.match(question("lake"), FIRST, SIGNAL), { deadlineMs: 30_000 });
+    waitUntil("a result", () => index.match(query("lake"), FIRST, SIGNAL), { deadlineMs: 30_000 });
   expect((await simpleQuery()).total).toBe(0);
   await expect(index.match(ENDLESS, FIRST, SIGNAL)).rejects.toMatchObject({
     code: "QUERY_TIMEOUT",
@@ -40,7 +40,7 @@ test("a query past the hard deadline terminates its thread, and a new thread run
   });
   expect((await simpleQuery()).total).toBe(0);
   await index.close();
-  await expect(index.match(question("lake"), FIRST, SIGNAL)).rejects.toMatchObject({ code: "CLOSED" });
+  await expect(index.match(query("lake"), FIRST, SIGNAL)).rejects.toMatchObject({ code: "CLOSED" });
 });
 
 test("refuses queries when the queue is full; an aborted query is not run", async () => {
@@ -56,8 +56,8 @@ test("refuses queries when the queue is full; an aborted query is not run", asyn
   const gone = new AbortController();
   // The thread is still starting: these wait.
   const abandoned = index.match(ENDLESS, FIRST, gone.signal);
-  const waiting = index.match(question("lake"), FIRST, SIGNAL);
-  await expect(index.match(question("lake"), FIRST, SIGNAL)).rejects.toMatchObject({
+  const waiting = index.match(query("lake"), FIRST, SIGNAL);
+  await expect(index.match(query("lake"), FIRST, SIGNAL)).rejects.toMatchObject({
     code: "OVERLOADED",
     details: { waiting: 2 },
   });

@@ -45,13 +45,13 @@ export interface ReaderPoolOptions {
 export interface FullTextIndex {
   /** A page of hits. `softMs` can only shorten the scoring. */
   readonly match: (
-    question: Question,
+    query: Question,
     range: PageRange & { readonly softMs?: number },
     signal: AbortSignal,
   ) => Promise<MatchAnswer>;
   /** The best documents, for callers that rank them among those of other indexes. `softMs` can only shorten the scoring. */
   readonly candidates: (
-    question: Question,
+    query: Question,
     range: CandidateRange & { readonly softMs: number },
     signal: AbortSignal,
   ) => Promise<CandidateAnswer>;
@@ -92,28 +92,36 @@ export function pooledIndex(
   pool: Pick<ThreadPool<ReaderCalls>, "run" | "close">,
   { softMs, hardMs, onDamage }: Pick<ReaderPoolOptions, "softMs" | "hardMs" | "onDamage">,
 ): FullTextIndex {
-  const answered = <T>(answer: Promise<T>): Promise<T> =>
-    answer.catch((error: unknown) => {
+  const withSearchErrors = <T>(result: Promise<T>): Promise<T> =>
+    result.catch((error: unknown) => {
       if (error instanceof FullTextError && error.code === "INDEX_DAMAGED" && error.details.inode !== undefined) {
         onDamage?.(error.details.inode);
       }
-      throw inWordsOfSearch(error);
+      throw toFullTextError(error);
     });
   const limits = (signal: AbortSignal) => ({ signal, limitMs: hardMs });
   return {
-    match: (question, { offset, limit, softMs: left = softMs }, signal) =>
-      answered(
-        pool.run("match", { question, range: { offset, limit }, softMs: Math.min(left, softMs) }, limits(signal)),
+    match: (query, { offset, limit, softMs: leftMs = softMs }, signal) =>
+      withSearchErrors(
+        pool.run(
+          "match",
+          { question: query, range: { offset, limit }, softMs: Math.min(leftMs, softMs) },
+          limits(signal),
+        ),
       ),
-    candidates: (question, { softMs: left, ...range }, signal) =>
-      answered(pool.run("candidates", { question, range, softMs: Math.min(left, softMs) }, limits(signal))),
-    profile: (scopes, known, signal) => answered(pool.run("profile", { scopes, known, softMs }, limits(signal))),
-    titles: (collection, urlkeys, signal) => answered(pool.run("titles", { collection, urlkeys }, limits(signal))),
+    candidates: (query, { softMs: leftMs, ...range }, signal) =>
+      withSearchErrors(
+        pool.run("candidates", { question: query, range, softMs: Math.min(leftMs, softMs) }, limits(signal)),
+      ),
+    profile: (scopes, known, signal) =>
+      withSearchErrors(pool.run("profile", { scopes, known, softMs }, limits(signal))),
+    titles: (collection, urlkeys, signal) =>
+      withSearchErrors(pool.run("titles", { collection, urlkeys }, limits(signal))),
     close: () => pool.close(),
   };
 }
 
-function inWordsOfSearch(error: unknown): unknown {
+function toFullTextError(error: unknown): unknown {
   if (!(error instanceof ThreadError)) return error;
   if (error.code === "TOO_LONG") {
     return new FullTextError("QUERY_TIMEOUT", { afterMs: error.details.afterMs }, { cause: error });

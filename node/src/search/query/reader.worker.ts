@@ -28,15 +28,15 @@ function pageTitles(
 
 const { file } = workerData as { readonly file: string };
 /** Pause between attempts to open a database that the indexer is about to create. */
-const AGAIN_MS = 250;
+const RETRY_MS = 250;
 
-interface Reading {
+interface OpenIndex {
   readonly inode: number | undefined;
   readonly database: DatabaseSync;
   readonly matcher: Matcher;
 }
 
-function open(): Reading {
+function open(): OpenIndex {
   const inode = inodeOf(file);
   const database = openReader(file);
   try {
@@ -50,39 +50,39 @@ function open(): Reading {
 }
 
 /** Waits while there is no database yet; `undefined` for a damaged one, which the first query then reports. */
-async function openFirst(): Promise<Reading | undefined> {
+async function openFirst(): Promise<OpenIndex | undefined> {
   for (;;) {
     try {
       return open();
     } catch (error) {
       if (isDamage(error)) return undefined;
     }
-    await delay(AGAIN_MS);
+    await delay(RETRY_MS);
   }
 }
 
 // The thread reports that it is ready only afterwards, because opening a large index takes longer than a query may.
-let reading = await openFirst();
+let index = await openFirst();
 
 /** The open database, or its replacement. Until the replacement exists, the old one is still used. */
-function current(): Reading {
-  reading ??= open();
+function current(): OpenIndex {
+  index ??= open();
   const inode = inodeOf(file);
-  if (inode === undefined || inode === reading.inode) return reading;
+  if (inode === undefined || inode === index.inode) return index;
   const replaced = open();
-  reading.database.close();
-  reading = replaced;
-  return reading;
+  index.database.close();
+  index = replaced;
+  return index;
 }
 
 const calls = {
-  match: ({ question, range, softMs }) => {
+  match: ({ question: query, range, softMs }) => {
     const { matcher } = current();
-    return matcher.match(question, range, performance.now() + softMs);
+    return matcher.match(query, range, performance.now() + softMs);
   },
-  candidates: ({ question, range, softMs }) => {
+  candidates: ({ question: query, range, softMs }) => {
     const { matcher } = current();
-    return matcher.candidates(question, range, performance.now() + softMs);
+    return matcher.candidates(query, range, performance.now() + softMs);
   },
   profile: ({ scopes, known, softMs }) => {
     const { matcher } = current();
@@ -94,5 +94,5 @@ const calls = {
 answerCalls(() => calls, {
   name: "full-text reader",
   errorOf: (error) =>
-    isDamage(error) ? new FullTextError("INDEX_DAMAGED", { file, inode: reading?.inode ?? inodeOf(file) }) : undefined,
+    isDamage(error) ? new FullTextError("INDEX_DAMAGED", { file, inode: index?.inode ?? inodeOf(file) }) : undefined,
 });

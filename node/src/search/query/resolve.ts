@@ -119,10 +119,10 @@ export function countUnits(groups: Question["groups"]): number {
  *
  * @param unread - dropped clauses; those for which there was no time are added
  */
-export function resolveQuestion(question: Question, lookup: TermLookup, unread: Set<Clause>): ResolvedQuestion {
+export function resolveQuestion(query: Question, lookup: TermLookup, unread: Set<Clause>): ResolvedQuestion {
   return {
-    groups: question.groups.map((clauses) => resolveGroup(clauses, lookup, unread)),
-    excluded: question.excluded.map((clause) => resolveGroup([clause], lookup, unread)),
+    groups: query.groups.map((clauses) => resolveGroup(clauses, lookup, unread)),
+    excluded: query.excluded.map((clause) => resolveGroup([clause], lookup, unread)),
   };
 }
 
@@ -134,7 +134,7 @@ export function resolveQuestion(question: Question, lookup: TermLookup, unread: 
  */
 export const QUESTION_BYTES = 128 * 1024 * 1024;
 /** Lists take this much more in memory than in the index, where document ids are packed. */
-const UNPACKED = 1.5;
+const UNPACKED_FACTOR = 1.5;
 /** Lists that are read even after the deadline: enough for a word's forms in several languages. */
 const ALWAYS_READ = 4;
 
@@ -159,24 +159,24 @@ interface ReadingOptions {
  * @throws {FullTextError} `TOO_COMMON`
  */
 export function readQuestion(
-  question: Question,
+  query: Question,
   lists: TermLists,
   { languages, documents, isLate, budgetBytes }: ReadingOptions,
 ): ReadQuestion {
   const costs: ReadingCosts = {
     // When time is up, only a few lists are read, regardless of their size.
-    bytesOf: (term) => (isLate() ? 0 : UNPACKED * lists.lengthOf(term)),
+    bytesOf: (term) => (isLate() ? 0 : UNPACKED_FACTOR * lists.lengthOf(term)),
     // Ranking keeps one byte for each document and word.
     bytesPerWord: documents,
     budgetBytes,
   };
   // The lists of a usual query fit in memory whatever its words are, so they need not be measured.
-  const isSmall = termsOf(question, languages) * (UNPACKED * lists.longest(documents) + documents) <= budgetBytes;
+  const isSmall = termsOf(query, languages) * (UNPACKED_FACTOR * lists.longest(documents) + documents) <= budgetBytes;
   const expand = (prefix: string): readonly string[] => {
     const terms = lists.commonest(prefix, isLate);
-    return isSmall ? terms : affordable(terms, costs);
+    return isSmall ? terms : termsWithinBudget(terms, costs);
   };
-  const unread = new Set(isSmall ? [] : tooCommon(question, { languages, expand }, costs));
+  const unread = new Set(isSmall ? [] : tooCommon(query, { languages, expand }, costs));
   let read = 0;
   let isOver = false;
   const isTimeUp = (): boolean => {
@@ -194,7 +194,7 @@ export function readQuestion(
     isOver: () => isOver,
     expand: (prefix) => (isTimeUp() ? [] : expand(prefix).flatMap((term) => find(term) ?? [])),
   };
-  const resolved = resolveQuestion(question, lookup, unread);
+  const resolved = resolveQuestion(query, lookup, unread);
   return { resolved, leftOut: Array.from(unread, writtenAs) };
 }
 
@@ -223,7 +223,7 @@ interface ReadingCosts {
  *
  * @param terms - the commonest first
  */
-function affordable(terms: readonly string[], { bytesOf, budgetBytes }: ReadingCosts): readonly string[] {
+function termsWithinBudget(terms: readonly string[], { bytesOf, budgetBytes }: ReadingCosts): readonly string[] {
   let left = budgetBytes * PREFIX_SHARE;
   const over = terms.findIndex((term, at) => {
     left -= bytesOf(term);
@@ -243,15 +243,15 @@ interface TermsOf {
  *
  * @throws {FullTextError} `TOO_COMMON` when all clauses would be dropped
  */
-function tooCommon(question: Question, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
-  const asked = question.groups.flat();
-  const priced = [...asked, ...question.excluded]
-    .map((clause) => ({ clause, ...priceOf(clause, of, costs) }))
+function tooCommon(query: Question, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
+  const requested = query.groups.flat();
+  const costed = [...requested, ...query.excluded]
+    .map((clause) => ({ clause, ...memoryCostOf(clause, of, costs) }))
     .toSorted((a, b) => a.bytes - b.bytes);
   const read = new Set<string>();
   const unread = new Set<Clause>();
   let left = costs.budgetBytes;
-  for (const { clause, terms, fixedBytes } of priced) {
+  for (const { clause, terms, fixedBytes } of costed) {
     // A repeated word is read once.
     const fresh = terms.filter((term) => !read.has(term));
     const bytes = fixedBytes + sum(fresh.map(costs.bytesOf));
@@ -262,13 +262,13 @@ function tooCommon(question: Question, of: TermsOf, costs: ReadingCosts): Readon
     left -= bytes;
     for (const term of fresh) read.add(term);
   }
-  if (asked.length > 0 && asked.every((clause) => unread.has(clause))) {
-    throw new FullTextError("TOO_COMMON", { words: asked.map(writtenAs) });
+  if (requested.length > 0 && requested.every((clause) => unread.has(clause))) {
+    throw new FullTextError("TOO_COMMON", { words: requested.map(writtenAs) });
   }
   return unread;
 }
 
-function priceOf({ kind, text }: Clause, { languages, expand }: TermsOf, { bytesOf, bytesPerWord }: ReadingCosts) {
+function memoryCostOf({ kind, text }: Clause, { languages, expand }: TermsOf, { bytesOf, bytesPerWord }: ReadingCosts) {
   const forms = queryForms(text, languages);
   const terms = [...new Set([...forms.flat(), ...(kind === "prefix" ? expand(foldWord(text.toLowerCase())) : [])])];
   const fixedBytes = bytesPerWord * (kind === "prefix" ? 1 : Math.max(0, ...forms.map(({ length }) => length)));

@@ -27,7 +27,7 @@ export type ScorePageCalls = {
   /** @returns `undefined` for a page that would not be indexed */
   readonly score: (input: {
     readonly page: RecordedPage;
-    readonly question: Omit<Question, "scopes">;
+    readonly query: Omit<Question, "scopes">;
   }) => Promise<ScoredPage | undefined>;
 };
 
@@ -37,7 +37,7 @@ const HEAP_MB = 256;
 /** @throws {ThreadError} when the page exceeded the thread's limits; or the signal's reason */
 export async function scorePage(
   page: RecordedPage,
-  question: Omit<Question, "scopes">,
+  query: Omit<Question, "scopes">,
   signal: AbortSignal,
 ): Promise<ScoredPage | undefined> {
   const thread = new WorkerCalls<ScorePageCalls>({
@@ -47,7 +47,7 @@ export async function scorePage(
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
   });
   try {
-    return await thread.call("score", { page, question }, signal);
+    return await thread.call("score", { page, query }, signal);
   } finally {
     await thread.abandon();
   }

@@ -18,7 +18,7 @@ const NEVER = new AbortController().signal;
 const SCOPES = [{ name: BLOB.collection, cutoff: undefined, exclude: [] }];
 
 const calls: ScorePageCalls = {
-  score: async ({ page, question }): Promise<ScoredPage | undefined> => {
+  score: async ({ page, query }): Promise<ScoredPage | undefined> => {
     const { contentType, body, title: shownTitle, ...capture } = page;
     const entry = await toEntry(
       { ...capture, digest: "", revisit: false, payload: async () => ({ contentType, body }) },
@@ -37,7 +37,7 @@ const calls: ScorePageCalls = {
     const database = openWriter(":memory:");
     new IndexWriter(database).commit(BLOB, [entry], { sequence: BLOB.sequence, ordinal: 0 });
     const matcher = new Matcher(database, () => 0);
-    const [hit] = matcher.candidates({ ...question, scopes: SCOPES }, RANGE, Number.POSITIVE_INFINITY).candidates;
+    const [hit] = matcher.candidates({ ...query, scopes: SCOPES }, RANGE, Number.POSITIVE_INFINITY).candidates;
     database.close();
     const { title, passages } = entry.document;
     return { title, text: passages.map((passage) => passage.text).join(""), hit };

@@ -4,7 +4,7 @@
  */
 
 /** Arrays that are kept for the next query. */
-const MOST_KEPT = 8;
+const MAX_POOLED = 8;
 const free: Uint8Array[] = [];
 
 /**
@@ -22,6 +22,6 @@ export function withScratchBytes<T>(size: number, work: (lend: () => Uint8Array)
   try {
     return work(lend);
   } finally {
-    free.push(...lent.slice(0, MOST_KEPT - free.length));
+    free.push(...lent.slice(0, MAX_POOLED - free.length));
   }
 }

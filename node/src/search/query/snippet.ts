@@ -77,7 +77,7 @@ function findMatches({ text, word: first }: ShownPassage, marks: readonly Placed
   const matches: Match[] = [];
   let start = 0;
   let word = first;
-  let next = marks.findIndex(({ place }) => place >= first);
+  let next = marks.findIndex(({ place: position }) => position >= first);
   for (let from = 0; from < text.length && (word <= wanted || from < start + PIECE_CHARS); ) {
     const space = text.indexOf(" ", from + PIECE_CHARS);
     const to = space < 0 ? text.length : space;

@@ -12,14 +12,14 @@ export interface Misspelt {
 /** Maximum edits (substitutions, deletions, insertions, transpositions) by word length. */
 export const mostEdits = (length: number): number => (length < 4 ? 0 : length < 7 ? 1 : 2);
 /** Number of terms returned: some may occur only in hidden pages, or have unsuitable endings. */
-const OFFERED = 10;
+const MAX_SUGGESTED_TERMS = 10;
 /** Minimum stem length, and maximum number of letters that a stemmer removes. */
 export const LEAST_STEM = 3;
 export const LONGEST_ENDING = 5;
 /** Forms of a word that are compared: stems of the commonest languages, and the word itself. */
 const COMPARED_LANGUAGES = 3;
 /** Terms compared between deadline checks, a few milliseconds. */
-const LOOK_EVERY = 4_096;
+const DEADLINE_CHECK_INTERVAL = 4_096;
 
 export interface Spelling {
   readonly lists: TermLists;
@@ -64,7 +64,7 @@ function similarTerms(forms: readonly string[], lists: TermLists, isLate: () => 
   }
   return [...found.values()]
     .toSorted((a, b) => a.edits - b.edits || b.term.length - a.term.length || b.documents - a.documents)
-    .slice(0, OFFERED)
+    .slice(0, MAX_SUGGESTED_TERMS)
     .map(({ term }) => term);
 }
 
@@ -75,18 +75,18 @@ interface Similar {
 }
 
 function similarTo(form: string, lists: TermLists, isLate: () => boolean): Similar[] {
-  const most = mostEdits(form.length);
+  const max = mostEdits(form.length);
   const [first = ""] = Array.from(form);
-  if (most === 0) return [];
+  if (max === 0) return [];
   const shortest = Math.max(LEAST_STEM, form.length - LONGEST_ENDING);
   const found: Similar[] = [];
-  let looked = 0;
+  let compared = 0;
   for (const [term, documents] of lists.beginningWith(first, isLate)) {
-    looked += 1;
-    if (looked % LOOK_EVERY === 0 && isLate()) break;
-    if (term.length < shortest || term.length > form.length + most || foreignLetters(term, form) > most) continue;
-    const edits = Math.min(...editsToBeginnings(term, form));
-    if (edits <= most) found.push({ term, documents, edits });
+    compared += 1;
+    if (compared % DEADLINE_CHECK_INTERVAL === 0 && isLate()) break;
+    if (term.length < shortest || term.length > form.length + max || foreignLetters(term, form) > max) continue;
+    const edits = Math.min(...editsToPrefixes(term, form));
+    if (edits <= max) found.push({ term, documents, edits });
   }
   return found;
 }
@@ -94,7 +94,7 @@ function similarTo(form: string, lists: TermLists, isLate: () => boolean): Simil
 /** The candidate closest in spelling to a word; `undefined` if none is close. */
 export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.toLowerCase();
-  const edits = (candidate: string): number => editsToBeginnings(candidate, typed).at(-1) ?? 0;
+  const edits = (candidate: string): number => editsToPrefixes(candidate, typed).at(-1) ?? 0;
   const near = candidates.filter((candidate) => edits(candidate) <= mostEdits(typed.length));
   return near.toSorted((a, b) => edits(a) - edits(b))[0];
 }
@@ -118,7 +118,7 @@ function foreignLetters(term: string, word: string): number {
  * Edits between a term and each prefix of a word; the last number is for the whole word. A transposition counts as one
  * edit (optimal string alignment).
  */
-function editsToBeginnings(term: string, word: string): readonly number[] {
+function editsToPrefixes(term: string, word: string): readonly number[] {
   let before: readonly number[] = [];
   let last: readonly number[] = Array.from({ length: word.length + 1 }, (_, at) => at);
   for (let at = 1; at <= term.length; at += 1) {
@@ -138,12 +138,12 @@ interface Alignment {
 
 function nextRow({ term, word, at }: Alignment, last: readonly number[], before: readonly number[]): readonly number[] {
   const row = [at];
-  const costOf = (list: readonly number[], place: number): number => list[place] ?? Number.POSITIVE_INFINITY;
+  const costOf = (list: readonly number[], index: number): number => list[index] ?? Number.POSITIVE_INFINITY;
   for (let to = 1; to <= word.length; to += 1) {
     const replaced = costOf(last, to - 1) + (term[at - 1] === word[to - 1] ? 0 : 1);
-    const isExchanged = term[at - 1] === word[to - 2] && term[at - 2] === word[to - 1];
-    const exchanged = isExchanged ? costOf(before, to - 2) + 1 : Number.POSITIVE_INFINITY;
-    row.push(Math.min(costOf(last, to) + 1, costOf(row, to - 1) + 1, replaced, exchanged));
+    const isTransposed = term[at - 1] === word[to - 2] && term[at - 2] === word[to - 1];
+    const transposed = isTransposed ? costOf(before, to - 2) + 1 : Number.POSITIVE_INFINITY;
+    row.push(Math.min(costOf(last, to) + 1, costOf(row, to - 1) + 1, replaced, transposed));
   }
   return row;
 }

@@ -13,7 +13,7 @@ export interface TermList {
   readonly docs: Uint32Array;
   readonly impacts: Uint8Array;
   /** Positions of the term in these documents, in the same order. */
-  readonly places: readonly PlacesPart[];
+  readonly positions: readonly PositionsPart[];
 }
 
 /** The part of a term's list that one segment has. */
@@ -35,15 +35,15 @@ export const termStatements = (database: DatabaseSync) => {
        AND t.first >= coalesce((SELECT max(first) FROM term_blocks b WHERE b.segment = s.id AND b.first <= ?1), '')
        ORDER BY s.id`,
   );
-  const places = database.prepare("SELECT chunk FROM places WHERE id = ?");
-  for (const statement of [blocks, length, segments, range, places]) statement.setReturnArrays(true);
-  return { blocks, length, segments, range, places };
+  const positions = database.prepare("SELECT chunk FROM places WHERE id = ?");
+  for (const statement of [blocks, length, segments, range, positions]) statement.setReturnArrays(true);
+  return { blocks, length, segments, range, positions };
 };
 
 /** A prefix expands to at most this many terms. */
 export const PREFIX_TERMS = 64;
 /** Number and impact of a document take two bytes in a long list, and a chunk with its positions at most eight. */
-const MOST_DOCUMENT_BYTES = 10;
+const MAX_DOCUMENT_BYTES = 10;
 /** Memory that a term takes besides its lists, bytes. */
 const TERM_BYTES = 500;
 /** Memory that a document takes in a list, for its id and the impact of the term; bytes. */
@@ -51,12 +51,12 @@ const DOCUMENT_BYTES = 5;
 /** When the blocks of a prefix take no more than this, the lists of its terms are taken from them at once. */
 const READ_AT_ONCE_BYTES = 1024 * 1024;
 /** At most this many terms with the same prefix are counted. Each takes about 100 bytes. */
-const MOST_ALIKE = 250_000;
+const MAX_PREFIX_MATCHES = 250_000;
 
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
-  readonly #places = new Map<string, PlaceReader>();
+  readonly #positions = new Map<string, PlaceReader>();
   readonly #commonest = new Map<string, readonly string[]>();
   #bytes = 0;
 
@@ -71,7 +71,7 @@ export class TermLists {
 
   /** Upper bound for the bytes that the lists of any term take in an index with this many documents. */
   longest(documents: number): number {
-    return MOST_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
+    return MAX_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
   }
 
   /** Upper bound for the bytes that the lists of a term take in the index. The lists are not read. */
@@ -86,13 +86,13 @@ export class TermLists {
     const name = Buffer.from(term, "utf8");
     // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const blocks = this.#sql.blocks.all(term) as unknown as [Uint8Array][];
-    return this.#keep(
+    return this.#cache(
       term,
       blocks.flatMap(([block]) => findInBlock(block, name) ?? []),
     );
   }
 
-  #keep(term: string, parts: readonly Postings[]): TermList | undefined {
+  #cache(term: string, parts: readonly Postings[]): TermList | undefined {
     const list = parts.length === 0 ? undefined : join(term, parts);
     this.#lists.set(term, list);
     // Terms that no document has are cached, too.
@@ -110,7 +110,7 @@ export class TermLists {
       for (const { term, count } of readCounts(block)) {
         if (term.startsWith(prefix)) documents.set(term, (documents.get(term) ?? 0) + count);
       }
-      if (documents.size >= MOST_ALIKE || isLate()) break;
+      if (documents.size >= MAX_PREFIX_MATCHES || isLate()) break;
     }
     return documents;
   }
@@ -142,7 +142,7 @@ export class TermLists {
     const byCount = [...counts].toSorted(([a, before], [b, after]) => after - before || compareTerms(a, b));
     const commonest = byCount.slice(0, PREFIX_TERMS).map(([term]) => term);
     if (postings !== undefined) {
-      for (const term of commonest) if (!this.#lists.has(term)) this.#keep(term, postings.get(term) ?? []);
+      for (const term of commonest) if (!this.#lists.has(term)) this.#cache(term, postings.get(term) ?? []);
     }
     // A search that ran out of time is not cached for the next query.
     if (isLate()) return commonest;
@@ -152,14 +152,14 @@ export class TermLists {
   }
 
   /** Reads the positions of a term in its documents. */
-  places({ term, places }: TermList): PlaceReader {
-    const known = this.#places.get(term);
+  positions({ term, positions }: TermList): PlaceReader {
+    const known = this.#positions.get(term);
     if (known !== undefined) return known;
-    const reader = new PlaceReader(places, (id) => {
-      const [chunk] = this.#sql.places.get(id) as unknown as [Uint8Array];
+    const reader = new PlaceReader(positions, (id) => {
+      const [chunk] = this.#sql.positions.get(id) as unknown as [Uint8Array];
       return chunk;
     });
-    this.#places.set(term, reader);
+    this.#positions.set(term, reader);
     return reader;
   }
 }
@@ -173,8 +173,8 @@ function countsOf(postings: ReadonlyMap<string, readonly Postings[]>): Iterable<
   return Array.from(postings, ([term, parts]) => [term, parts.reduce((sum, { count }) => sum + count, 0)] as const);
 }
 
-function memoryOf({ docs, places }: TermList): number {
-  return places.reduce((sum, part) => sum + part.places.length, DOCUMENT_BYTES * docs.length);
+function memoryOf({ docs, positions }: TermList): number {
+  return positions.reduce((sum, part) => sum + part.positions.length, DOCUMENT_BYTES * docs.length);
 }
 
 /** Joins the parts of a list. They are copied, so that the blocks can be freed, which mostly contain other terms. */
@@ -186,7 +186,7 @@ function join(term: string, parts: readonly Postings[]): TermList {
   return {
     term,
     ...list,
-    places: parts.map(({ count, places, isApart }) => ({ count, isApart, places: places.slice() })),
+    positions: parts.map(({ count, positions, isApart }) => ({ count, isApart, positions: positions.slice() })),
   };
 }
 
@@ -207,11 +207,11 @@ export function indexIn(sorted: ArrayLike<number>, wanted: number): number {
 // Positions
 
 /** The positions of a term in consecutive documents of its list. */
-interface PlacesPart {
+interface PositionsPart {
   /** Number of documents. */
   readonly count: number;
   /** As in `PostingLists`. */
-  readonly places: Uint8Array;
+  readonly positions: Uint8Array;
   readonly isApart: boolean;
 }
 
@@ -221,12 +221,12 @@ interface Run {
   readonly from: number;
   readonly to: number;
   /** The positions, or the id of the chunk that has them. */
-  readonly places: Uint8Array | number;
+  readonly positions: Uint8Array | number;
 }
 
 interface OpenRun {
   readonly run: Run;
-  readonly places: Uint8Array;
+  readonly positions: Uint8Array;
   /** Offsets of every `STRIDE`-th document. Empty for a chunk, which is short enough to scan. */
   readonly starts: Uint32Array;
   /** A document after one that was read. */
@@ -257,16 +257,16 @@ export class PlaceReader {
   /** The last run that was read. Only this chunk is cached, because all of them would take many megabytes. */
   #last: OpenRun | undefined;
 
-  constructor(parts: readonly PlacesPart[], readChunk: (id: number) => Uint8Array) {
+  constructor(parts: readonly PositionsPart[], readChunk: (id: number) => Uint8Array) {
     this.#readChunk = readChunk;
     let from = 0;
-    this.#runs = parts.flatMap(({ count, places, isApart }) => {
+    this.#runs = parts.flatMap(({ count, positions, isApart }) => {
       const pieces = isApart
-        ? readChunks(places).map((chunk) => [chunk.count, chunk.id] as const)
-        : [[count, places] as const];
+        ? readChunks(positions).map((chunk) => [chunk.count, chunk.id] as const)
+        : [[count, positions] as const];
       return pieces.map(([documents, held]) => {
         from += documents;
-        return { from: from - documents, to: from, places: held };
+        return { from: from - documents, to: from, positions: held };
       });
     });
   }
@@ -283,12 +283,12 @@ export class PlaceReader {
     found.count = 0;
     const open = this.#opened(index);
     if (open === undefined) return found;
-    const { places, run } = open;
+    const { positions, run } = open;
     const inRun = index - run.from;
     toNearestStart(open, inRun);
-    open.offset = skipPlaces(places, open.offset, inRun - open.next);
+    open.offset = skipPlaces(positions, open.offset, inRun - open.next);
     open.next = inRun;
-    const end = readPlaces(places, open.offset, found, most);
+    const end = readPlaces(positions, open.offset, found, most);
     const isAll = found.count < most;
     this.#foundOf = isAll ? index : -1;
     if (isAll) {
@@ -318,11 +318,11 @@ export class PlaceReader {
   }
 
   #read(run: Run): OpenRun {
-    if (typeof run.places === "number") {
-      return { run, places: this.#readChunk(run.places), starts: NO_STARTS, next: 0, offset: 0 };
+    if (typeof run.positions === "number") {
+      return { run, positions: this.#readChunk(run.positions), starts: NO_STARTS, next: 0, offset: 0 };
     }
-    const starts = placeStarts(run.places, run.to - run.from, STRIDE);
-    const opened = { run, places: run.places, starts, next: 0, offset: 0 };
+    const starts = placeStarts(run.positions, run.to - run.from, STRIDE);
+    const opened = { run, positions: run.positions, starts, next: 0, offset: 0 };
     this.#open.set(run, opened);
     return opened;
   }

@@ -24,7 +24,7 @@ test("beyond 10,000 look-ups a document counts as hidden and undecided, never as
   database.exec("COMMIT");
   const filled = (value: number | undefined) => Float64Array.from({ length: docs + 1 }, (_none, doc) => value ?? doc);
   const columns = { maxPage: docs, page: filled(undefined), first: filled(OLD), last: filled(NEW) };
-  const question: Question = {
+  const query: Question = {
     groups: [],
     excluded: [],
     filters: [],
@@ -33,7 +33,7 @@ test("beyond 10,000 look-ups a document counts as hidden and undecided, never as
     to: ASKED,
     scopes: [{ name: "web", cutoff: undefined, exclude: [] }],
   };
-  const visibility = new Visibility(database, columns as unknown as DocColumns, question);
+  const visibility = new Visibility(database, columns as unknown as DocColumns, query);
   const seen = Array.from({ length: docs }, (_none, index) => visibility.newest(index + 1));
   expect(seen.slice(0, LOOK_UPS).every((time) => time === OLD)).toBe(true);
   expect(seen.slice(LOOK_UPS)).toEqual(Array.from({ length: 50 }, () => 0));

@@ -20,7 +20,7 @@ const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = 
 /** Sorts after all keys with the same prefix. */
 const LAST = "\u{10ffff}";
 /** Maximum number of cached rule sets. Usually there are two: for anonymous callers, and for token holders. */
-const REMEMBERED_RULES = 8;
+const CACHED_RULE_SETS = 8;
 
 /** First and last time of hidden captures, 14 digits as numbers. */
 export type HiddenTimes = readonly [from: number, to: number];
@@ -64,7 +64,7 @@ export class ExcludedPages {
     const known = this.#byRules.get(key);
     if (known !== undefined) return known;
     const hidden = this.#hiddenBy(rules);
-    if (this.#byRules.size >= REMEMBERED_RULES) this.#byRules.clear();
+    if (this.#byRules.size >= CACHED_RULE_SETS) this.#byRules.clear();
     this.#byRules.set(key, hidden);
     return hidden;
   }
@@ -151,14 +151,14 @@ export class Visibility {
   undecided = 0;
 
   /** @param hidden - from `ExcludedPages` */
-  constructor(database: DatabaseSync, columns: DocColumns, question: Bounds, hidden?: HiddenPages) {
+  constructor(database: DatabaseSync, columns: DocColumns, query: Bounds, hidden?: HiddenPages) {
     this.#columns = columns;
     this.#hidden = hidden;
-    this.#lastSeen = bounds(question, columns);
-    this.#from = question.from ?? 0;
-    this.#upTo = question.upTo ?? Number.POSITIVE_INFINITY;
+    this.#lastSeen = bounds(query, columns);
+    this.#from = query.from ?? 0;
+    this.#upTo = query.upTo ?? Number.POSITIVE_INFINITY;
     this.#database = database;
-    const isAlways = question.scopes.every(({ cutoff }) => cutoff === undefined) && question.to === undefined;
+    const isAlways = query.scopes.every(({ cutoff }) => cutoff === undefined) && query.to === undefined;
     this.isEveryCapture = isAlways && hidden === undefined && this.#from === 0 && this.#upTo >= columns.maxDoc;
   }
 

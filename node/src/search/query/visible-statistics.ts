@@ -11,7 +11,7 @@ import type { TermList } from "./term-lists.ts";
 import { type ExcludedPages, hidesPages } from "./visibility.ts";
 
 /** Maximum number of rule sets with cached counts. Usually there are two: for anonymous callers and token holders. */
-const REMEMBERED_RULES = 8;
+const CACHED_RULE_SETS = 8;
 /** Divides a timestamp into its day and its time of day, which is the last six digits. */
 const DAY_UNIT = 1_000_000;
 
@@ -134,7 +134,7 @@ export class VisibleStatistics {
   seen(scopes: readonly CollectionScope[]): SeenDocuments {
     const { page, count } = this.#columns;
     if (!this.isAll(scopes)) {
-      const { isVisible, ...visible } = this.#look(scopes);
+      const { isVisible, ...visible } = this.#findVisible(scopes);
       return { ...visible, isSeen: isVisible };
     }
     this.#all ??= this.#samplesOf(page);
@@ -144,12 +144,12 @@ export class VisibleStatistics {
   #samplesOf(isSeen: ArrayLike<number>): Samples {
     const { language, languages, maxDoc } = this.#columns;
     const docs = new Uint32Array(maxDoc);
-    const isMet = new Uint8Array(languages.size);
+    const isPresent = new Uint8Array(languages.size);
     for (let doc = 1; doc <= maxDoc; doc += 1) {
       docs[doc - 1] = doc;
-      if (isSeen[doc] !== 0) isMet[language[doc] ?? 0] = 1;
+      if (isSeen[doc] !== 0) isPresent[language[doc] ?? 0] = 1;
     }
-    const names = languages.values.filter((_name, at) => isMet[at + 1] === 1);
+    const names = languages.values.filter((_name, at) => isPresent[at + 1] === 1);
     return {
       documents: this.#sample(docs, isSeen),
       terms: new WeakMap(),
@@ -184,13 +184,13 @@ export class VisibleStatistics {
     const key = JSON.stringify(rules);
     const known = this.#byRules.get(key);
     if (known !== undefined) return known;
-    const visible = this.#look(rules);
-    if (this.#byRules.size >= REMEMBERED_RULES) this.#byRules.clear();
+    const visible = this.#findVisible(rules);
+    if (this.#byRules.size >= CACHED_RULE_SETS) this.#byRules.clear();
     this.#byRules.set(key, visible);
     return visible;
   }
 
-  #look(rules: readonly CollectionScope[]): VisibleDocuments {
+  #findVisible(rules: readonly CollectionScope[]): VisibleDocuments {
     const columns = this.#columns;
     // Pages of which some captures are hidden do not count: the words of a text could be those of a hidden one.
     const hidden = this.#excluded.of(rules)?.pages;

@@ -43,15 +43,15 @@ export function analyse(text: string, language: string | undefined): string[] {
  */
 export function queryForms(text: string, languages: readonly string[]): readonly (readonly string[])[] {
   const forms = new Map<string, readonly string[]>();
-  const asked = withoutInvisible(text);
-  const stemmed = hasEndings(asked) ? languages.filter((name) => STEMMERS.has(name)) : [];
-  for (const spelling of spellingsOf(asked)) {
+  const visible = withoutInvisible(text);
+  const stemmed = hasEndings(visible) ? languages.filter((name) => STEMMERS.has(name)) : [];
+  for (const spelling of spellingsOf(visible)) {
     for (const language of [...stemmed, undefined]) {
       const terms = analyse(spelling, language);
       if (terms.length > 0) forms.set(terms.join(" "), terms);
     }
   }
-  if (hasPhraseLigature(asked)) {
+  if (hasPhraseLigature(visible)) {
     const spacedForms = Array.from(forms.values(), (terms) => terms.map(withLigatureSpaces));
     for (const terms of spacedForms) forms.set(terms.join(" "), terms);
   }

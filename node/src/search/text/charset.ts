@@ -92,23 +92,23 @@ function xmlCharset(bytes: Uint8Array): string | undefined {
 /** Markup and Western text in UTF-16 has a zero in every pair of bytes, always on the same side. */
 function wideCharset(bytes: Uint8Array): string | undefined {
   const zeros = [0, 0];
-  const looked = Math.min(bytes.length, WIDE_BYTES) & ~1;
-  for (let at = 0; at < looked; at++) if (bytes[at] === 0) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
+  const examined = Math.min(bytes.length, WIDE_BYTES) & ~1;
+  for (let at = 0; at < examined; at++) if (bytes[at] === 0) zeros[at % 2] = (zeros[at % 2] ?? 0) + 1;
   const [high = 0, low = 0] = zeros;
-  if (Math.max(high, low) * 4 < looked || Math.min(high, low) * 8 > Math.max(high, low) || looked === 0)
+  if (Math.max(high, low) * 4 < examined || Math.min(high, low) * 8 > Math.max(high, low) || examined === 0)
     return undefined;
   return high > low ? "utf-16be" : "utf-16le";
 }
 const WIDE_BYTES = 256;
 
 /** Charsets that are often declared by default. Text beyond ASCII that really uses them is hardly ever valid UTF-8. */
-const BY_HABIT = /^(?:iso-?8859|windows-125|cp125|latin|us-ascii|ascii|x-user-defined|utf-?16|ucs-?2|unicode$)/;
+const COMMON_DEFAULTS = /^(?:iso-?8859|windows-125|cp125|latin|us-ascii|ascii|x-user-defined|utf-?16|ucs-?2|unicode$)/;
 
 /** The declared charset, unless the bytes prove it wrong. */
 function corrected(declared: string, bytes: Uint8Array): string {
   const head = bytes.subarray(0, DETECTION_BYTES);
   const isWide = /^(?:utf-?16|ucs-?2|unicode$)/.test(declared);
-  return BY_HABIT.test(declared) && (isWide || !isAscii(head)) && isUtf8(head) ? "utf-8" : declared;
+  return COMMON_DEFAULTS.test(declared) && (isWide || !isAscii(head)) && isUtf8(head) ? "utf-8" : declared;
 }
 
 /** @param charset - a name that the decoder knows */

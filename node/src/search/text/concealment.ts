@@ -34,12 +34,12 @@ const BACKGROUND = /;background(?:-color)?:([^;]+)/;
 /** A style as `;name:value;name:value;` without spaces, comments and `!important`. */
 function declarations(style: string): string {
   const [first = "", ...others] = style.slice(0, STYLE_CHARS).split("/*");
-  const behindComments = others.map((part) => part.split("*/").slice(1).join("*/"));
-  const bare = [first, ...behindComments].join("");
+  const afterComments = others.map((part) => part.split("*/").slice(1).join("*/"));
+  const bare = [first, ...afterComments].join("");
   return `;${bare.toLowerCase().replace(/\s+|!important/g, "")};`;
 }
 
-function isStyledAway(style: string): boolean {
+function isHiddenByStyle(style: string): boolean {
   const declared = declarations(style);
   if (HIDES.test(declared) || (HAS_NO_SIZE.test(declared) && CUTS_OFF.test(declared))) return true;
   const colour = COLOUR.exec(declared)?.[1];
@@ -57,5 +57,5 @@ export function isConcealed(name: string, attributes: Readonly<Record<string, st
   const { hidden, style } = attributes;
   // With `until-found`, browsers search the text and unfold it.
   if (hidden !== undefined && hidden.toLowerCase() !== "until-found") return true;
-  return style !== undefined && isStyledAway(style);
+  return style !== undefined && isHiddenByStyle(style);
 }

@@ -32,7 +32,7 @@ export interface HtmlText {
 /** How an element affects its text. All but `BLOCK` are inherited by descendants. */
 const BLOCK = 1;
 const SKIPPED = 2;
-const FURNITURE = 4;
+const BOILERPLATE = 4;
 const HEADING = 8;
 const TITLE = 16;
 const CONCEALED = 32;
@@ -48,12 +48,12 @@ const KINDS: ReadonlyMap<string, number> = new Map([
   ...kindsOf("script style template iframe", BLOCK | SKIPPED),
   // These repeat on every page of a site, or replace something else. Their words can be found, but are stored after
   // those of the page.
-  ...kindsOf("nav footer object select", BLOCK | FURNITURE),
-  ...kindsOf("svg math", BLOCK | FURNITURE | FOREIGN),
+  ...kindsOf("nav footer object select", BLOCK | BOILERPLATE),
+  ...kindsOf("svg math", BLOCK | BOILERPLATE | FOREIGN),
   ...kindsOf("h1 h2 h3 h4 h5 h6", BLOCK | HEADING),
 ]);
 /** Fraction of the body's cap available to boilerplate, and again to hidden text. */
-const FURNITURE_SHARE = 0.1;
+const BOILERPLATE_SHARE = 0.1;
 /** Limit for attribute text that is shown in place of an image or in page listings. Real text is not longer. */
 const ATTRIBUTE_CHARS = 300;
 const PARSE_CHUNK_CHARS = 32 * 1024;
@@ -72,13 +72,13 @@ class TextCollector {
   readonly #names: string[] = [];
   readonly #kinds: number[] = [];
   /** Kinds of the innermost open element. */
-  #now = 0;
+  #current = 0;
   readonly #body: string[] = [];
   readonly #headings: string[] = [];
-  readonly #furniture: string[] = [];
+  readonly #boilerplate: string[] = [];
   readonly #concealed: string[] = [];
   #concealedChars = 0;
-  #furnitureChars = 0;
+  #boilerplateChars = 0;
   #title = "";
   #language: string | undefined;
   #bodyChars = 0;
@@ -90,7 +90,7 @@ class TextCollector {
 
   /** Whether the open elements are foreign content: an image or a formula, not HTML. */
   get isForeign(): boolean {
-    return (this.#now & FOREIGN) !== 0;
+    return (this.#current & FOREIGN) !== 0;
   }
 
   /** Closes the innermost elements as long as they have one of these names. */
@@ -101,13 +101,13 @@ class TextCollector {
   }
 
   open(name: string, attributes: Readonly<Record<string, string>>): void {
-    let kinds = (this.#now & ~BLOCK) | (KINDS.get(name) ?? BLOCK);
+    let kinds = (this.#current & ~BLOCK) | (KINDS.get(name) ?? BLOCK);
     if ((kinds & CONCEALED) === 0 && isConcealed(name, attributes)) kinds |= CONCEALED;
     // Only the first title counts: a feed has one for each entry, and pictures have titles of their own.
-    if (name === "title" && (kinds & (FURNITURE | SKIPPED)) === 0 && this.#title.trim() === "") kinds |= TITLE;
+    if (name === "title" && (kinds & (BOILERPLATE | SKIPPED)) === 0 && this.#title.trim() === "") kinds |= TITLE;
     this.#names.push(name);
     this.#kinds.push(kinds);
-    this.#now = kinds;
+    this.#current = kinds;
     if (name === "html") this.#language = attributes["lang"]?.split(/[-_]/)[0]?.toLowerCase();
     if (name === "meta" && attributes["name"]?.toLowerCase() === "description") this.#addShort(attributes["content"]);
     if (name === "img") this.#addShort(attributes["alt"]);
@@ -125,14 +125,14 @@ class TextCollector {
       for (let inner = at; inner < this.#kinds.length; inner += 1) closed |= this.#kinds[inner] ?? 0;
       this.#names.length = at;
       this.#kinds.length = at;
-      this.#now = this.#kinds[at - 1] ?? 0;
+      this.#current = this.#kinds[at - 1] ?? 0;
     }
     if ((closed & BLOCK) !== 0) this.#breakLine();
-    if ((closed & ~this.#now & HEADING) !== 0) this.#headings.push("\n");
+    if ((closed & ~this.#current & HEADING) !== 0) this.#headings.push("\n");
   }
 
   text(text: string): void {
-    if ((this.#now & TITLE) === 0) this.#add(text);
+    if ((this.#current & TITLE) === 0) this.#add(text);
     else if (this.#title.length < this.#caps.titleChars) this.#title += text;
   }
 
@@ -144,7 +144,7 @@ class TextCollector {
     return {
       title: tidy(this.#title.slice(0, this.#caps.titleChars)).replace(/\n/g, " "),
       headings: tidy(this.#headings.join("")),
-      body: tidy(`${this.#body.join("")}\n${this.#furniture.join("")}`.slice(0, this.#caps.bodyChars)),
+      body: tidy(`${this.#body.join("")}\n${this.#boilerplate.join("")}`.slice(0, this.#caps.bodyChars)),
       concealed: tidy(this.#concealed.join("")),
       declaredLanguage: this.#language,
       complete,
@@ -152,20 +152,20 @@ class TextCollector {
   }
 
   #breakLine(): void {
-    if ((this.#now & SKIPPED) !== 0) return;
-    if ((this.#now & CONCEALED) !== 0) this.#conceal("\n");
-    else if ((this.#now & FURNITURE) !== 0) this.#addFurniture("\n");
+    if ((this.#current & SKIPPED) !== 0) return;
+    if ((this.#current & CONCEALED) !== 0) this.#conceal("\n");
+    else if ((this.#current & BOILERPLATE) !== 0) this.#addBoilerplate("\n");
     else if (this.#body.at(-1) !== "\n") this.#body.push("\n");
   }
 
-  #addFurniture(text: string): void {
-    if (this.#furnitureChars >= this.#caps.bodyChars * FURNITURE_SHARE) return;
-    this.#furniture.push(text);
-    this.#furnitureChars += text.length;
+  #addBoilerplate(text: string): void {
+    if (this.#boilerplateChars >= this.#caps.bodyChars * BOILERPLATE_SHARE) return;
+    this.#boilerplate.push(text);
+    this.#boilerplateChars += text.length;
   }
 
   #conceal(text: string): void {
-    if (this.#concealedChars >= this.#caps.bodyChars * FURNITURE_SHARE) return;
+    if (this.#concealedChars >= this.#caps.bodyChars * BOILERPLATE_SHARE) return;
     this.#concealed.push(text);
     this.#concealedChars += text.length;
   }
@@ -175,14 +175,14 @@ class TextCollector {
   }
 
   #add(text: string): void {
-    const now = this.#now;
+    const now = this.#current;
     if ((now & SKIPPED) !== 0) return;
     if ((now & CONCEALED) !== 0) {
       this.#conceal(text);
       return;
     }
-    if ((now & FURNITURE) !== 0) {
-      this.#addFurniture(text);
+    if ((now & BOILERPLATE) !== 0) {
+      this.#addBoilerplate(text);
       return;
     }
     this.#body.push(text);

@@ -29,7 +29,7 @@ const DECODED = new Set(["textarea", "title"]);
 /** Attributes are distinguished by length and first letter. */
 const shapeOf = (length: number, first: number): number => length * 128 + (first | 0x20);
 /** Attributes that are relevant to the text. A few others have the same shape, which is harmless. */
-const TOLD = new Set(
+const RELEVANT_ATTRIBUTES = new Set(
   "alt content hidden lang name open style".split(" ").map((name) => shapeOf(name.length, name.charCodeAt(0))),
 );
 
@@ -38,7 +38,7 @@ const isLetter = (code: number): boolean => (code | 0x20) >= 0x61 && (code | 0x2
 const isNameEnd = (code: number): boolean => code === END || code === SLASH || isSpace(code);
 
 /** Tags between calls of `isDone`. */
-const STEPS_PER_LOOK = 256;
+const STEPS_PER_CHECK = 256;
 /** Most texts have no entity. */
 const decoded = (text: string): string => (text.includes("&") ? decodeHTML(text) : text);
 
@@ -97,7 +97,7 @@ class Tokenizer {
   run(): void {
     let steps = 0;
     for (let at = 0; at < this.#html.length; steps += 1) {
-      if (steps % STEPS_PER_LOOK === 0 && this.#visitor.isDone()) return;
+      if (steps % STEPS_PER_CHECK === 0 && this.#visitor.isDone()) return;
       const markup = this.#nextMarkup(at);
       if (markup > at) this.#visitor.text(decoded(this.#html.slice(at, markup)), at);
       at = markup < this.#html.length ? this.#readMarkup(markup) : markup;
@@ -170,12 +170,12 @@ class Tokenizer {
     // A name can begin with an equals sign.
     let nameEnd = start + 1;
     while (this.#codeAt(nameEnd) !== EQUALS && !isNameEnd(this.#codeAt(nameEnd))) nameEnd += 1;
-    const equals = this.#behindSpaces(nameEnd);
+    const equals = this.#skipSpaces(nameEnd);
     const hasValue = this.#codeAt(equals) === EQUALS;
-    const value = hasValue ? this.#behindSpaces(equals + 1) : equals;
+    const value = hasValue ? this.#skipSpaces(equals + 1) : equals;
     const end = hasValue ? this.#endOfValue(value) : equals;
     this.#visitor.attribute?.({ name: start, nameEnd, value, end });
-    if (TOLD.has(shapeOf(nameEnd - start, this.#codeAt(start)))) {
+    if (RELEVANT_ATTRIBUTES.has(shapeOf(nameEnd - start, this.#codeAt(start)))) {
       if (this.#attributes === NO_ATTRIBUTES) this.#attributes = {};
       const name = this.#html.slice(start, nameEnd).toLowerCase();
       this.#attributes[name] ??= decodeHTMLAttribute(unquoted(this.#html.slice(value, end)));
@@ -183,7 +183,7 @@ class Tokenizer {
     return end;
   }
 
-  #behindSpaces(from: number): number {
+  #skipSpaces(from: number): number {
     let at = from;
     while (isSpace(this.#codeAt(at))) at += 1;
     return at;

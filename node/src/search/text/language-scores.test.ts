@@ -27,8 +27,8 @@ const samples = TEXTS.flatMap((text, at) => [
 test("detects the same languages as eld, with the same confidence", () => {
   const known = [...samples, "", " ", "1234 !?"].map((text) => {
     const found = eld.detect(text);
-    return found.language === "" ? undefined : { code: found.language, isSure: found.isReliable() };
+    return found.language === "" ? undefined : { code: found.language, isReliable: found.isReliable() };
   });
-  expect(known.filter((found) => found?.isSure).length).toBeGreaterThan(30);
+  expect(known.filter((found) => found?.isReliable).length).toBeGreaterThan(30);
   expect([...samples, "", " ", "1234 !?"].map(likelyLanguage)).toEqual(known);
 });

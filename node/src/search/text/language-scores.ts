@@ -7,7 +7,7 @@
  */
 
 /** Appends a byte to a part. */
-const longer = (part: number, byte: number): number => part * 256 + byte;
+const appendByte = (part: number, byte: number): number => part * 256 + byte;
 
 /** Assigns numbers to parts of words (n-grams). A part has up to six bytes, packed into one integer. */
 class PartTable {
@@ -58,7 +58,7 @@ class PartTable {
 interface EldData {
   readonly ngramsData: {
     readonly languages: Readonly<Record<string, string>>;
-    /** By part of a word, the score of each language less {@link LEAST_SCORE}. */
+    /** By part of a word, the score of each language less {@link MIN_SCORE}. */
     readonly ngrams: Readonly<Record<string, Readonly<Record<string, number>>>>;
   };
   /** Usual score of a text in its own language, by code. */
@@ -77,17 +77,17 @@ const CODES = Object.values(ngramsData.languages);
 const SPACE = 0x20;
 /** The sample ends at the first space after this many bytes, or at the first character after the larger limit. */
 const ENOUGH_BYTES = 350;
-const MOST_BYTES = 380;
-const MOST_WORD_BYTES = 70;
+const MAX_BYTES = 380;
+const MAX_WORD_BYTES = 70;
 /** Parts begin at every third byte of a word and have four. */
 const PART_BYTES = 4;
 const PART_STEP = 3;
-const LEAST_SCORE = 53;
+const MIN_SCORE = 53;
 /** Scales the scores of a text to the range 0 to 1. */
 const SCALE = 25;
 /** A text with fewer parts, or with less than this share of the usual score, is inconclusive. */
-const SURE_PARTS = 3;
-const SURE_SHARE = 0.75;
+const RELIABLE_PARTS = 3;
+const RELIABLE_SHARE = 0.75;
 
 /**
  * Scores and languages of part n are at the indexes from `ends[n - 1]` to `ends[n]`. Plain loops: there are 80,000
@@ -106,12 +106,12 @@ function readScores() {
   const languages: number[] = [];
   for (const name of parts) {
     let part = 0;
-    for (let at = 0; at < name.length; at += 1) part = longer(part, byteOf[name.charCodeAt(at)] ?? 0);
+    for (let at = 0; at < name.length; at += 1) part = appendByte(part, byteOf[name.charCodeAt(at)] ?? 0);
     table.add(part);
     const byLanguage = ngramsData.ngrams[name];
     for (const language in byLanguage) {
       languages.push(Number(language));
-      scores.push((byLanguage[language] ?? 0) + LEAST_SCORE);
+      scores.push((byLanguage[language] ?? 0) + MIN_SCORE);
     }
     ends[table.size] = scores.length;
   }
@@ -120,11 +120,11 @@ function readScores() {
 
 const KNOWN = readScores();
 /** The distinct parts of the current text. There are fewer than its maximum number of bytes. */
-const met = new PartTable(1_024);
+const seen = new PartTable(1_024);
 const totals = new Float64Array(CODES.length);
 
 function note(part: number): void {
-  if (!met.add(part)) return;
+  if (!seen.add(part)) return;
   const number = KNOWN.table.find(part);
   if (number === 0) return;
   const end = KNOWN.ends[number] ?? 0;
@@ -135,17 +135,17 @@ function note(part: number): void {
 }
 
 function noteWord(bytes: Uint8Array, start: number, end: number): void {
-  const last = Math.min(end, start + MOST_WORD_BYTES);
+  const last = Math.min(end, start + MAX_WORD_BYTES);
   let from = start;
   for (; from + PART_BYTES < last; from += PART_STEP) {
     note(partOf(bytes, from, from + PART_BYTES, from === start ? SPACE : 0));
   }
-  note(longer(partOf(bytes, Math.max(start, last - PART_BYTES), last, from === start ? SPACE : 0), SPACE));
+  note(appendByte(partOf(bytes, Math.max(start, last - PART_BYTES), last, from === start ? SPACE : 0), SPACE));
 }
 
 function partOf(bytes: Uint8Array, from: number, to: number, before: number): number {
   let part = before;
-  for (let at = from; at < to; at += 1) part = longer(part, bytes[at] ?? 0);
+  for (let at = from; at < to; at += 1) part = appendByte(part, bytes[at] ?? 0);
   return part;
 }
 
@@ -154,7 +154,7 @@ function endOf(bytes: Uint8Array): number {
   let at = 0;
   const isOver = (): boolean => {
     const isInside = ((bytes[at] ?? 0) & 0xc0) === 0x80;
-    return (at > ENOUGH_BYTES && bytes[at] === SPACE) || (at > MOST_BYTES && !isInside);
+    return (at > ENOUGH_BYTES && bytes[at] === SPACE) || (at > MAX_BYTES && !isInside);
   };
   while (at < bytes.length && !isOver()) at += 1;
   return at;
@@ -172,14 +172,14 @@ function highest(): number {
 export interface LikelyLanguage {
   /** ISO 639-1 */
   readonly code: string;
-  readonly isSure: boolean;
+  readonly isReliable: boolean;
 }
 
 /** The language that a text is most likely in; `undefined` when it has no word of any. */
 export function likelyLanguage(text: string): LikelyLanguage | undefined {
   const bytes = Buffer.from(text.replace(separators, " ").trim().toLowerCase(), "utf8");
   const length = endOf(bytes);
-  met.clear();
+  seen.clear();
   totals.fill(0);
   for (let start = 0; start < length; ) {
     const space = bytes.indexOf(SPACE, start);
@@ -189,8 +189,8 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
   }
   const best = highest();
   const code = CODES[best];
-  const ofPart = (totals[best] ?? 0) / met.size;
-  if (code === undefined || met.size === 0 || ofPart === 0) return undefined;
+  const ofPart = (totals[best] ?? 0) / seen.size;
+  if (code === undefined || seen.size === 0 || ofPart === 0) return undefined;
   const score = ofPart / (ofPart + SCALE);
-  return { code, isSure: met.size >= SURE_PARTS && score >= (avgScore[code] ?? 0) * SURE_SHARE };
+  return { code, isReliable: seen.size >= RELIABLE_PARTS && score >= (avgScore[code] ?? 0) * RELIABLE_SHARE };
 }

@@ -11,6 +11,6 @@ const SAME_LANGUAGE: Readonly<Record<string, string>> = { nb: "no", nn: "no" };
 export function detectLanguage(text: string, declared: string | undefined): string | undefined {
   const likely = likelyLanguage(text.slice(0, SAMPLE_CHARS));
   const fallback = declared !== undefined && CODE.test(declared) ? declared : undefined;
-  const code = likely?.isSure === true ? likely.code : (fallback ?? likely?.code);
+  const code = likely?.isReliable === true ? likely.code : (fallback ?? likely?.code);
   return code === undefined ? undefined : (SAME_LANGUAGE[code] ?? code);
 }

@@ -57,9 +57,9 @@ function half(tally: Int32Array, first: number): number {
   for (let bit = 0; bit < BITS; bit += 1) {
     const group = (first + Math.floor(bit / GROUP_BITS)) * GROUP_VALUES;
     let balance = 0;
-    for (let met = 0; met < GROUP_VALUES; met += 1) {
-      const weight = tally[group + met] ?? 0;
-      balance += ((met >>> (bit % GROUP_BITS)) & 1) === 1 ? weight : -weight;
+    for (let seen = 0; seen < GROUP_VALUES; seen += 1) {
+      const weight = tally[group + seen] ?? 0;
+      balance += ((seen >>> (bit % GROUP_BITS)) & 1) === 1 ? weight : -weight;
     }
     if (balance > 0) value |= 1 << bit;
   }

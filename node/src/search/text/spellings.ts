@@ -7,7 +7,7 @@ import { HAN_VARIANTS } from "./han-variants.ts";
 /**
  * A simplified character can stand for several traditional ones. Beyond these, only the usual ones are searched for.
  */
-const MOST_SPELLINGS = 16;
+const MAX_SPELLINGS = 16;
 
 const HAN = /\p{sc=Han}/u;
 const KATAKANA = /[\u30a1-\u30fc\uff66-\uff9f]/;
@@ -59,7 +59,7 @@ function* hanSpellings(text: string): Generator<string, void> {
   let traditional: readonly string[] = [""];
   for (const character of characters) {
     const ways = known.get(character)?.traditional ?? [character];
-    const isRoom = traditional.length * ways.length <= MOST_SPELLINGS;
+    const isRoom = traditional.length * ways.length <= MAX_SPELLINGS;
     const taken = isRoom ? ways : ways.slice(0, 1);
     traditional = traditional.flatMap((start) => taken.map((way) => start + way));
   }

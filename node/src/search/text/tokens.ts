@@ -78,15 +78,15 @@ function visitPairs(run: string, start: number, visit: SpanVisitor): void {
  */
 function visitRun(text: string, start: number, first: number, visit: SpanVisitor): number {
   const wanted = first === PAIRED ? PAIRED : SMALL | CAPITAL;
-  let met = first;
+  let seen = first;
   let end = start + 1;
   for (; end < text.length; end += 1) {
     const kind = kindAt(text, end);
     if ((kind & wanted) === 0) break;
-    met |= kind;
+    seen |= kind;
   }
   if (wanted === PAIRED) visitPairs(text.slice(start, end), start, visit);
-  else if (end - start <= MAX_WORD_CHARS) visit(start, end, false, met === SMALL);
+  else if (end - start <= MAX_WORD_CHARS) visit(start, end, false, seen === SMALL);
   return end;
 }
 

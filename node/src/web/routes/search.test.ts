@@ -11,9 +11,9 @@ import { searchRoutes } from "./search.ts";
 
 /** A page that the local archive also has, but newer and in a collection that only the peer has. */
 const peer: PeerAnswers = async () => {
-  const answer = answerWith("own");
-  const results = answer.results.map((hit) => ({ ...hit, collection: "news", timestamp: "20250101000000" }));
-  return { status: 200, body: { ...answer, results } };
+  const response = answerWith("own");
+  const results = response.results.map((hit) => ({ ...hit, collection: "news", timestamp: "20250101000000" }));
+  return { status: 200, body: { ...response, results } };
 };
 
 async function search(query: string, peers: Readonly<Record<string, PeerAnswers>>) {
@@ -28,9 +28,9 @@ async function search(query: string, peers: Readonly<Record<string, PeerAnswers>
     nodeId: () => SELF,
     deadlineMs: 60_000,
   });
-  const answer = await app.inject(`/api/v1/search?${query}`);
+  const response = await app.inject(`/api/v1/search?${query}`);
   await app.close();
-  return answer;
+  return response;
 }
 
 test("the replay path leads to this archive's own capture, even if a peer's newer one is shown", async () => {

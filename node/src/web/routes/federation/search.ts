@@ -162,9 +162,9 @@ const FORMER_RULES = { analyzer: "archivestream-1", scorer: "archivestream-1" } 
  * Earlier versions send no `languages`. They treat a response with other rule names as a failure, and soon stop
  * querying.
  */
-function forCallerVersion({ languages }: SearchRequestMessage, answer: SearchAnswerMessage): SearchAnswerMessage {
-  if (languages !== undefined || answer.stats === undefined) return answer;
-  return { ...answer, stats: { ...answer.stats, ...FORMER_RULES } };
+function forCallerVersion({ languages }: SearchRequestMessage, response: SearchAnswerMessage): SearchAnswerMessage {
+  if (languages !== undefined || response.stats === undefined) return response;
+  return { ...response, stats: { ...response.stats, ...FORMER_RULES } };
 }
 
 function budgetOf({ timeout_ms: requestedMs = SEARCH_LIMITS.defaultTimeoutMs }: SearchRequestMessage): number {

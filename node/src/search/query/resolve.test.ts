@@ -30,7 +30,7 @@ function entry(n: number) {
 }
 
 test("the commonest words of a query that is too large are dropped and reported", async () => {
-  await using dir = await tempDir("left-out-words");
+  await using dir = await tempDir("resolve");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const entries = Array.from({ length: PAGES }, (_none, n) => entry(n));
@@ -38,9 +38,9 @@ test("the commonest words of a query that is too large are dropped and reported"
   using reader = openReader(file);
   const ask = (q: string, budgetBytes = BUDGET_BYTES) => {
     const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
-    const question = parseQuestion(q, {}, scopes);
+    const query = parseQuestion(q, {}, scopes);
     const matcher = new Matcher(reader, () => 0, budgetBytes);
-    return matcher.match(question, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
+    return matcher.match(query, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
   };
   const all = `${common.slice(0, 31).join(" ")} zebra`;
   const found = ask(all);

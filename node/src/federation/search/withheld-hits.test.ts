@@ -12,6 +12,6 @@ test("a search neither shows nor counts a page that this archive withholds", asy
     2,
     ["https://own.example/", "https://quick.example/"],
   ]);
-  const answer = await federationOf(own, { peers: { quick }, withheld }).search(asked("word"), signal);
-  expect([answer.total, answer.hits.map(({ url }) => url)]).toEqual([1, ["https://own.example/"]]);
+  const response = await federationOf(own, { peers: { quick }, withheld }).search(asked("word"), signal);
+  expect([response.total, response.hits.map(({ url }) => url)]).toEqual([1, ["https://own.example/"]]);
 });

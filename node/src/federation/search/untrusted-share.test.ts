@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { shareOut } from "./merge.ts";
 
 const hit = (name: string, ...sources: string[]) => ({ name, sources });
-const flood = Array.from({ length: 20 }, (_none, n) => hit(`flood ${n}`, "stranger"));
+const flood = Array.from({ length: 20 }, (_none, n) => hit(`flood ${n}`, "untrusted"));
 const others = Array.from({ length: 8 }, (_none, n) => hit(`page ${n}`, "known"));
-const strangers = new Set(["stranger", "other"]);
+const untrusted = new Set(["untrusted", "other"]);
 
 test("an untrusted archive takes at most two fifths of the first page while others have hits", () => {
-  const shared = shareOut([...flood, ...others], strangers, 10);
+  const shared = shareOut([...flood, ...others], untrusted, 10);
   expect(shared.slice(0, 10).map(({ sources }) => sources[0])).toEqual([
-    ...Array<string>(4).fill("stranger"),
+    ...Array<string>(4).fill("untrusted"),
     ...Array<string>(6).fill("known"),
   ]);
   expect(shared).toHaveLength(28);
@@ -18,7 +18,7 @@ test("an untrusted archive takes at most two fifths of the first page while othe
 
 test("the order is unchanged for trusted archives, for pages with a second source, and when there are no other hits", () => {
   expect(shareOut([...flood, ...others], new Set(), 10)).toEqual([...flood, ...others]);
-  const confirmed = flood.map(({ name }) => hit(name, "other", "stranger"));
-  expect(shareOut([...confirmed, ...others], strangers, 10)).toEqual([...confirmed, ...others]);
-  expect(shareOut(flood, strangers, 10)).toEqual(flood);
+  const confirmed = flood.map(({ name }) => hit(name, "other", "untrusted"));
+  expect(shareOut([...confirmed, ...others], untrusted, 10)).toEqual([...confirmed, ...others]);
+  expect(shareOut(flood, untrusted, 10)).toEqual(flood);
 });

@@ -15,7 +15,7 @@ const BUDGET_MS = 10;
 const OVER_MS = 100;
 const TEST_MS = 120_000;
 
-const QUESTIONS = {
+const QUERIES = {
   words: commonWords.slice(0, 32).join(" "),
   "words without spaces": commonWords.slice(0, 150).join(".").slice(0, 199),
   phrases: commonWords
@@ -33,7 +33,7 @@ const processorMs = (): number => {
 };
 
 test("a query ends soon after its deadline, with a partial result", { timeout: TEST_MS }, async () => {
-  await using dir = await tempDir("question-time");
+  await using dir = await tempDir("query-deadline");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   fillCrowdedIndex(writer, { pages: PAGES, segments: 4, alike: 50_000 });
@@ -43,19 +43,19 @@ test("a query ends soon after its deadline, with a partial result", { timeout: T
     // A new matcher has no cached lists from other queries.
     const matcher = new Matcher(reader, processorMs);
     matcher.refresh();
-    const question = parseQuestion(q, {}, scopes);
+    const query = parseQuestion(q, {}, scopes);
     const startedMs = processorMs();
-    const found = matcher.match(question, { offset: 0, limit: 20 }, startedMs + budgetMs);
+    const found = matcher.match(query, { offset: 0, limit: 20 }, startedMs + budgetMs);
     return { tookMs: processorMs() - startedMs, ...found };
   };
   // Warms up the JIT compiler.
-  for (const q of Object.values(QUESTIONS)) ask(q, 100);
-  for (const [name, q] of Object.entries(QUESTIONS)) {
+  for (const q of Object.values(QUERIES)) ask(q, 100);
+  for (const [name, q] of Object.entries(QUERIES)) {
     const { tookMs, isCut, hits } = ask(q, BUDGET_MS);
     console.log(`${name}: ${tookMs.toFixed(1)} ms, ${hits.length} hits`);
     expect(tookMs, name).toBeLessThan(BUDGET_MS + OVER_MS);
     expect(isCut, name).toBe(true);
   }
-  expect(ask(QUESTIONS.words, BUDGET_MS).hits).not.toHaveLength(0);
+  expect(ask(QUERIES.words, BUDGET_MS).hits).not.toHaveLength(0);
   expect(ask(MISSPELT, BUDGET_MS).tookMs).toBeLessThan(BUDGET_MS + OVER_MS);
 });
