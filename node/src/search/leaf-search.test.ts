@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/index-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { checkAnswer } from "../federation/search/leaf-response.ts";
+import { checkAnswer } from "../federation/search/leaf-answer.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { makeDocument } from "./index/document.ts";
 import type { BatchEntry } from "./index/index-writer.ts";

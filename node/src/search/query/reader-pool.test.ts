@@ -28,7 +28,7 @@ test("a query past the hard deadline terminates its thread, and a new thread run
   await using dir = await tempDir("readers");
   const file = `${dir.path}/fulltext.db`;
   openWriter(file).close();
-  const hardMs = 300;
+  const hardMs = 1_500;
   const index = openFullTextIndex({ ...OPTIONS, file, hardMs });
   // Retried, because on a busy machine even this query can miss the short deadline.
   const simpleQuery = () =>

@@ -56,5 +56,5 @@ test("the commonest words of a query that is too large are dropped and reported"
   const lists = new TermLists(termStatements(reader));
   expect(lists.commonest("common", () => true).length).toBeLessThan(COMMON);
   expect(lists.commonest("common", () => false)).toHaveLength(COMMON);
-  expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("ask for fewer or rarer words");
+  expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("use fewer or rarer words");
 });
