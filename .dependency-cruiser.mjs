@@ -74,7 +74,7 @@ export default {
         path: "^node/src/(web/routes/federation/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
       },
       {
-        path: "^node/src/federation/(search/(federated|joint-answer|ask-)|peers/(?!peer-calls))",
+        path: "^node/src/federation/(search/(federated|fan-out|peer-client)|peers/(?!peer-calls))",
         reachable: true,
       },
     ),

@@ -77,7 +77,14 @@ test("four thousand untrusted nodes leave 90% of a search's slots to trusted arc
   const sybils = Array.from({ length: 4_000 }, (_none, at) => peer(`sybil ${at}`, false));
   const random = randomFrom(testSeed());
   const never = () => false;
-  const rules = { self: "self", maxPeers: 16, isOpen: never, isTrialDue: never, isResting: never, missesOf: () => 0 };
+  const rules = {
+    self: "self",
+    maxPeers: 16,
+    isBreakerOpen: never,
+    isTrialDue: never,
+    isThrottled: never,
+    missesOf: () => 0,
+  };
   for (let questions = 0; questions < 100; questions += 1) {
     const { asked } = selectPeers([...sybils, ...honest], { ...rules, gainOf: () => 1, random });
     expect(asked).toHaveLength(16);

@@ -61,7 +61,7 @@ function* entries(terms: readonly string[], pages: Pages): Generator<TermPosting
     let count = 1;
     if (at === undefined) {
       writer.add(first + Math.floor(random() * (last - first)), 90);
-      writer.places.append(placesOf(1));
+      writer.positions.append(placesOf(1));
     } else count = addCommon(writer, at, pages);
     yield { term, count, isApart: false, ...writer.lists };
   }
@@ -75,7 +75,7 @@ function addCommon(writer: PostingsWriter, rank: number, { first, last, random }
   for (let doc = first; doc <= last; doc += 1) {
     if (random() > share) continue;
     writer.add(doc, 50 + (doc % 100));
-    writer.places.append(places);
+    writer.positions.append(places);
     count += 1;
   }
   return count;

@@ -6,14 +6,13 @@ import type { Coordination } from "../../node/src/federation/coordination/coordi
 import { OwnMemory } from "../../node/src/federation/coordination/own-memory.ts";
 import type { KnownPeer, PeerCalls } from "../../node/src/federation/peers/peer-calls.ts";
 import { AnswerCache } from "../../node/src/federation/search/answer-cache.ts";
-import { Breakers } from "../../node/src/federation/search/breakers.ts";
 import { createFederatedSearch, type FederatedSettings } from "../../node/src/federation/search/federated-search.ts";
 import { KnownStatistics } from "../../node/src/federation/search/known-statistics.ts";
 import { createFederatedMetrics } from "../../node/src/federation/search/metrics.ts";
-import { PeerPace } from "../../node/src/federation/search/peer-pace.ts";
+import { PeerClient } from "../../node/src/federation/search/peer-client.ts";
+import { PeerHealth } from "../../node/src/federation/search/peer-health.ts";
 import { PeerProfiles } from "../../node/src/federation/search/peer-profiles.ts";
 import { SpotChecks } from "../../node/src/federation/search/spot-checks.ts";
-import { TrackRecord } from "../../node/src/federation/search/track-record.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
 import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts";
 import type { SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
@@ -91,12 +90,11 @@ export function federationOf(
       return { status, headers, body: answer === undefined ? undefined : JSON.parse(JSON.stringify(answer)) };
     },
   };
-  const breakers = new Breakers(clock.monotonicMs);
+  const health = new PeerHealth(clock.monotonicMs);
   const directory = { known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...known[nodeId] })) };
   const statistics = new KnownStatistics(clock.monotonicMs);
-  const pace = new PeerPace();
-  const profiles = new PeerProfiles({ calls, directory, clock, learnt: statistics.noteProfile });
-  const metrics = createFederatedMetrics(options.registry ?? new Registry(), () => breakers.open);
+  const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
+  const metrics = createFederatedMetrics(options.registry ?? new Registry(), () => health.openBreakers);
   const random = options.random ?? (() => 0);
   const checks = new SpotChecks({
     calls,
@@ -107,19 +105,27 @@ export function federationOf(
     metrics,
     logger: { warn: () => {} },
   });
+  const alternates = { json: calls.json, isReady: () => false };
   return createFederatedSearch({
     local: search,
     leaf,
-    peers: { calls: pace.counting(calls), directory: checks, profiles, withheld: options.withheld ?? nothingWithheld },
+    client: new PeerClient({
+      calls,
+      alternates,
+      health,
+      withheld: options.withheld ?? nothingWithheld,
+      clock,
+      metrics,
+    }),
+    directory: checks,
+    profiles,
     self: SELF,
     settings: () => ({ maxPeers, ...options.settings }),
     mayAskAnonymously: options.mayAskAnonymously ?? (() => true),
-    known: statistics,
-    record: new TrackRecord(),
+    statistics,
     checks,
-    pace,
     cache: new AnswerCache(options.store ?? new OwnMemory(clock.monotonicMs), () => `${options.textOutUpTo?.()}`),
-    breakers,
+    health,
     clock,
     metrics,
     random,

@@ -16,7 +16,7 @@ import { createCoordination } from "../federation/coordination/create-coordinati
 import { readToken } from "../federation/identity/access-token.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
 import { KnownStatistics } from "../federation/search/known-statistics.ts";
-import { createReplicaSearch } from "../federation/search/replica-search.ts";
+import { createReplicaSearch } from "../federation/search/local-only-search.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
@@ -207,7 +207,7 @@ async function publicListeners({
       createReplicaSearch({
         local: services.search,
         clock: SYSTEM_CLOCK,
-        known: new KnownStatistics(SYSTEM_CLOCK.monotonicMs),
+        statistics: new KnownStatistics(SYSTEM_CLOCK.monotonicMs),
         get self() {
           return nodeId();
         },

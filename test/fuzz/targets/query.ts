@@ -16,7 +16,7 @@ const listOf = (term: string) => ({
   term,
   docs: Uint32Array.of(1),
   impacts: Uint8Array.of(1),
-  places: [],
+  positions: [],
 });
 /** Knows every word, so that every part of a question is looked up. Beginnings become words of the index alone. */
 const lookup: TermLookup = {

@@ -148,7 +148,7 @@ test("an address that is not archived is a page with ways to go on", async () =>
 
 test("a question that asks for nothing is told beside the field", async () => {
   const { status, text } = await textOf(`/search?q=${encodeURIComponent('""')}`);
-  expect([status, text]).toEqual([400, expect.stringContaining("give at least one word to look for") as string]);
+  expect([status, text]).toEqual([400, expect.stringContaining("enter at least one word to search for") as string]);
 });
 
 test("the calendar of all archives leads to captures wherever they are", async () => {

@@ -38,7 +38,7 @@ test("temporary errors say when to retry, and index errors say why", () => {
   expect(new HttpProblem("internal", "x").retryAfterMs).toBeUndefined();
   expect(toProblem(new FullTextError("INDEX_DAMAGED", { file: "fulltext.db" }))).toMatchObject({
     code: "storage-unavailable",
-    message: expect.stringMatching(/fulltext\.db.*ask again later/) as string,
+    message: expect.stringMatching(/fulltext\.db.*try again later/) as string,
   });
   expect(toProblem(new StorageError("INDEX_SLOW", { afterMs: 60_000 }))).toMatchObject({
     code: "storage-unavailable",
