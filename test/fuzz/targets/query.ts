@@ -16,7 +16,7 @@ const listOf = (term: string) => ({
   term,
   docs: Uint32Array.of(1),
   impacts: Uint8Array.of(1),
-  places: [],
+  positions: [],
 });
 /** Contains every word, so that every part of a query is looked up. Prefixes expand only to words of the index. */
 const lookup: TermLookup = {

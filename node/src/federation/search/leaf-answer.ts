@@ -1,9 +1,11 @@
 /**
  * Validates a peer's response before anything in it is used. Texts are shortened and escaped again, URLs must be web
- * addresses, and the features of a hit must fit the query. Hits that do not pass are left out.
+ * addresses, and the features of a hit must fit the query. Hits that do not pass are dropped, and so are those that this
+ * archive withholds.
  */
 import { Compile } from "typebox/compile";
 import { surt } from "../../archive/captures/surt.ts";
+import type { Withheld } from "../../archive/withheld.ts";
 import {
   type FeaturesMessage,
   type LevelMessage,
@@ -68,13 +70,13 @@ export interface Leaf {
    * Absent when not known.
    */
   readonly rest?: number | undefined;
-  /** False when it does not show its captures to other archives, as with earlier versions. */
+  /** False when it does not serve its captures to other archives, as with earlier versions. */
   readonly showsCaptures: boolean;
   /** Parts of the query that it did not search for. */
   readonly leftOut?: readonly string[] | undefined;
 }
 
-const Answer = Compile(SearchAnswerSchema);
+const ResponseValidator = Compile(SearchAnswerSchema);
 const TITLE_CHARS = 300;
 const SNIPPET_CHARS = 600;
 const DEFAULT_COLLECTION = "default";
@@ -96,14 +98,14 @@ export interface CheckedAnswer {
 
 /** Returns `undefined` when the body is not a search response. */
 export function checkAnswer(body: unknown, expected: Expected): CheckedAnswer | undefined {
-  if (!Answer.Check(body)) return undefined;
-  const answer: SearchAnswerMessage = body;
+  if (!ResponseValidator.Check(body)) return undefined;
+  const response: SearchAnswerMessage = body;
   const { nodeId, size } = expected;
   // A peer sends all hits of stricter levels, even if fewer were requested. They are always fewer than
-  // `ENOUGH_MATCHES`.
-  const results = answer.results.slice(0, Math.max(size, ENOUGH_MATCHES));
-  const others = (answer.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
-  const isComparable = isRankable(answer, expected.units);
+  // `MIN_MATCHES`.
+  const results = response.results.slice(0, Math.max(size, ENOUGH_MATCHES));
+  const others = (response.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
+  const isComparable = isRankable(response, expected.units);
   const hits = [
     ...results.map((result, rank) => resultHit(result, rank, isComparable ? expected.units : undefined)),
     ...(isComparable ? others.map((other) => otherHit(other, expected.units)) : []),
@@ -113,20 +115,20 @@ export function checkAnswer(body: unknown, expected: Expected): CheckedAnswer | 
     leaf: {
       nodeId,
       hits: kept,
-      stats: isComparable ? answer.stats : undefined,
-      levels: answer.levels ?? [],
-      total: answer.total,
-      showsCaptures: showsCaptures(answer),
-      leftOut: answer.left_out,
+      stats: isComparable ? response.stats : undefined,
+      levels: response.levels ?? [],
+      total: response.total,
+      showsCaptures: showsCaptures(response),
+      leftOut: response.left_out,
       // Hits that were left out could have had any rank, so the order is not known to be exact.
-      rest: kept.length === answer.results.length + (answer.others?.length ?? 0) ? answer.rest : undefined,
+      rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
     },
     dropped: hits.length - kept.length,
-    timedOut: answer.timed_out === true,
+    timedOut: response.timed_out === true,
   };
 }
 
-/** Archives that show captures to others list all capture times of a page, unless there are too many. */
+/** Archives that serve captures to others list all capture times of a page, unless there are too many. */
 function showsCaptures({ results }: SearchAnswerMessage): boolean {
   return results.some(
     ({ captures }) =>
@@ -185,7 +187,7 @@ function presentationOf(result: SearchResultMessage): LeafPresentation {
     title: titleOf(title),
     snippet: cleanSnippet(result.snippet),
     mime: mime ?? "",
-    language: language === undefined ? undefined : cut(language, TITLE_CHARS),
+    language: language === undefined ? undefined : truncate(language, TITLE_CHARS),
     collection: collection ?? DEFAULT_COLLECTION,
     captures: captures ?? { count: 1, first: timestamp, last: timestamp, times: [timestamp] },
   };
@@ -193,10 +195,10 @@ function presentationOf(result: SearchResultMessage): LeafPresentation {
 
 /** A page's title, truncated for display. */
 export function titleOf(title: string): string {
-  return cut(title, TITLE_CHARS);
+  return truncate(title, TITLE_CHARS);
 }
 
-function cut(text: string, chars: number): string {
+function truncate(text: string, chars: number): string {
   return text.slice(0, chars).toWellFormed();
 }
 
@@ -216,7 +218,7 @@ export function cleanSnippet(html: string): string {
     .map((part, index) => {
       const isMark = index % 2 === 1;
       const inner = isMark ? part.slice("<mark>".length, -"</mark>".length) : part;
-      const text = cut(
+      const text = truncate(
         inner.replace(/&(?:amp|lt|gt|quot|#39);/g, (entity) => ENTITIES[entity] ?? entity),
         left,
       );
@@ -225,4 +227,35 @@ export function cleanSnippet(html: string): string {
       return isMark ? `<mark>${escapeHtml(text)}</mark>` : escapeHtml(text);
     })
     .join("");
+}
+
+/** Removes the hits that this archive does not show from a peer's response and its counts. */
+export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: AbortSignal): Promise<Leaf> {
+  // The peer may have given the hit the key of another page.
+  const pages = leaf.hits.map((hit) => ({
+    hit,
+    file: hit.file,
+    timestamp: hit.shown?.timestamp,
+    urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
+  }));
+  const found = await withheld(pages, signal);
+  if (found.size === 0) return leaf;
+  const removed = new Set([...found].map(({ hit }) => hit));
+  return {
+    ...leaf,
+    hits: leaf.hits.filter((hit) => !removed.has(hit)),
+    levels: leaf.levels.map((entry) => withoutHits(entry, [...removed])),
+    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - removed.size) },
+  };
+}
+
+/** Subtracts the withheld hits from this level, so that neither totals nor the list of sites reveal them. */
+function withoutHits(entry: LevelMessage, removed: readonly LeafHit[]): LevelMessage {
+  const counted = removed.filter(({ features }) => (features?.level ?? 0) <= entry.level);
+  const host = entry.facets.host.flatMap(({ value, count }) => {
+    const left = count - counted.filter((hit) => hit.host === value).length;
+    return left > 0 ? { value, count: left } : [];
+  });
+  const value = Math.max(0, entry.total.value - counted.length);
+  return { ...entry, total: { ...entry.total, value }, facets: { ...entry.facets, host } };
 }

@@ -3,17 +3,23 @@
  * far as the results allow. Word frequencies are added up, every hit is scored again, and a page appears once. The
  * order in which responses arrive does not matter. Pure.
  */
-import type { FeaturesMessage, StatsMessage } from "../../protocol/search-messages.ts";
+
+import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
+import type { FeaturesMessage, LevelMessage, StatsMessage } from "../../protocol/search-messages.ts";
 import { tieOf } from "../../search/index/tie.ts";
-import { diversify } from "../../search/query/diversify.ts";
+import { type Diverse, diversify } from "../../search/query/diversify.ts";
 import type { Level } from "../../search/query/question.ts";
-import { compareKeys, rankHits, type Statistics } from "../../search/query/ranking.ts";
+import {
+  CLOSE_LOOKS,
+  compareKeys,
+  MOST_RAISED,
+  rankHits,
+  roughScore,
+  type Statistics,
+  weightsOf,
+} from "../../search/query/ranking.ts";
 import { ENOUGH_MATCHES } from "../../search/query/relaxation.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import { countPages, type PageCounts } from "./count-pages.ts";
-import { isExact } from "./exactness.ts";
-import { shareOut } from "./fair-share.ts";
-import { joinStatistics } from "./joint-statistics.ts";
 import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-answer.ts";
 
 export interface MergedHit extends LeafPresentation {
@@ -55,7 +61,7 @@ interface Page {
 /** Constant of reciprocal rank fusion (Cormack 2009). */
 const RECIPROCAL_RANK = 60;
 const SHOWN_HITS = 10;
-const NOBODY: ReadonlySet<string> = new Set();
+const NONE: ReadonlySet<string> = new Set();
 
 export interface MergeOptions {
   /** Number of first hits that matter. */
@@ -65,28 +71,28 @@ export interface MergeOptions {
    */
   readonly missing?: readonly StatsMessage[];
   /** Untrusted archives: those not listed in the trust document. */
-  readonly strangers?: ReadonlySet<string>;
+  readonly untrusted?: ReadonlySet<string>;
   /** Languages whose forms of the words were searched for in every archive. */
   readonly languages?: readonly string[];
 }
 
 export function mergeLeaves(
   unordered: readonly Leaf[],
-  { shown = SHOWN_HITS, missing = [], languages = [], strangers = NOBODY }: MergeOptions = {},
+  { shown = SHOWN_HITS, missing = [], languages = [], untrusted = NONE }: MergeOptions = {},
 ): Merged {
   // When several archives describe the same text, the first one counts. So trusted archives come first.
-  const isStranger = ({ nodeId }: Leaf): number => (strangers.has(nodeId) ? 1 : 0);
-  const leaves = unordered.toSorted((a, b) => isStranger(a) - isStranger(b) || compareText(a.nodeId, b.nodeId));
+  const isUntrusted = ({ nodeId }: Leaf): number => (untrusted.has(nodeId) ? 1 : 0);
+  const leaves = unordered.toSorted((a, b) => isUntrusted(a) - isUntrusted(b) || compareText(a.nodeId, b.nodeId));
   const scored = leaves.filter(({ stats }) => stats !== undefined);
-  const all = copiesOf(scored, strangers);
-  const copies = withoutForgeries(all, strangers);
+  const all = copiesOf(scored, untrusted);
+  const copies = withoutForgeries(all, untrusted);
   const level = chooseLevel(copies);
   const matching = copies.filter(({ features }) => features.level <= level);
   const statistics = joinStatistics([...scored.flatMap(({ stats }) => stats ?? []), ...missing]);
   const pages = onePerPage(rank(matching, statistics));
-  const behind = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
-  const ordered = withSources([...diversify(pages), ...behind]);
-  const shared = shareOut(ordered, strangers, SHOWN_HITS);
+  const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
+  const ordered = withSources([...diversify(pages), ...unranked]);
+  const shared = shareOut(ordered, untrusted, SHOWN_HITS);
   return {
     hits: shared.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
       shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
@@ -107,13 +113,13 @@ export function mergeLeaves(
  * Finds the languages in which some archive has pages, but whose word forms another archive did not search for. Its
  * hits and its counts can lack pages then.
  *
- * @param asked - languages that every archive was told to search for, in addition to its own
+ * @param requested - languages that every archive was asked to search for, in addition to its own
  */
-export function missedLanguages(leaves: readonly Leaf[], asked: readonly string[]): readonly string[] {
+export function missedLanguages(leaves: readonly Leaf[], requested: readonly string[]): readonly string[] {
   const own = leaves.map(({ stats }) => new Set(stats?.languages));
-  const told = new Set(own.flatMap((languages) => [...languages]));
+  const reported = new Set(own.flatMap((languages) => [...languages]));
   // Other languages have no forms of their own.
-  const distinct = [...told].filter((language) => STEMMERS.has(language) && !asked.includes(language));
+  const distinct = [...reported].filter((language) => STEMMERS.has(language) && !requested.includes(language));
   return distinct.filter((language) => own.some((languages) => !languages.has(language)));
 }
 
@@ -132,7 +138,7 @@ function union(...lists: readonly (readonly string[])[]): readonly string[] {
 }
 
 /** The same text of the same page from several nodes becomes one hit. Where the nodes differ, the first one counts. */
-function copiesOf(leaves: readonly Leaf[], strangers: ReadonlySet<string>): readonly Copy[] {
+function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): readonly Copy[] {
   const copies = new Map<string, Copy>();
   for (const { nodeId, hits } of leaves) {
     for (const hit of hits) {
@@ -140,35 +146,35 @@ function copiesOf(leaves: readonly Leaf[], strangers: ReadonlySet<string>): read
       const key = keyOf(hit);
       const known = copies.get(key);
       const copy: Copy = { ...hit, features: hit.features, sources: [nodeId], tie: tieOf(hit) };
-      copies.set(key, known === undefined ? copy : joined(known, copy, strangers));
+      copies.set(key, known === undefined ? copy : joined(known, copy, untrusted));
     }
   }
   return [...copies.values()];
 }
 
 /** Whether an archive that this node trusts has the text. */
-function isVouched({ sources }: Copy, strangers: ReadonlySet<string>): boolean {
-  return sources.some((nodeId) => !strangers.has(nodeId));
+function isTrusted({ sources }: Copy, untrusted: ReadonlySet<string>): boolean {
+  return sources.some((nodeId) => !untrusted.has(nodeId));
 }
 
 /**
  * Drops untrusted archives' versions of a page that a trusted archive also has. Otherwise anyone could place their own
  * text and title under the URL of another archive's page.
  */
-function withoutForgeries(copies: readonly Copy[], strangers: ReadonlySet<string>): readonly Copy[] {
-  const vouched = new Set(copies.filter((copy) => isVouched(copy, strangers)).map(({ urlkey }) => urlkey));
-  return copies.filter((copy) => isVouched(copy, strangers) || !vouched.has(copy.urlkey));
+function withoutForgeries(copies: readonly Copy[], untrusted: ReadonlySet<string>): readonly Copy[] {
+  const trustedKeys = new Set(copies.filter((copy) => isTrusted(copy, untrusted)).map(({ urlkey }) => urlkey));
+  return copies.filter((copy) => isTrusted(copy, untrusted) || !trustedKeys.has(copy.urlkey));
 }
 
-function joined(a: Copy, b: Copy, strangers: ReadonlySet<string>): Copy {
+function joined(a: Copy, b: Copy, untrusted: ReadonlySet<string>): Copy {
   const sources = union(a.sources, b.sources);
-  if (isVouched(a, strangers) && !isVouched(b, strangers)) return { ...a, sources };
+  if (isTrusted(a, untrusted) && !isTrusted(b, untrusted)) return { ...a, sources };
   const { proximity = b.features.proximity, title = b.features.title } = a.features;
-  const looked = proximity === undefined || title === undefined ? {} : { proximity, title };
+  const positionFeatures = proximity === undefined || title === undefined ? {} : { proximity, title };
   const level = Math.min(a.features.level, b.features.level) as Level;
   return {
     ...a,
-    features: { ...a.features, ...looked, level },
+    features: { ...a.features, ...positionFeatures, level },
     shown: joinShown(a.shown, b.shown),
     sources,
   };
@@ -184,10 +190,10 @@ function joinShown(a: LeafPresentation | undefined, b: LeafPresentation | undefi
 export function joinCaptures(a: LeafCaptures, b: LeafCaptures): LeafCaptures {
   const [first = ""] = [a.first, b.first].sort();
   const last = [a.last, b.last].sort().at(-1) ?? "";
-  const told = new Set([a, b].flatMap((one) => one.times ?? [one.first, one.last]));
-  const count = Math.max(a.count, b.count, told.size);
+  const reported = new Set([a, b].flatMap((one) => one.times ?? [one.first, one.last]));
+  const count = Math.max(a.count, b.count, reported.size);
   const isAll = a.times !== undefined && b.times !== undefined;
-  return { count, first, last, times: isAll ? [...told].sort() : undefined };
+  return { count, first, last, times: isAll ? [...reported].sort() : undefined };
 }
 
 /** The strictest level at which all indexes together have enough matches. */
@@ -219,14 +225,14 @@ function onePerPage(ranked: ReturnType<typeof rank>): readonly Page[] {
     pages.set(
       urlkey,
       known === undefined
-        ? { urlkey, digest, host, score, sources, shown: hit.shown, simhash: halves(features.simhash) }
+        ? { urlkey, digest, host, score, sources, shown: hit.shown, simhash: parseSimhash(features.simhash) }
         : { ...known, shown: known.shown ?? hit.shown, sources: union(known.sources, sources) },
     );
   }
   return [...pages.values()];
 }
 
-function halves(simhash: string): readonly [number, number] {
+function parseSimhash(simhash: string): readonly [number, number] {
   return [Number.parseInt(simhash.slice(0, 8), 16), Number.parseInt(simhash.slice(8), 16)];
 }
 
@@ -234,14 +240,14 @@ function halves(simhash: string): readonly [number, number] {
 function byOwnRank(leaves: readonly Leaf[]): readonly Page[] {
   return leaves
     .flatMap(({ nodeId, hits }) =>
-      hits.map(({ urlkey, digest, host, shown, rank: place }) => ({
+      hits.map(({ urlkey, digest, host, shown, rank: position }) => ({
         urlkey,
         digest,
         host,
         shown,
         simhash: [0, 0] as const,
         sources: [nodeId],
-        score: 1 / (RECIPROCAL_RANK + place + 1),
+        score: 1 / (RECIPROCAL_RANK + position + 1),
       })),
     )
     .toSorted((a, b) => b.score - a.score || compareKeys(a, b) || compareText(a.sources[0] ?? "", b.sources[0] ?? ""));
@@ -255,4 +261,201 @@ function withSources(ordered: readonly Page[]): readonly Page[] {
     pages.set(page.urlkey, known === undefined ? page : { ...known, sources: union(known.sources, page.sources) });
   }
   return [...pages.values()];
+}
+
+// Statistics
+
+export interface JointStatistics extends Statistics {
+  /** The numbers that one index with all these documents would have. */
+  readonly isExact: boolean;
+}
+
+/** How many documents the archives have together, and how many of them contain each word. Copies count once. */
+export function joinStatistics(stats: readonly StatsMessage[]): JointStatistics {
+  const samples = stats.flatMap((one) => one.samples ?? []);
+  const units = Math.max(0, ...stats.map((one) => one.units.length));
+  const hasAllSamples =
+    samples.length === stats.length && stats.every((one) => one.samples?.units.length === one.units.length);
+  if (!hasAllSamples) return sumStatistics(stats, units);
+  return {
+    documents: countOf(joinSamples(samples.map(({ docs }) => unpackSample(docs)))),
+    frequencies: Array.from({ length: units }, (_none, unit) =>
+      countOf(joinSamples(samples.flatMap((one) => one.units[unit] ?? []).map(unpackSample))),
+    ),
+    // With a single word, its frequency changes all scores alike.
+    isExact: units < 2 || stats.every(({ estimated }) => estimated !== true),
+  };
+}
+
+/**
+ * Adds up plain numbers when some archive sent no samples. Copies then count as often as they are held, and a word is
+ * as common as the commonest of its terms.
+ */
+function sumStatistics(stats: readonly StatsMessage[], units: number): JointStatistics {
+  const frequencies = Array.from({ length: units }, (_none, unit) => {
+    const byTerm = new Map<string, number>();
+    for (const { term, df } of stats.flatMap((one) => one.units[unit] ?? [])) {
+      byTerm.set(term, (byTerm.get(term) ?? 0) + df);
+    }
+    return Math.max(0, ...byTerm.values());
+  });
+  return { documents: stats.reduce((sum, { docs }) => sum + docs, 0), frequencies, isExact: stats.length < 2 };
+}
+
+// Share of untrusted archives
+
+/** Fraction of the first page that hits of a single untrusted archive may take. */
+const UNTRUSTED_SHARE = 0.4;
+
+interface Sourced {
+  /** Node ids. */
+  readonly sources: readonly string[];
+}
+
+/**
+ * Keeps untrusted archives from filling the first page, so that flooding the federation with pages gains nothing.
+ * Returns the same hits; those over the share of their archive move to just after the first page.
+ *
+ * @param shown - number of hits on the first page
+ */
+export function shareOut<H extends Sourced>(hits: readonly H[], untrusted: ReadonlySet<string>, shown: number): H[] {
+  const max = Math.max(1, Math.floor(UNTRUSTED_SHARE * shown));
+  const perArchive = new Map<string, number>();
+  const first: H[] = [];
+  const deferred: H[] = [];
+  let at = 0;
+  for (; at < hits.length && first.length < shown; at += 1) {
+    const hit = hits[at];
+    if (hit === undefined) break;
+    const [only = "", ...others] = hit.sources;
+    const isAlone = others.length === 0 && untrusted.has(only);
+    const before = perArchive.get(only) ?? 0;
+    if (isAlone) perArchive.set(only, before + 1);
+    (isAlone && before >= max ? deferred : first).push(hit);
+  }
+  return [...first, ...deferred, ...hits.slice(at)];
+}
+
+// Totals and facets
+
+const FACET_VALUES = 10;
+
+interface PageCounts {
+  readonly total: number;
+  /** False: the total is exact. */
+  readonly totalIsLowerBound: boolean;
+  readonly facets: LevelMessage["facets"];
+}
+
+interface SentHits {
+  /** Strictest level with enough hits. */
+  readonly level: Level;
+  /** Number of distinct pages among the hits. */
+  readonly pages: number;
+  /** Hits that can be ranked, each with the archives that have it. */
+  readonly matching: readonly { readonly urlkey: string; readonly sources: readonly string[] }[];
+}
+
+/**
+ * Counts the pages that the archives found together, in total and per facet. The total is exact when every index sent
+ * all its matches, or when only one has any. Otherwise all numbers are lowered by the share of duplicates among the
+ * hits that were sent.
+ */
+function countPages(leaves: readonly Leaf[], { level, pages, matching }: SentHits): PageCounts {
+  const counted = leaves.map((leaf) => {
+    const entry = levelEntry(leaf, level)?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" as const };
+    const own = leaf.stats === undefined ? leaf.hits : matching.filter(({ sources }) => sources.includes(leaf.nodeId));
+    return { ...entry, sent: new Set(own.map(({ urlkey }) => urlkey)).size };
+  });
+  const areTotalsExact = counted.every(({ relation }) => relation === "eq");
+  const isComplete = counted.every(({ value, sent }) => sent >= value);
+  const holders = counted.filter(({ value }) => value > 0).length;
+  const sent = counted.reduce((sum, one) => sum + one.sent, 0);
+  const sum = counted.reduce((all, { value }) => all + value, 0);
+  const total = isComplete || sent === 0 ? pages : Math.max(pages, Math.round((sum * Math.min(sent, pages)) / sent));
+  return {
+    total,
+    totalIsLowerBound: !areTotalsExact || (!isComplete && holders > 1),
+    facets: addFacets(
+      leaves.map((leaf) => levelEntry(leaf, level)?.facets),
+      sum === 0 ? 1 : Math.min(1, total / sum),
+    ),
+  };
+}
+
+/** What an index counted at a level. If it did not try that level, the loosest of the stricter ones counts. */
+function levelEntry({ levels }: Leaf, level: Level): LevelMessage | undefined {
+  return levels.filter((entry) => entry.level <= level).at(-1);
+}
+
+/** @param share - fraction of pages that are not duplicates */
+function addFacets(all: readonly (LevelMessage["facets"] | undefined)[], share: number): LevelMessage["facets"] {
+  const add = (name: keyof LevelMessage["facets"]) => {
+    const counts = new Map<string, number>();
+    for (const { value, count } of all.flatMap((facets) => facets?.[name] ?? [])) {
+      counts.set(value, (counts.get(value) ?? 0) + count);
+    }
+    const values = [...counts].map(([value, count]) => ({ value, count: Math.max(1, Math.round(count * share)) }));
+    return values.toSorted((a, b) => b.count - a.count || compareText(a.value, b.value)).slice(0, FACET_VALUES);
+  };
+  return { host: add("host"), type: add("type"), language: add("language"), year: add("year") };
+}
+
+// Exactness
+
+interface MergedRanking {
+  /** Responses whose hits can be ranked together. */
+  readonly leaves: readonly Leaf[];
+  /** Hits that count, each once. */
+  readonly hits: readonly LeafHit[];
+  /** Strictest level with enough hits. */
+  readonly level: Level;
+  readonly statistics: JointStatistics;
+  /** Pages in the order of their scores. */
+  readonly pages: readonly Diverse[];
+}
+
+/**
+ * Whether the top hits are those that a single index with all documents would show. That is so if no match that an
+ * archive omitted, and no hit without position features, could be among them.
+ *
+ * @param shown - number of top hits that must be certain
+ */
+function isExact(ranking: MergedRanking, shown: number): boolean {
+  if (!ranking.statistics.isExact) return false;
+  const ceiling = maxUnknownScore(ranking);
+  if (ceiling === 0) return true;
+  // The best hit that could be missing. It differs from all others in host and text, so nothing demotes it.
+  const missing: Diverse = { host: "", score: ceiling, simhash: [0, 0] };
+  const above = ranking.pages.filter(({ score }) => score > ceiling);
+  const order = diversify([...above, missing, ...ranking.pages.slice(above.length)]);
+  return order.indexOf(missing) >= shown;
+}
+
+/** Upper bound for the scores that are not known exactly; 0 when all scores are known. */
+function maxUnknownScore({ leaves, hits, level, statistics }: MergedRanking): number {
+  const weights = weightsOf(statistics);
+  const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features?.impacts ?? [], weights) }));
+  // In the order in which archives examine their hits, because many have the same score.
+  const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, CLOSE_LOOKS);
+  const notRescored = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
+  const left = Math.max(0, ...leaves.map((leaf) => maxOmittedScore(leaf, level, weights)));
+  const mayBeRescored = best.length < CLOSE_LOOKS || (best.at(-1)?.score ?? 0) <= left;
+  return Math.max(mayBeRescored ? left * MOST_RAISED : left, ...notRescored.map((score) => score * MOST_RAISED));
+}
+
+/**
+ * Upper bound for the rough scores, by the joint statistics, of the matches that an archive left out. The archive gives
+ * such a bound by its own statistics. Joint statistics raise a score at most as much as they raise the weight of any
+ * single word.
+ */
+function maxOmittedScore({ stats, levels, rest }: Leaf, level: Level, weights: Float64Array): number {
+  // Matches of stricter levels than the last that was tried are never left out.
+  if (stats === undefined || (levels.at(-1)?.level ?? 0) > level || rest === 0) return 0;
+  if (rest === undefined) return Number.POSITIVE_INFINITY;
+  const own = joinStatistics([stats]);
+  const weightRatios = weightsOf(own).map((weight, unit) =>
+    own.frequencies[unit] === 0 ? 0 : (weights[unit] ?? 0) / weight,
+  );
+  return rest * Math.max(...weightRatios);
 }

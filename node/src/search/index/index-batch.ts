@@ -4,13 +4,11 @@
  */
 
 import type { DocumentText } from "../documents/document-text.ts";
-import { documentTypeOf, isDocument } from "../documents/document-types.ts";
-import { isPdf, isZip } from "../documents/signatures.ts";
+import { documentTypeOf, isDocument, isPdf, isZip } from "../documents/document-types.ts";
 import { beginsAsHtml } from "../text/sniff-html.ts";
 import { DEFAULT_CAPS, extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
-import type { BatchEntry } from "./index-writer.ts";
-import type { KnownText } from "./known-texts.ts";
+import type { BatchEntry, KnownText } from "./index-writer.ts";
 import type { LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 
 /** At most this many bytes are read of a payload: as much text as `DEFAULT_CAPS` allows, with its markup. */
@@ -31,7 +29,11 @@ export interface BatchDeps {
   readonly latest: (collection: string, urlkey: string) => KnownText | undefined;
   /** The clock that limits the parsing time of a page. */
   readonly nowMs: () => number;
-  /** Reads a PDF or office document and disposes of a long payload. @returns `undefined` if it has no readable text */
+  /**
+   * Reads a PDF or office document, and disposes of a long payload.
+   *
+   * @returns `undefined` if it has no readable text
+   */
   readonly readDocument: (body: Uint8Array | LongPayload, url: string) => Promise<DocumentText | undefined>;
 }
 
@@ -42,9 +44,9 @@ function isSearchable(capture: SourceCapture): boolean {
 
 /** True for generic media types and for misspelt HTML types. */
 function isUntyped(mime: string): boolean {
-  return !mime.includes("/") || SAYS_NOTHING.test(mime);
+  return !mime.includes("/") || GENERIC_TYPES.test(mime);
 }
-const SAYS_NOTHING =
+const GENERIC_TYPES =
   /unknown|download|octet-?stream|^\*|^text\/(?:htm|xhtml|html\/)$|^application\/(?:html?|x-httpd-php)$/;
 
 interface FoundBody extends SourcePayload {
@@ -85,14 +87,14 @@ export type BegunEntry =
   | { readonly entry: BatchEntry | undefined; readonly later?: never }
   | { readonly later: Promise<BatchEntry>; readonly bytes: number; readonly entry?: never };
 
-/** Begins to turn a capture into an entry. Its bytes are read when this resolves. */
+/** Starts to turn a capture into an entry. Its bytes have been read when this resolves. */
 export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BegunEntry> {
   if (!isSearchable(capture)) return { entry: undefined };
   const { url, urlkey, timestamp, digest } = capture;
   if (capture.revisit || deps.holds(blob.collection, urlkey, digest)) {
     return { entry: { urlkey, timestamp, digest, bringsText: !capture.revisit, document: undefined } };
   }
-  if (capture.isShownText === true) return { entry: await shownText(capture, blob, deps) };
+  if (capture.isShownText === true) return { entry: await renderedText(capture, blob, deps) };
   const found = await readBody(capture);
   if (found === undefined) return { entry: undefined };
   const { mime, body, long } = found;
@@ -105,18 +107,22 @@ export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps:
     return { entry: entryOf(extractText({ url, ...found }, DEFAULT_CAPS, deps.nowMs)) };
   }
   const later = deps.readDocument(long ?? body, url).then((text) => entryOf(pageOfDocument(url, text)));
-  // More than `LaterEntries` holds, so the next document waits until this one is read.
+  // This exceeds the limit for pending documents, so the next document waits until this one is read.
   return { later, bytes: long === undefined ? body.length : DOCUMENT_CAP_BYTES + 1 };
 }
 
 /** Minimum ratio of rendered words to the page's own words. Below it, the rendered text adds nothing. */
-const LONGER = 1.1;
+const MIN_RENDERED_RATIO = 1.1;
 
 /**
  * The browser-rendered text of a page is indexed as another version of that page. It is skipped if it adds nothing to
  * the page's own text.
  */
-async function shownText(capture: SourceCapture, blob: SourceBlob, deps: BatchDeps): Promise<BatchEntry | undefined> {
+async function renderedText(
+  capture: SourceCapture,
+  blob: SourceBlob,
+  deps: BatchDeps,
+): Promise<BatchEntry | undefined> {
   const { url, urlkey, timestamp, digest } = capture;
   const { contentType = "text/plain", body } = await capture.payload(PAYLOAD_CAP_BYTES);
   const mime = contentType.split(";", 1)[0]?.trim().toLowerCase() ?? "";
@@ -124,7 +130,7 @@ async function shownText(capture: SourceCapture, blob: SourceBlob, deps: BatchDe
   const page = deps.latest(blob.collection, urlkey);
   const isTitled = mime === "text/html";
   const document = makeDocument(capture, isTitled || page === undefined ? text : { ...text, title: page.title });
-  if (document.words.body.length <= (page?.length ?? 0) * LONGER) return undefined;
+  if (document.words.body.length <= (page?.length ?? 0) * MIN_RENDERED_RATIO) return undefined;
   return { urlkey, timestamp, digest, bringsText: true, isShownText: true, document };
 }
 

@@ -2,20 +2,18 @@
  * Indexes the captures of one blob. Documents are read concurrently in a separate thread, so that a large one does not
  * delay the pages after it.
  */
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import type { DocumentReader } from "../documents/document-reader.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
-import type { BatchPace } from "./batch-pace.ts";
-import { type CommitDeps, commit, removeWithdrawn } from "./commits.ts";
+import { type BatchPace, type CommitDeps, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { BatchEntry, IndexCursor } from "./index-writer.ts";
-import { LaterEntries } from "./later-entries.ts";
 import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
-const CAPTURES_PER_TURN = 16;
+const CAPTURES_PER_YIELD = 16;
 /** A document that is read within this time causes no noticeable delay. */
 const SOON_MS = 1_000;
 
@@ -42,18 +40,18 @@ export interface Place {
 }
 
 /** @throws when the blob cannot be read; or the signal's reason */
-export async function indexBlob(deps: BlobDeps, work: Work, place: Place, signal: AbortSignal): Promise<void> {
+export async function indexBlob(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal): Promise<void> {
   // Parser and language detector take 120 MB: they are loaded with the first file, not with an empty archive.
   const { beginEntry } = await import("./index-batch.ts");
   // Cancels pending documents when the blob is abandoned.
-  const left = new AbortController();
-  const run = new BlobRun(deps, work, place, AbortSignal.any([signal, left.signal]));
+  const abandoned = new AbortController();
+  const run = new BlobRun(deps, work, cursors, AbortSignal.any([signal, abandoned.signal]));
   try {
     for await (const capture of deps.source.captures(work.blob, signal)) {
       signal.throwIfAborted();
       if (!run.isNext()) continue;
       await run.take(capture, beginEntry);
-      if (run.ordinal % CAPTURES_PER_TURN !== 0) continue;
+      if (run.ordinal % CAPTURES_PER_YIELD !== 0) continue;
       await setImmediate();
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
     }
@@ -62,30 +60,30 @@ export async function indexBlob(deps: BlobDeps, work: Work, place: Place, signal
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
     }
   } finally {
-    left.abort();
+    abandoned.abort();
   }
   signal.throwIfAborted();
-  deps.writer.finish(work.blob, run.ordinal, place.behind);
+  deps.writer.finish(work.blob, run.ordinal, cursors.behind);
 }
 
 /** One pass over a blob. */
 class BlobRun {
   readonly #deps: BlobDeps;
   readonly #work: Work;
-  readonly #place: Place;
+  readonly #cursors: Place;
   readonly #signal: AbortSignal;
   readonly #extraction: BatchDeps;
-  readonly #later = new LaterEntries();
+  readonly #pending = new PendingEntries();
   /** Captures seen so far. */
   ordinal = 0;
 
-  constructor(deps: BlobDeps, work: Work, place: Place, signal: AbortSignal) {
+  constructor(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal) {
     this.#deps = deps;
     this.#work = work;
-    this.#place = place;
+    this.#cursors = cursors;
     this.#signal = signal;
     this.#extraction = {
-      holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, place.isRenewed),
+      holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, cursors.isRenewed),
       latest: (collection, urlkey) => deps.writer.texts.latest(collection, urlkey),
       nowMs: deps.cpuMs,
       readDocument: (body, url) => readDocument(deps, { blob: work.blob, body, url }, signal),
@@ -94,37 +92,37 @@ class BlobRun {
 
   /** Whether documents are being read. */
   get isReading(): boolean {
-    return this.#later.size > 0;
+    return this.#pending.size > 0;
   }
 
-  /** Counts a capture. @returns whether it is not committed yet */
+  /** Counts a capture, and returns whether it still has to be indexed. */
   isNext(): boolean {
     this.ordinal += 1;
-    return this.ordinal > this.#place.skip;
+    return this.ordinal > this.#cursors.skip;
   }
 
   async take(capture: SourceCapture, beginEntry: typeof import("./index-batch.ts").beginEntry): Promise<void> {
     const begun = await beginEntry(capture, this.#work.blob, this.#extraction);
-    if (begun.later !== undefined) this.#later.add(this.ordinal, begun);
-    const done = this.#later.takeDone();
+    if (begun.later !== undefined) this.#pending.add(this.ordinal, begun);
+    const done = this.#pending.takeDone();
     this.#add(begun.entry === undefined ? done : [...done, begun.entry]);
-    while (this.#later.isFull) await this.addDocuments();
+    while (this.#pending.isFull) await this.addDocuments();
   }
 
   /** Waits for a document. If that takes long, the other entries are committed first so that they become searchable. */
   async addDocuments(): Promise<void> {
-    if (!(await this.#later.isSoonDone(SOON_MS))) {
+    if (!(await this.#pending.isReadyWithin(SOON_MS))) {
       commit(this.#deps);
-      await this.#later.oneDone();
+      await this.#pending.oneDone();
     }
     this.#signal.throwIfAborted();
-    this.#add(this.#later.takeDone());
+    this.#add(this.#pending.takeDone());
   }
 
   #add(entries: readonly BatchEntry[]): void {
     const { writer } = this.#deps;
     const { blob, pace } = this.#work;
-    writer.add(blob, entries, this.#place.inside(this.#later.doneUpTo(this.ordinal)));
+    writer.add(blob, entries, this.#cursors.inside(this.#pending.doneUpTo(this.ordinal)));
     if (!pace.isDue(writer.pendingBytes)) return;
     commit(this.#deps);
     pace.next();
@@ -160,3 +158,91 @@ async function readDocument(
 }
 
 export const reasonOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** Limit for queued documents, which are held in memory. */
+const MAX_PENDING_BYTES = 32 * 1024 * 1024;
+const MAX_PENDING_ENTRIES = 64;
+
+interface WaitingEntry {
+  readonly bytes: number;
+  readonly entry: Promise<BatchEntry>;
+}
+
+/** The entries of documents that are being read while later captures of the blob are indexed. */
+class PendingEntries {
+  /** By ordinal, in their order. */
+  readonly #waiting = new Map<number, WaitingEntry>();
+  #done: BatchEntry[] = [];
+  #bytes = 0;
+  #failure: { readonly error: unknown } | undefined;
+  #changed = Promise.withResolvers<void>();
+
+  /** Number of entries not yet taken. */
+  get size(): number {
+    return this.#waiting.size + this.#done.length;
+  }
+
+  /** Whether a document must finish before another is read from the archive. */
+  get isFull(): boolean {
+    return this.#bytes > MAX_PENDING_BYTES || this.#waiting.size >= MAX_PENDING_ENTRIES;
+  }
+
+  /** @param ordinal - position of the capture in its blob, from 1 */
+  add(ordinal: number, { later, bytes }: { readonly later: Promise<BatchEntry>; readonly bytes: number }): void {
+    this.#waiting.set(ordinal, { bytes, entry: later });
+    this.#bytes += bytes;
+    later.then(
+      (entry) => this.#finish(ordinal, entry),
+      (error: unknown) => this.#fail(error),
+    );
+  }
+
+  /**
+   * The ordinal up to which all captures are done, given that all up to `ordinal` were started and all finished entries
+   * were taken.
+   */
+  doneUpTo(ordinal: number): number {
+    const [oldest] = this.#waiting.keys();
+    return oldest === undefined ? ordinal : oldest - 1;
+  }
+
+  /** @throws what reading a document threw */
+  takeDone(): readonly BatchEntry[] {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const done = this.#done;
+    this.#done = [];
+    return done;
+  }
+
+  /** Resolves when there is an entry to take, or an error. */
+  async oneDone(): Promise<void> {
+    while (this.#done.length === 0 && this.#failure === undefined && this.#waiting.size > 0)
+      await this.#changed.promise;
+  }
+
+  /** Whether an entry is ready, or an error occurs, within the given time. */
+  async isReadyWithin(withinMs: number): Promise<boolean> {
+    const timer = new AbortController();
+    const late = setTimeout(withinMs, false, { signal: timer.signal }).catch(() => false);
+    const isSoon = await Promise.race([this.oneDone().then(() => true), late]);
+    timer.abort();
+    return isSoon;
+  }
+
+  #finish(ordinal: number, entry: BatchEntry): void {
+    this.#bytes -= this.#waiting.get(ordinal)?.bytes ?? 0;
+    this.#waiting.delete(ordinal);
+    this.#done.push(entry);
+    this.#change();
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#change();
+  }
+
+  #change(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
+  }
+}

@@ -1,4 +1,4 @@
-/** Many matches: the pages that are most about a word lead, however old they are. */
+/** With many matches, the most relevant pages rank first, however old they are. */
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";
@@ -33,7 +33,7 @@ function entry(number: number, title: string, body: string) {
 const words = (...texts: string[]): Question["groups"] =>
   texts.map((text) => [{ kind: "words", field: "any", text, exact: false }]);
 
-const question = (asked: Partial<Question>): Question => ({
+const query = (asked: Partial<Question>): Question => ({
   groups: [],
   excluded: [],
   filters: [],
@@ -65,24 +65,24 @@ async function withPages<T>(ask: (matcher: Matcher) => T): Promise<T> {
   }
 }
 
-test("the strongest pages lead, though they are the oldest of many matches", async () => {
+test("the most relevant pages rank first, although they are the oldest of many matches", async () => {
   await withPages((matcher) => {
-    const one = matcher.match(question({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
+    const one = matcher.match(query({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
     expect([one.total, one.totalIsLowerBound]).toEqual([PAGES + 2, false]);
     expect(one.hits.slice(0, 2).map(({ doc }) => doc)).toEqual([1, 2]);
-    const two = matcher.match(question({ groups: words("zebra", "stripe") }), FIRST, NO_DEADLINE_MS);
+    const two = matcher.match(query({ groups: words("zebra", "stripe") }), FIRST, NO_DEADLINE_MS);
     expect([two.total, two.hits[0]?.doc]).toEqual([PAGES + 1, 2]);
-    const filtered = question({ groups: words("zebra"), filters: [{ field: "host", value: "example.org" }] });
+    const filtered = query({ groups: words("zebra"), filters: [{ field: "host", value: "example.org" }] });
     expect(matcher.match(filtered, FIRST, NO_DEADLINE_MS).hits[0]?.doc).toBe(1);
-    const without = question({ groups: words("zebra"), excluded: words("stripe").flat() });
+    const without = query({ groups: words("zebra"), excluded: words("stripe").flat() });
     expect(matcher.match(without, FIRST, NO_DEADLINE_MS).hits.map(({ doc }) => doc)).toEqual([1]);
   });
 });
 
-/** More than are tested and read between two looks at the clock. */
+/** More than are tested and read between two deadline checks. */
 const MANY_PAGES = 4_200;
 
-test("when the time is over, the best of what was scored until then are the answer, which is said to be cut short", async () => {
+test("at the deadline, the best matches scored so far are returned and marked as partial", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -94,18 +94,18 @@ test("when the time is over, the best of what was scored until then are the answ
     ordinal: 0,
   });
   using reader = openReader(file);
-  /** @param looks - at the clock, after which the time is over */
+  /** @param looks - number of deadline checks after which the time is up */
   const ask = (looks: number) => {
     let left = looks;
     const matcher = new Matcher(reader, () => (left-- > 0 ? 0 : 2));
-    const { total, totalIsLowerBound, isCut, hits } = matcher.match(question({ groups: words("zebra") }), FIRST, 1);
+    const { total, totalIsLowerBound, isCut, hits } = matcher.match(query({ groups: words("zebra") }), FIRST, 1);
     return { total, totalIsLowerBound, isCut, best: hits.slice(0, 2).map(({ doc }) => doc) };
   };
   const oldest = 1;
   const newest = MANY_PAGES + 2;
   const all = { total: MANY_PAGES + 2, totalIsLowerBound: false, isCut: false, best: [oldest, newest] };
   expect(ask(Number.POSITIVE_INFINITY)).toEqual(all);
-  // While matches are looked for, and while they are scored.
+  // During matching, and during scoring.
   for (const looks of [0, 1]) {
     const found = ask(looks);
     expect(found).toMatchObject({ totalIsLowerBound: true, isCut: true });
@@ -117,17 +117,17 @@ test("when the time is over, the best of what was scored until then are the answ
 
 test("facets and totals count every match, also those that are not ranked", async () => {
   await withPages((matcher) => {
-    const { facets } = matcher.match(question({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
+    const { facets } = matcher.match(query({ groups: words("zebra") }), FIRST, NO_DEADLINE_MS);
     expect(facets.host).toEqual([{ value: "example.org", count: PAGES + 2 }]);
     expect(facets.year).toEqual([{ value: "2024", count: PAGES + 2 }]);
     // A run that is too long for a word finds nothing, and hides nothing.
     const key = "0123456789".repeat(8);
-    expect(matcher.match(question({ groups: words(key) }), FIRST, NO_DEADLINE_MS).total).toBe(0);
-    expect(matcher.match(question({ groups: words("zebra", key) }), FIRST, NO_DEADLINE_MS).total).toBe(PAGES + 2);
+    expect(matcher.match(query({ groups: words(key) }), FIRST, NO_DEADLINE_MS).total).toBe(0);
+    expect(matcher.match(query({ groups: words("zebra", key) }), FIRST, NO_DEADLINE_MS).total).toBe(PAGES + 2);
   });
 });
 
-test("whether hidden pages have a word cannot be told from what is suggested instead of it", async () => {
+test("suggestions do not reveal whether hidden pages contain a word", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
@@ -140,18 +140,18 @@ test("whether hidden pages have a word cannot be told from what is suggested ins
   using reader = openReader(file);
   const matcher = new Matcher(reader, () => 0);
   for (const word of ["mountaim", "mountaik"]) {
-    const { corrections } = matcher.match(question({ groups: words(word) }), FIRST, NO_DEADLINE_MS);
+    const { corrections } = matcher.match(query({ groups: words(word) }), FIRST, NO_DEADLINE_MS);
     expect(corrections).toEqual([{ word, instead: "mountain" }]);
   }
 });
 
-test("what is suggested has the ending that was typed, whichever page has it", async () => {
+test("a suggestion has the ending that was typed, whichever page has it", async () => {
   await using dir = await tempDir("matcher");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const pages = [entry(1, "first", "isolate"), entry(2, "second", "isolation")];
   new IndexWriter(writer).commit(BLOB, pages, { sequence: 1, ordinal: 0 });
   using reader = openReader(file);
-  const found = new Matcher(reader, () => 0).match(question({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
+  const found = new Matcher(reader, () => 0).match(query({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
   expect(found.corrections).toEqual([{ word: "isolatoin", instead: "isolation" }]);
 });

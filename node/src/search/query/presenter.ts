@@ -15,19 +15,19 @@ import type { ExcludedPages, HiddenPages } from "./visibility.ts";
 
 /** Browser-rendered text does not count as a capture, unless the page has no other. */
 const CAPTURED = "iif(text < 2, timestamp, NULL)";
-/** Excludes hidden captures, which are rare. The parameter is a list of time ranges. */
-const IS_SHOWN = (place: number): string =>
-  `(?${place} IS NULL OR NOT EXISTS (SELECT 1 FROM json_each(?${place}) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
+/** Excludes hidden captures, which are rare. `:hidden` is a list of time ranges. */
+const IS_SHOWN = `(:hidden IS NULL
+  OR NOT EXISTS (SELECT 1 FROM json_each(:hidden) h WHERE timestamp BETWEEN h.value ->> 0 AND h.value ->> 1))`;
 const TIMELINE = `SELECT max(1, count(DISTINCT ${CAPTURED})) AS count, coalesce(min(${CAPTURED}), min(timestamp)) AS first,
   coalesce(max(${CAPTURED}), max(timestamp)) AS last,
-  max(CASE WHEN doc = ?1 AND timestamp BETWEEN ?2 AND ?3 THEN timestamp END) AS matching
-  FROM sightings WHERE page = ?4 AND timestamp <= ?5 AND ${IS_SHOWN(6)}`;
-const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = ?1 AND timestamp <= ?2 AND ${IS_SHOWN(3)}
+  max(CASE WHEN doc = :doc AND timestamp BETWEEN :from AND :to THEN timestamp END) AS matching
+  FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}`;
+const CAPTURES = `SELECT DISTINCT timestamp FROM sightings WHERE page = :page AND timestamp <= :cutoff AND ${IS_SHOWN}
   ORDER BY timestamp`;
 const PASSAGE = `SELECT word, bytes, text, id = (SELECT max(id) FROM passages WHERE id < ?1 + ${PASSAGE_IDS}) AS is_last
   FROM passages WHERE id >= ?1 AND id < ?1 + ${PASSAGE_IDS} AND word <= ?2 ORDER BY id DESC LIMIT 1`;
 const FILE = `SELECT hash FROM sightings JOIN blob_stats USING (blob)
-  WHERE page = ? AND timestamp = ? AND doc = ? ORDER BY blob LIMIT 1`;
+  WHERE page = :page AND timestamp = :timestamp AND doc = :doc ORDER BY blob LIMIT 1`;
 const LAST_TIME = 99_991_231_235_959;
 
 type DocumentRow = [url: string, title: string];
@@ -70,17 +70,17 @@ export class Presenter {
   /**
    * Presents documents in the order given. Documents without a capture in the requested period are left out.
    *
-   * @param looker - finds the words of the query, which the snippet marks
+   * @param features - finds the words of the query, which the snippet marks
    */
-  present(question: Question, looker: CloseLooker, docs: readonly number[]): PresentedDocument[] {
-    const hidden = this.#excluded.of(question.scopes);
+  present(query: Question, features: CloseLooker, docs: readonly number[]): PresentedDocument[] {
+    const hidden = this.#excluded.of(query.scopes);
     const shown = docs.flatMap((doc) => {
-      const times = this.#times(question, doc, hidden);
-      return times === undefined ? [] : [{ doc, times, marks: looker.marks(doc) }];
+      const times = this.#times(query, doc, hidden);
+      return times === undefined ? [] : [{ doc, times, marks: features.marks(doc) }];
     });
     const snippets = this.#snippets(shown);
     return shown.map(({ doc, times }, at) => ({
-      ...this.#facts(doc),
+      ...this.#attributes(doc),
       ...times,
       snippet: snippets[at] ?? "",
       file: this.#file(doc, times.timestamp),
@@ -88,12 +88,14 @@ export class Presenter {
   }
 
   /** The word at a position of a document, as written; `undefined` where no text is stored. */
-  wordAt(doc: number, place: number): string | undefined {
-    const isInTitle = place < PLACES.nowhere;
-    if (!isInTitle && place < PLACES.body.from) return undefined;
-    const wanted = place - (isInTitle ? PLACES.title.from : PLACES.body.from);
+  wordAt(doc: number, position: number): string | undefined {
+    const isInTitle = position < PLACES.nowhere;
+    if (!isInTitle && position < PLACES.body.from) return undefined;
+    const wanted = position - (isInTitle ? PLACES.title.from : PLACES.body.from);
     const passage = isInTitle ? undefined : this.#passage(doc, wanted);
-    const [text = ""] = isInTitle ? [this.#facts(doc).title] : unpackPassages(passage === undefined ? [] : [passage]);
+    const [text = ""] = isInTitle
+      ? [this.#attributes(doc).title]
+      : unpackPassages(passage === undefined ? [] : [passage]);
     let left = wanted - (passage?.word ?? 0);
     let found: string | undefined;
     visitWords(text, (word) => {
@@ -104,11 +106,11 @@ export class Presenter {
   }
 
   #file(doc: number, timestamp: number): string | undefined {
-    const row = this.#sql.file.get(this.#columns.page[doc] ?? 0, timestamp, doc);
+    const row = this.#sql.file.get({ page: this.#columns.page[doc] ?? 0, timestamp, doc });
     return row === undefined ? undefined : String(row["hash"]);
   }
 
-  #facts(doc: number): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
+  #attributes(doc: number): Omit<PresentedDocument, "snippet" | "file" | "timestamp" | "captures"> {
     const { host, hosts, mime, mimes, language, languages, collection, collections } = this.#columns;
     // node:sqlite types rows as objects; setReturnArrays makes them arrays in column order.
     const [url, title] = this.#sql.document.get(doc) as unknown as DocumentRow;
@@ -140,7 +142,7 @@ export class Presenter {
     }
     const hiddenTimes = hiddenPages?.times.get(page);
     const hidden = hiddenTimes === undefined ? null : JSON.stringify(hiddenTimes);
-    const timeline = this.#sql.timeline.get(doc, from, to, page, cutoff, hidden);
+    const timeline = this.#sql.timeline.get({ doc, from, to, page, cutoff, hidden });
     if (timeline?.["matching"] === null || timeline?.["matching"] === undefined) return undefined;
     const count = Number(timeline["count"]);
     const isShort = count <= SEARCH_LIMITS.captureTimes;
@@ -148,7 +150,9 @@ export class Presenter {
       count,
       first: Number(timeline["first"]),
       last: Number(timeline["last"]),
-      times: isShort ? this.#sql.captures.all(page, cutoff, hidden).map((row) => Number(row["timestamp"])) : undefined,
+      times: isShort
+        ? this.#sql.captures.all({ page, cutoff, hidden }).map((row) => Number(row["timestamp"]))
+        : undefined,
     };
     return { timestamp: Number(timeline["matching"]), captures };
   }

@@ -4,12 +4,12 @@
  */
 
 /** Arrays that are kept for the next query. */
-const MOST_KEPT = 8;
+const MAX_POOLED = 8;
 const free: Uint8Array[] = [];
 
 /**
  * @param size - bytes of each array
- * @param work - may use what `lend` gives it until it returns; all bytes are 0 at first
+ * @param work - may use the arrays from `lend` until it returns; they are filled with zeros
  */
 export function withScratchBytes<T>(size: number, work: (lend: () => Uint8Array) => T): T {
   const lent: Uint8Array[] = [];
@@ -22,6 +22,6 @@ export function withScratchBytes<T>(size: number, work: (lend: () => Uint8Array)
   try {
     return work(lend);
   } finally {
-    free.push(...lent.slice(0, MOST_KEPT - free.length));
+    free.push(...lent.slice(0, MAX_POOLED - free.length));
   }
 }

@@ -1,17 +1,18 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { PlacedUnit } from "./features.ts";
 import { makeSnippet } from "./snippet.ts";
 
 const ASKED = ["lake", "boat"];
 const OTHERS = ["a", "of", "winter", "extraordinarily"];
 
-test("wherever the words of a question stand in a long text, the snippet has one, and marks each that it has", () => {
+test("wherever the query words are in a long text, the snippet contains one and marks all that it contains", () => {
   const stretch = fc.tuple(fc.constantFrom(...ASKED), fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 }));
   const before = fc.array(fc.constantFrom(...OTHERS), { maxLength: 300 });
   fc.assert(
     fc.property(before, fc.array(stretch, { minLength: 1, maxLength: 6 }), fc.nat(5_000), (start, stretches, word) => {
       const words = [...start, ...stretches.flat(2)];
-      const marks = words.flatMap((text, at) => {
+      const marks = words.flatMap((text, at): PlacedUnit[] => {
         const unit = ASKED.indexOf(text);
         return unit < 0 ? [] : [{ place: word + at, unit }];
       });

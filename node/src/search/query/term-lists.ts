@@ -1,12 +1,11 @@
 /**
- * Reads the documents of each term, from all segments together. An instance is valid for one state of the index, and
- * caches each term that it has read.
+ * Reads the posting list of each term, from all segments together, and its positions in single documents. The lists
+ * that were read are cached for one state of the index.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { APART_BYTES } from "../index/apart-places.ts";
-import { readDocs } from "../index/postings.ts";
+import { APART_BYTES, readChunks } from "../index/apart-places.ts";
+import { FoundPlaces, placeStarts, readDocs, readPlaces, skipPlaces } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
-import { PlaceReader, type PlacesPart } from "./place-reader.ts";
 
 /** A term with its documents, ids ascending, and its impact in each. */
 export interface TermList {
@@ -14,7 +13,7 @@ export interface TermList {
   readonly docs: Uint32Array;
   readonly impacts: Uint8Array;
   /** Positions of the term in these documents, in the same order. */
-  readonly places: readonly PlacesPart[];
+  readonly positions: readonly PositionsPart[];
 }
 
 /** The part of a term's list that one segment has. */
@@ -29,22 +28,22 @@ export const termStatements = (database: DatabaseSync) => {
   // SQLite returns the length of a block without reading it.
   const length = database.prepare(`SELECT sum(length(block)) ${BLOCKS_OF_TERM}`);
   const segments = database.prepare("SELECT count(*) FROM segments");
-  // CROSS JOIN keeps the order of the tables. SQLite would begin with the blocks, and go through all of them.
+  // CROSS JOIN fixes the join order. SQLite would otherwise start with the blocks and scan all of them.
   const range = database.prepare(
     `SELECT block FROM segments s CROSS JOIN term_blocks t CROSS JOIN postings p ON p.id = t.id
        WHERE t.segment = s.id AND t.first < ?2
        AND t.first >= coalesce((SELECT max(first) FROM term_blocks b WHERE b.segment = s.id AND b.first <= ?1), '')
        ORDER BY s.id`,
   );
-  const places = database.prepare("SELECT chunk FROM places WHERE id = ?");
-  for (const statement of [blocks, length, segments, range, places]) statement.setReturnArrays(true);
-  return { blocks, length, segments, range, places };
+  const positions = database.prepare("SELECT chunk FROM places WHERE id = ?");
+  for (const statement of [blocks, length, segments, range, positions]) statement.setReturnArrays(true);
+  return { blocks, length, segments, range, positions };
 };
 
 /** A prefix expands to at most this many terms. */
 export const PREFIX_TERMS = 64;
 /** Number and impact of a document take two bytes in a long list, and a chunk with its positions at most eight. */
-const MOST_DOCUMENT_BYTES = 10;
+const MAX_DOCUMENT_BYTES = 10;
 /** Memory that a term takes besides its lists, bytes. */
 const TERM_BYTES = 500;
 /** Memory that a document takes in a list, for its id and the impact of the term; bytes. */
@@ -52,12 +51,12 @@ const DOCUMENT_BYTES = 5;
 /** When the blocks of a prefix take no more than this, the lists of its terms are taken from them at once. */
 const READ_AT_ONCE_BYTES = 1024 * 1024;
 /** At most this many terms with the same prefix are counted. Each takes about 100 bytes. */
-const MOST_ALIKE = 250_000;
+const MAX_PREFIX_MATCHES = 250_000;
 
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
-  readonly #places = new Map<string, PlaceReader>();
+  readonly #positions = new Map<string, PlaceReader>();
   readonly #commonest = new Map<string, readonly string[]>();
   #bytes = 0;
 
@@ -70,9 +69,9 @@ export class TermLists {
     return this.#bytes;
   }
 
-  /** Upper bound for the bytes that the lists of any term take in the index. @param documents - of the index */
+  /** Upper bound for the bytes that the lists of any term take in an index with this many documents. */
   longest(documents: number): number {
-    return MOST_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
+    return MAX_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
   }
 
   /** Upper bound for the bytes that the lists of a term take in the index. The lists are not read. */
@@ -84,16 +83,16 @@ export class TermLists {
   /** Reads the list of a term; `undefined` when no document has it. */
   find(term: string): TermList | undefined {
     if (this.#lists.has(term)) return this.#lists.get(term);
-    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const name = Buffer.from(term, "utf8");
+    // node:sqlite types rows as objects; setReturnArrays makes them arrays.
     const blocks = this.#sql.blocks.all(term) as unknown as [Uint8Array][];
-    return this.#keep(
+    return this.#cache(
       term,
       blocks.flatMap(([block]) => findInBlock(block, name) ?? []),
     );
   }
 
-  #keep(term: string, parts: readonly Postings[]): TermList | undefined {
+  #cache(term: string, parts: readonly Postings[]): TermList | undefined {
     const list = parts.length === 0 ? undefined : join(term, parts);
     this.#lists.set(term, list);
     // Terms that no document has are cached, too.
@@ -111,7 +110,7 @@ export class TermLists {
       for (const { term, count } of readCounts(block)) {
         if (term.startsWith(prefix)) documents.set(term, (documents.get(term) ?? 0) + count);
       }
-      if (documents.size >= MOST_ALIKE || isLate()) break;
+      if (documents.size >= MAX_PREFIX_MATCHES || isLate()) break;
     }
     return documents;
   }
@@ -121,7 +120,7 @@ export class TermLists {
     return this.#sql.range.iterate(prefix, `${prefix}\u{10ffff}`) as unknown as Iterable<[Uint8Array]>;
   }
 
-  /** Postings of all terms with this prefix; `undefined` when they take too much room or time. */
+  /** Postings of all terms with this prefix; `undefined` when they take too much memory or time. */
   #postings(prefix: string, isLate: () => boolean): ReadonlyMap<string, readonly Postings[]> | undefined {
     const found: TermPostings[] = [];
     let bytes = 0;
@@ -143,7 +142,7 @@ export class TermLists {
     const byCount = [...counts].toSorted(([a, before], [b, after]) => after - before || compareTerms(a, b));
     const commonest = byCount.slice(0, PREFIX_TERMS).map(([term]) => term);
     if (postings !== undefined) {
-      for (const term of commonest) if (!this.#lists.has(term)) this.#keep(term, postings.get(term) ?? []);
+      for (const term of commonest) if (!this.#lists.has(term)) this.#cache(term, postings.get(term) ?? []);
     }
     // A search that ran out of time is not cached for the next query.
     if (isLate()) return commonest;
@@ -153,14 +152,14 @@ export class TermLists {
   }
 
   /** Reads the positions of a term in its documents. */
-  places({ term, places }: TermList): PlaceReader {
-    const known = this.#places.get(term);
+  positions({ term, positions }: TermList): PlaceReader {
+    const known = this.#positions.get(term);
     if (known !== undefined) return known;
-    const reader = new PlaceReader(places, (id) => {
-      const [chunk] = this.#sql.places.get(id) as unknown as [Uint8Array];
+    const reader = new PlaceReader(positions, (id) => {
+      const [chunk] = this.#sql.positions.get(id) as unknown as [Uint8Array];
       return chunk;
     });
-    this.#places.set(term, reader);
+    this.#positions.set(term, reader);
     return reader;
   }
 }
@@ -174,8 +173,8 @@ function countsOf(postings: ReadonlyMap<string, readonly Postings[]>): Iterable<
   return Array.from(postings, ([term, parts]) => [term, parts.reduce((sum, { count }) => sum + count, 0)] as const);
 }
 
-function memoryOf({ docs, places }: TermList): number {
-  return places.reduce((sum, part) => sum + part.places.length, DOCUMENT_BYTES * docs.length);
+function memoryOf({ docs, positions }: TermList): number {
+  return positions.reduce((sum, part) => sum + part.positions.length, DOCUMENT_BYTES * docs.length);
 }
 
 /** Joins the parts of a list. They are copied, so that the blocks can be freed, which mostly contain other terms. */
@@ -187,7 +186,7 @@ function join(term: string, parts: readonly Postings[]): TermList {
   return {
     term,
     ...list,
-    places: parts.map(({ count, places, isApart }) => ({ count, isApart, places: places.slice() })),
+    positions: parts.map(({ count, positions, isApart }) => ({ count, isApart, positions: positions.slice() })),
   };
 }
 
@@ -203,4 +202,137 @@ export function indexIn(sorted: ArrayLike<number>, wanted: number): number {
     else high = middle - 1;
   }
   return -1;
+}
+
+// Positions
+
+/** The positions of a term in consecutive documents of its list. */
+interface PositionsPart {
+  /** Number of documents. */
+  readonly count: number;
+  /** As in `PostingLists`. */
+  readonly positions: Uint8Array;
+  readonly isApart: boolean;
+}
+
+/** Documents whose positions are read together. */
+interface Run {
+  /** Index of the first one, and the index after the last. */
+  readonly from: number;
+  readonly to: number;
+  /** The positions, or the id of the chunk that has them. */
+  readonly positions: Uint8Array | number;
+}
+
+interface OpenRun {
+  readonly run: Run;
+  readonly positions: Uint8Array;
+  /** Offsets of every `STRIDE`-th document. Empty for a chunk, which is short enough to scan. */
+  readonly starts: Uint32Array;
+  /** A document after one that was read. */
+  next: number;
+  /** Offset of its positions. */
+  offset: number;
+}
+
+/** Offsets are stored for documents at this interval; the others are reached by skipping from there. */
+const STRIDE = 16;
+const NO_STARTS = new Uint32Array(1);
+/** More than any document has. */
+const ALL_POSITIONS = 2 ** 30;
+
+/**
+ * Reads the positions of a term in a document. Only the list parts that contain the document are scanned, and of
+ * separately stored positions only the relevant chunk is read.
+ */
+export class PlaceReader {
+  readonly #runs: readonly Run[];
+  readonly #readChunk: (id: number) => Uint8Array;
+  readonly #open = new Map<Run, OpenRun>();
+  readonly #found = new FoundPlaces();
+  /**
+   * The document whose positions are all in `#found`; -1 = none. It is requested again when a phrase repeats a word.
+   */
+  #foundOf = -1;
+  /** The last run that was read. Only this chunk is cached, because all of them would take many megabytes. */
+  #last: OpenRun | undefined;
+
+  constructor(parts: readonly PositionsPart[], readChunk: (id: number) => Uint8Array) {
+    this.#readChunk = readChunk;
+    let from = 0;
+    this.#runs = parts.flatMap(({ count, positions, isApart }) => {
+      const pieces = isApart
+        ? readChunks(positions).map((chunk) => [chunk.count, chunk.id] as const)
+        : [[count, positions] as const];
+      return pieces.map(([documents, held]) => {
+        from += documents;
+        return { from: from - documents, to: from, positions: held };
+      });
+    });
+  }
+
+  /**
+   * Positions in the `index`-th document of the list, ascending; valid until the next call. Ascending access is
+   * fastest.
+   *
+   * @param most - maximum number of positions
+   */
+  at(index: number, most = ALL_POSITIONS): FoundPlaces {
+    const found = this.#found;
+    if (index === this.#foundOf && found.count <= most) return found;
+    found.count = 0;
+    const open = this.#opened(index);
+    if (open === undefined) return found;
+    const { positions, run } = open;
+    const inRun = index - run.from;
+    toNearestStart(open, inRun);
+    open.offset = skipPlaces(positions, open.offset, inRun - open.next);
+    open.next = inRun;
+    const end = readPlaces(positions, open.offset, found, most);
+    const isAll = found.count < most;
+    this.#foundOf = isAll ? index : -1;
+    if (isAll) {
+      open.next += 1;
+      open.offset = end;
+    }
+    return found;
+  }
+
+  #runOf(index: number): Run | undefined {
+    let low = 0;
+    let high = this.#runs.length - 1;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#runs[middle]?.to ?? 0) > index) high = middle;
+      else low = middle + 1;
+    }
+    return this.#runs[low];
+  }
+
+  #opened(index: number): OpenRun | undefined {
+    const last = this.#last;
+    if (last !== undefined && index >= last.run.from && index < last.run.to) return last;
+    const run = this.#runOf(index);
+    this.#last = run && (this.#open.get(run) ?? this.#read(run));
+    return this.#last;
+  }
+
+  #read(run: Run): OpenRun {
+    if (typeof run.positions === "number") {
+      return { run, positions: this.#readChunk(run.positions), starts: NO_STARTS, next: 0, offset: 0 };
+    }
+    const starts = placeStarts(run.positions, run.to - run.from, STRIDE);
+    const opened = { run, positions: run.positions, starts, next: 0, offset: 0 };
+    this.#open.set(run, opened);
+    return opened;
+  }
+}
+
+/** Seeks to the nearest document with a stored offset, at or before the given one. */
+function toNearestStart(open: OpenRun, inRun: number): void {
+  const { starts, next } = open;
+  const stride = Math.min(starts.length - 1, Math.floor(inRun / STRIDE));
+  if (next <= inRun && next >= stride * STRIDE) return;
+  open.next = stride * STRIDE;
+  open.offset = starts[stride] ?? 0;
 }

@@ -7,7 +7,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, HiddenRange, Question } from "./question.ts";
 
-/** For one query, at most this many captures are looked up where first and last capture do not decide; 5 µs each. */
+/** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
 const NEWEST_BETWEEN =
   "SELECT max(timestamp) AS newest FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?";
@@ -19,11 +19,8 @@ const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = 
   WHERE p.collection = ? AND p.urlkey >= ? AND p.urlkey < ? AND instr(p.urlkey, '__wb_method=') > 0`;
 /** Sorts after all keys with the same prefix. */
 const LAST = "\u{10ffff}";
-/**
- * At most this many sets of rules are remembered. Usually there are two: for anonymous callers, and for holders of the
- * token.
- */
-const REMEMBERED_RULES = 8;
+/** Maximum number of cached rule sets. Usually there are two: for anonymous callers, and for token holders. */
+const CACHED_RULE_SETS = 8;
 
 /** First and last time of hidden captures, 14 digits as numbers. */
 export type HiddenTimes = readonly [from: number, to: number];
@@ -67,7 +64,7 @@ export class ExcludedPages {
     const known = this.#byRules.get(key);
     if (known !== undefined) return known;
     const hidden = this.#hiddenBy(rules);
-    if (this.#byRules.size >= REMEMBERED_RULES) this.#byRules.clear();
+    if (this.#byRules.size >= CACHED_RULE_SETS) this.#byRules.clear();
     this.#byRules.set(key, hidden);
     return hidden;
   }
@@ -153,15 +150,15 @@ export class Visibility {
   /** Documents that were treated as hidden because all allowed look-ups had been used. */
   undecided = 0;
 
-  /** @param hidden - as `ExcludedPages` gives it */
-  constructor(database: DatabaseSync, columns: DocColumns, question: Bounds, hidden?: HiddenPages) {
+  /** @param hidden - from `ExcludedPages` */
+  constructor(database: DatabaseSync, columns: DocColumns, query: Bounds, hidden?: HiddenPages) {
     this.#columns = columns;
     this.#hidden = hidden;
-    this.#lastSeen = bounds(question, columns);
-    this.#from = question.from ?? 0;
-    this.#upTo = question.upTo ?? Number.POSITIVE_INFINITY;
+    this.#lastSeen = bounds(query, columns);
+    this.#from = query.from ?? 0;
+    this.#upTo = query.upTo ?? Number.POSITIVE_INFINITY;
     this.#database = database;
-    const isAlways = question.scopes.every(({ cutoff }) => cutoff === undefined) && question.to === undefined;
+    const isAlways = query.scopes.every(({ cutoff }) => cutoff === undefined) && query.to === undefined;
     this.isEveryCapture = isAlways && hidden === undefined && this.#from === 0 && this.#upTo >= columns.maxDoc;
   }
 

@@ -3,7 +3,7 @@
  * The large one is an object literal with 80,000 entries. Evaluating it takes half a second, so it is scanned as text.
  */
 import { readFileSync } from "node:fs";
-import { longer, PartTable } from "./part-table.ts";
+import { appendByte, PartTable } from "./part-table.ts";
 
 export interface LanguageModel {
   /** ISO 639-1 codes, by language number. */
@@ -72,7 +72,7 @@ function scanNgrams(text: Uint8Array, dictionary: readonly string[]) {
     let ngram = 0;
     for (at += Number(isQuoted); at < text.length && text[at] !== end; at += 1) {
       if (text[at] === BACKSLASH) at += 1;
-      ngram = longer(ngram, byteOf[text[at] ?? 0] ?? 0);
+      ngram = appendByte(ngram, byteOf[text[at] ?? 0] ?? 0);
     }
     at += isQuoted ? 2 : 1;
     return ngram;

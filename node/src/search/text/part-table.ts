@@ -1,7 +1,7 @@
 /** Assigns numbers to parts of words (n-grams). A part has up to six bytes, packed into one integer. */
 
 /** Appends a byte to a part. */
-export const longer = (part: number, byte: number): number => part * 256 + byte;
+export const appendByte = (part: number, byte: number): number => part * 256 + byte;
 
 export class PartTable {
   readonly #parts: Float64Array;

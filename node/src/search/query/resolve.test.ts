@@ -1,4 +1,4 @@
-/** Questions whose lists would need more memory than one question may have, over an index made by its own writer. */
+/** Queries whose posting lists exceed the memory limit of one query. */
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";
@@ -29,8 +29,8 @@ function entry(n: number) {
   return { urlkey: url, timestamp: capture.timestamp, digest: url, bringsText: true, document };
 }
 
-test("the commonest words of a question that is too large are left out, and named", async () => {
-  await using dir = await tempDir("left-out-words");
+test("the commonest words of a query that is too large are dropped and reported", async () => {
+  await using dir = await tempDir("resolve");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
   const entries = Array.from({ length: PAGES }, (_none, n) => entry(n));
@@ -38,9 +38,9 @@ test("the commonest words of a question that is too large are left out, and name
   using reader = openReader(file);
   const ask = (q: string, budgetBytes = BUDGET_BYTES) => {
     const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
-    const question = parseQuestion(q, {}, scopes);
+    const query = parseQuestion(q, {}, scopes);
     const matcher = new Matcher(reader, () => 0, budgetBytes);
-    return matcher.match(question, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
+    return matcher.match(query, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
   };
   const all = `${common.slice(0, 31).join(" ")} zebra`;
   const found = ask(all);
@@ -50,11 +50,11 @@ test("the commonest words of a question that is too large are left out, and name
   expect(found.leftOut).not.toContain("zebra");
   expect(found.totalIsLowerBound).toBe(true);
   expect(ask(all, 1e9)).toMatchObject({ leftOut: [], totalIsLowerBound: false });
-  // Of what a prefix stands for, as much is looked for as may be.
+  // A prefix expands to as many terms as fit.
   expect(ask("common*")).toMatchObject({ total: PAGES, leftOut: [] });
-  // What was found in too little time is not remembered.
+  // An expansion that ran out of time is not cached.
   const lists = new TermLists(termStatements(reader));
   expect(lists.commonest("common", () => true).length).toBeLessThan(COMMON);
   expect(lists.commonest("common", () => false)).toHaveLength(COMMON);
-  expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("ask for fewer or rarer words");
+  expect(() => ask(common.slice(0, 18).join("."), 10_000)).toThrow("use fewer or rarer words");
 });
