@@ -9,7 +9,7 @@
 import { KubeError } from "./api-errors.ts";
 import type { KubeClient } from "./client.ts";
 import type { Clock } from "./clock.ts";
-import { DigestMemory } from "./digest.ts";
+import { documentDigest } from "./digest.ts";
 import { firstDrift } from "./drift.ts";
 import { LastAnswers, type Shown } from "./last-answers.ts";
 import type { KubeMetrics } from "./metrics.ts";
@@ -53,9 +53,6 @@ export interface ApplyDeps {
   readonly drifted?: (object: KubeObject, field: string) => boolean;
 }
 
-/** Evicting an entry costs one read of the object; about 200 bytes each. */
-const MAX_REMEMBERED = 100_000;
-
 interface Target {
   readonly resource: ResourceType;
   readonly key: ObjectKey;
@@ -76,9 +73,8 @@ interface Lookup {
 
 export function createApply(deps: ApplyDeps): Apply {
   const verified: Verified = new LastAnswers(deps.clock);
-  const digests = new DigestMemory(MAX_REMEMBERED);
   return async (object, options, signal) => {
-    const target = targetOf(deps, digests, object, options);
+    const target = targetOf(deps, object, options);
     const cached = deps.cached(target.resource, target.key);
     const last = verified.look(target.id, cached?.object?.metadata.resourceVersion);
     const lookup = { target, object, cached, last };
@@ -151,12 +147,12 @@ function remember(verified: Verified, { target, cached }: Lookup, { metadata }: 
   verified.put(target.id, { version: metadata.resourceVersion, cached: shown, note: target.digest });
 }
 
-function targetOf(deps: ApplyDeps, digests: DigestMemory, object: KubeObject, options: ApplyOptions): Target {
+function targetOf(deps: ApplyDeps, object: KubeObject, options: ApplyOptions): Target {
   const resource = deps.resourceOf(object);
   const key = keyOf(object);
   const id = `${apiVersionOf(resource)}/${resource.kind}/${keyText(key)}`;
   // The manager is part of the digest: one object may be applied in parts by several.
-  return { resource, key, id, digest: digests.digestOf(id, { fieldManager: options.fieldManager, object }) };
+  return { resource, key, id, digest: documentDigest({ fieldManager: options.fieldManager, object }) };
 }
 
 async function send(

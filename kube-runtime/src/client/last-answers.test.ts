@@ -9,7 +9,7 @@ function setUp() {
   return {
     clock,
     answers,
-    /** The API server answered with version `after` while the cache showed `before`. */
+    /** The API server responded with version `after` while the cache showed `before`. */
     answered: (id: string, before: string | undefined, after: string | undefined) =>
       answers.put(id, { version: after, cached: before, note: `note ${after}` }),
     shown: (id: string, cached: string | undefined) => answers.look(id, cached).shown,
@@ -28,7 +28,7 @@ test("a cache that still shows the version before our write is stale, and is tru
   expect(shown("a", "1")).toBe("lagging");
   expect(shown("b", "1")).toBe("changed");
   expect(shown("a", "2")).toBe("same");
-  expect(shown("a", "1")).toBe("changed"); // a cache that was filled anew from an old list
+  expect(shown("a", "1")).toBe("changed"); // a cache that was refilled from an old list
 });
 
 test("a later version that hides ours ends the wait as well", () => {

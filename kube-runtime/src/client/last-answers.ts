@@ -45,11 +45,11 @@ export class LastAnswers<T> {
   }
 
   /** Records the response to a read or write of `id`. */
-  put(id: string, answer: Answer<T>): void {
+  put(id: string, { version, cached, note }: Answer<T>): void {
     this.#answers.delete(id);
     if (this.#answers.size >= MAX_REMEMBERED) this.#answers.delete(this.#answers.keys().next().value ?? "");
     const trustedAtMs = this.#clock.monotonicMs() + this.#trustedAfterMs;
-    this.#answers.set(id, { ...answer, trustedAtMs, hasMoved: false });
+    this.#answers.set(id, { version, cached, note, trustedAtMs, hasMoved: false });
   }
 
   /** @param cached - the version that the cache shows now; undefined for no such object */

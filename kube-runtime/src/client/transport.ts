@@ -11,9 +11,8 @@ import { errorFromStatus, KubeError } from "./api-errors.ts";
 import { type Clock, pause } from "./clock.ts";
 import { type Connection, ConnectionHolder } from "./connection.ts";
 import type { CredentialSource } from "./credentials.ts";
-import { fencedDispatch } from "./fenced-dispatch.ts";
 import type { KubeMetrics } from "./metrics.ts";
-import type { WriteFence } from "./write-fence.ts";
+import { fencedDispatch, type WriteFence } from "./write-fence.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 

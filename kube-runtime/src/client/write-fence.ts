@@ -4,6 +4,7 @@
  * The transport checks it just as a request is written to the socket, so a process that was paused between deciding and
  * sending does not send. The leader election moves the limit; without an election, writes are always allowed.
  */
+import type { Dispatcher } from "undici";
 import type { Clock } from "./clock.ts";
 
 export interface WriteFence {
@@ -91,4 +92,29 @@ export class LeaseFence implements WriteFence {
   released(): void {
     this.#renewedAtMs = undefined;
   }
+}
+
+/**
+ * Checks the fence when a request is written to its socket, that is, after any wait for a free connection. Composed
+ * over the Agent for mutating requests.
+ *
+ * @param writeMs - how long the API server may take
+ * @param refusal - creates the error for the caller
+ */
+export function fencedDispatch(
+  fence: WriteFence,
+  writeMs: number,
+  refusal: () => Error,
+): (dispatch: Dispatcher["dispatch"]) => Dispatcher["dispatch"] {
+  return (dispatch) => (options, handler) =>
+    dispatch(options, {
+      onRequestStart: (controller, context) => {
+        handler.onRequestStart?.(controller, context);
+        if (!fence.isOpen(writeMs)) controller.abort(refusal());
+      },
+      onResponseStart: (...args) => handler.onResponseStart?.(...args),
+      onResponseData: (...args) => handler.onResponseData?.(...args),
+      onResponseEnd: (...args) => handler.onResponseEnd?.(...args),
+      onResponseError: (...args) => handler.onResponseError?.(...args),
+    });
 }

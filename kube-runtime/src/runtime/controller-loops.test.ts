@@ -19,7 +19,7 @@ function setUpWriter(also: (version: number) => readonly string[], lastVersion =
     async () => {
       version += 1;
       if (version > lastVersion) return DONE;
-      wake(String(version)); // the event overtakes the answer
+      wake(String(version)); // the event overtakes the response
       ownWrites.note(change(String(version)));
       for (const other of also(version)) wake(other);
       return DONE;

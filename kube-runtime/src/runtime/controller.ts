@@ -1,17 +1,17 @@
 /** Takes keys from one queue and reconciles them: deadline, retry, metrics, one log line per run. */
 import { randomUUID } from "node:crypto";
 import { addAbortListener } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { KubeError } from "../client/api-errors.ts";
 import type { Clock } from "../client/clock.ts";
 import { type KubeObject, keyText, type ObjectKey, parseKey } from "../client/objects.ts";
 import { OwnWrites } from "../client/own-writes.ts";
 import type { ControllerMetrics, ControllerMetricsFactory, ReconcileOutcome } from "./controller-metrics.ts";
 import type { RecordEvent } from "./event-recorder.ts";
-import { HotLoopBreaker, type LoopVerdict } from "./hot-loop.ts";
+import { HotLoopBreaker, type LoopVerdict, WakeCauses } from "./hot-loop.ts";
 import type { Log } from "./log.ts";
 import { retryDelayMs } from "./rate-limiter.ts";
 import { type ReconcileResult, type Reconciler, TerminalError } from "./reconciler.ts";
-import { WakeCauses } from "./wake-causes.ts";
 import { type Priority, type Taken, WorkQueue } from "./work-queue.ts";
 
 export interface ControllerOptions {
@@ -119,6 +119,9 @@ export class Controller {
     for (;;) {
       const taken = await this.#queue.take();
       if (taken === undefined) return;
+      // Reconciles that make no request never yield to the event loop. Thousands in a row would delay the renewal of the
+      // lease.
+      await nextTurn();
       this.#metrics.active(this.#queue.processing);
       const about = this.#stateOf(taken.key);
       const brake = this.#hotLoops.ran(taken.key, this.#causes.take(taken.key), about);

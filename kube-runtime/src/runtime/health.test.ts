@@ -21,7 +21,7 @@ function watched(parts: Partial<Omit<Watched, "cache">> & { readonly hasSynced?:
   };
 }
 
-test("not ready before the first list, and it says of what", () => {
+test("not ready before the first list, and the report names the kind", () => {
   const report = readiness([watched({ hasSynced: false, state: "forbidden" })], createFakeClock());
   expect(report).toEqual({ ok: false, problems: ["pods: not listed yet (forbidden)"] });
 });
@@ -50,7 +50,7 @@ test("a wedged elector is not alive", () => {
   expect(liveness([], createFakeClock(), true)).toEqual({ ok: false, problems: ["leader election: wedged"] });
 });
 
-test("the endpoints answer what the reports say, metrics in their own type, and nothing else", async () => {
+test("the endpoints serve the reports, metrics in their own type, and nothing else", async () => {
   let ok = true;
   const report = () => ({ ok, problems: ok ? [] : ["pods: no contact for 9 s"] });
   await using server = await startHealthServer({

@@ -24,6 +24,11 @@ export function annotationsChanged<T extends KubeObject>(prefix: string): Predic
   return (change) => change.type === "updated" && differ(ours(change.object), ours(change.previous));
 }
 
+/** Ignores the objects of the first list. */
+export function afterFirstList<T extends KubeObject>(predicate: Predicate<T>): Predicate<T> {
+  return (change) => !(change.type === "added" && change.initial) && predicate(change);
+}
+
 export function anyOf<T extends KubeObject>(...predicates: readonly Predicate<T>[]): Predicate<T> {
   return (change) => predicates.some((predicate) => predicate(change));
 }

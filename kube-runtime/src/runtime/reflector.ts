@@ -25,7 +25,7 @@ import {
   type WatchEnd,
 } from "./reflector-policy.ts";
 import { Topic } from "./topic.ts";
-import { type Transform, transformAtTheDoor } from "./transforms.ts";
+import { type Transform, withoutUnusedFields } from "./transforms.ts";
 
 export interface ReflectorOptions {
   readonly client: KubeClient;
@@ -40,7 +40,7 @@ export interface ReflectorOptions {
   readonly metadataOnly?: boolean;
   /** The program works without this kind: it gates neither start nor readiness. Default false. */
   readonly optional?: boolean;
-  /** Applied to every object before it enters the cache; default {@link transformAtTheDoor}. */
+  /** Applied to every object before it enters the cache; default {@link withoutUnusedFields}. */
   readonly transform?: Transform;
   readonly metrics?: ReflectorMetrics;
   readonly timings?: Partial<ReflectorTimings>;
@@ -54,7 +54,7 @@ export interface Reflector<T extends KubeObject> {
   readonly metadataOnly: boolean;
   readonly optional: boolean;
   readonly state: ReflectorState;
-  /** Monotonic time of the last sign of life: an event, a bookmark, or a watch that was answered. */
+  /** Monotonic time of the last sign of life: an event, a bookmark, or a watch that was opened. */
   readonly lastContactMs: number;
   /** The longest a healthy watch may go without any contact, milliseconds. */
   readonly freshForMs: number;
@@ -100,7 +100,7 @@ class ListWatch<T extends KubeObject> implements Reflector<T> {
     this.#options = options;
     this.#timings = { ...REFLECTOR_TIMINGS, ...options.timings };
     this.#random = options.random ?? Math.random;
-    this.#transform = options.transform ?? transformAtTheDoor;
+    this.#transform = options.transform ?? withoutUnusedFields;
     this.#lastContactMs = options.clock.monotonicMs();
     this.#metrics = (options.metrics ?? NO_REFLECTOR_METRICS)({
       kind: options.resource.kind,

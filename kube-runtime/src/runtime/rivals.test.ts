@@ -156,7 +156,7 @@ test("a namespace-limited installation blocks no other, and keeps its namespaces
   await leading;
 });
 
-test("a look without an answer takes no namespace from one that is limited to it", async () => {
+test("a failed check takes no namespace from one that is limited to it", async () => {
   const { leases, rivals, refuse, until, looks } = world();
   leases.set("theirs", { acquireTime: "2026-01-01", leads: true, watched: ["a"] });
   const stop = new AbortController();
@@ -164,7 +164,7 @@ test("a look without an answer takes no namespace from one that is limited to it
   await until("it to be seen leading", () => looks() >= 3);
   refuse();
   const before = looks();
-  await until("a look without an answer", () => looks() > before);
+  await until("a failed check", () => looks() > before);
   refuse(false);
   await until("another look", () => !rivals.left.has("a") || looks() > before + 1);
   expect(Object.fromEntries(rivals.left)).toEqual({ a: "theirs" });

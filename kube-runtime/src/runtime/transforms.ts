@@ -1,8 +1,5 @@
-/**
- * Removes or shares parts of an object before it enters a cache. This saves two thirds of the memory of a typical
- * object.
- */
-import type { KubeObject, ObjectMeta } from "../client/objects.ts";
+/** Reduces the memory that an object takes in a cache: removes unused fields, and shares values between objects. */
+import type { KubeObject } from "../client/objects.ts";
 
 /** Transforms an object before it is cached. Must not modify its argument. */
 export type Transform = <T extends KubeObject>(object: T) => T;
@@ -10,7 +7,7 @@ export type Transform = <T extends KubeObject>(object: T) => T;
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /** Drops `managedFields` and kubectl's copy of the object; everything else stays as the server sent it. */
-export function transformAtTheDoor<T extends KubeObject>(object: T): T {
+export function withoutUnusedFields<T extends KubeObject>(object: T): T {
   const { managedFields: _dropped, ...metadata } = object.metadata;
   if (metadata.annotations?.[LAST_APPLIED] === undefined) return { ...object, metadata };
   const { [LAST_APPLIED]: _copy, ...annotations } = metadata.annotations;
@@ -18,40 +15,98 @@ export function transformAtTheDoor<T extends KubeObject>(object: T): T {
 }
 
 /**
- * Interns parts that many objects repeat: the children of one owner have the same labels and owner reference.
+ * Interns the strings, lists and objects inside Kubernetes objects. Objects of one kind repeat most of their spec and
+ * conditions, and the children of one owner repeat its labels and owner reference.
  *
- * Eviction costs only memory: an evicted part is simply stored a second time.
+ * Eviction costs only memory: an evicted value is stored a second time.
  */
 export class SharedParts {
-  readonly #limit: number;
-  #recent = new Map<string, object>();
-  /** The previous generation. A hit promotes the part; unused parts are dropped at the next generation change. */
-  #older: ReadonlyMap<string, object> = new Map();
+  readonly #ofKind: InternTable;
+  /** A separate table, because the children of one owner are listed far apart, kind by kind. */
+  readonly #ofOwner: InternTable;
 
-  /** @param limit - parts remembered per generation, about 700 bytes each; two generations are kept */
-  constructor(limit: number) {
-    this.#limit = limit;
+  /** @param owners - for how many owners the labels and references should be remembered */
+  constructor(owners: number) {
+    this.#ofKind = new InternTable(owners);
+    this.#ofOwner = new InternTable(SLOTS_PER_OWNER * owners);
   }
 
-  /** Replaces the labels and owner references of `object` with their interned copies. */
+  /** Returns an equal object that consists of shared, frozen values. */
   readonly transform: Transform = <T extends KubeObject>(object: T): T => {
-    const { labels, ownerReferences } = object.metadata;
-    const metadata: ObjectMeta = {
-      ...object.metadata,
-      ...(labels === undefined ? {} : { labels: this.#known(labels) }),
-      ...(ownerReferences === undefined ? {} : { ownerReferences: this.#known(ownerReferences) }),
-    };
-    return { ...object, metadata };
+    const metadata = mapValues(object.metadata, (value, name) => {
+      if (name === "uid" || name === "resourceVersion") return value;
+      return (name === "labels" || name === "ownerReferences" ? this.#ofOwner : this.#ofKind).intern(value);
+    });
+    return mapValues(object, (value, name) => (name === "metadata" ? metadata : this.#ofKind.intern(value)));
   };
+}
 
-  #known<P extends object>(part: P): P {
-    const text = JSON.stringify(part);
-    const known = this.#recent.get(text) ?? this.#older.get(text) ?? part;
-    if (this.#recent.size >= this.#limit) {
-      this.#older = this.#recent;
-      this.#recent = new Map();
-    }
-    this.#recent.set(text, known);
-    return known as P; // the same text is the same part
+/** An owner has about six values of its own; the rest keeps collisions rare. */
+const SLOTS_PER_OWNER = 32;
+
+/** FNV-1a, 32 bits. */
+const FNV_OFFSET = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
+/** A direct-mapped cache of JSON values: each slot holds the last value with that hash, so no keys are stored. */
+class InternTable {
+  readonly #slots: unknown[];
+  /** Hash of the value that `intern` returned last. */
+  #hash = 0;
+
+  constructor(size: number) {
+    this.#slots = new Array<unknown>(size).fill(undefined);
   }
+
+  intern(value: unknown): unknown {
+    if (typeof value !== "object" || value === null) {
+      this.#hash = hashOf(String(value));
+      return typeof value === "string" ? this.#share(value) : value;
+    }
+    let hash = FNV_OFFSET;
+    const internMember = (member: unknown, name: string | number) => {
+      const shared = this.intern(member);
+      hash = Math.imul(hash ^ this.#hash ^ (typeof name === "string" ? hashOf(name) : name), FNV_PRIME);
+      hash ^= hash >>> 15;
+      return shared;
+    };
+    const copy = Array.isArray(value) ? value.map(internMember) : mapValues(value, internMember);
+    this.#hash = hash;
+    return this.#share(copy);
+  }
+
+  #share(value: string | object): unknown {
+    const slot = (this.#hash >>> 0) % this.#slots.length;
+    const known = this.#slots[slot];
+    if (known === value || hasSameMembers(known, value)) return known;
+    this.#slots[slot] = Object.freeze(value);
+    return value;
+  }
+}
+
+function hashOf(text: string): number {
+  let hash = FNV_OFFSET;
+  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), FNV_PRIME);
+  return hash;
+}
+
+/** Members are interned first, so comparing them by identity is enough. */
+function hasSameMembers(one: unknown, other: unknown): boolean {
+  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) return false;
+  if (Array.isArray(one) !== Array.isArray(other)) return false;
+  const names = Object.keys(one);
+  const otherNames = Object.keys(other);
+  return (
+    names.length === otherNames.length &&
+    names.every(
+      (name, index) => name === otherNames[index] && Object.is(Reflect.get(one, name), Reflect.get(other, name)),
+    )
+  );
+}
+
+/** A spread copy has the compact layout of its source, unlike an object that grows member by member. */
+function mapValues<T extends object>(object: T, map: (value: unknown, name: string) => unknown): T {
+  const copy = { ...object } as Record<string, unknown>;
+  for (const name of Object.keys(copy)) copy[name] = map(copy[name], name);
+  return copy as T;
 }

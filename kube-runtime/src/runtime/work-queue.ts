@@ -25,6 +25,14 @@ export interface WorkQueueMetrics {
   worked(seconds: number): void;
 }
 
+export const NO_QUEUE_METRICS: WorkQueueMetrics = {
+  added: () => {},
+  retried: () => {},
+  depth: () => {},
+  waited: () => {},
+  worked: () => {},
+};
+
 export interface Taken {
   readonly key: string;
   readonly priority: Priority;

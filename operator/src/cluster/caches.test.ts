@@ -29,7 +29,7 @@ let bytesPerNode: number;
 
 type Loose = Readonly<Record<string, unknown>> & { readonly metadata: Readonly<Record<string, unknown>> };
 
-/** As the server would send it: with what it adds, and field managers as ballast. */
+/** As the server would send it: with what it adds, and field managers. */
 function stored(object: object, changes: Readonly<Record<string, unknown>> = {}): string {
   const { metadata, ...rest } = object as Loose;
   const added = { uid: randomUUID(), resourceVersion: randomUUID(), generation: 1, creationTimestamp: CREATED };
@@ -50,7 +50,7 @@ function podOf({ metadata, spec }: Child): string {
   return stored({ apiVersion: "v1", kind: "Pod", metadata: named, spec: template.spec, status });
 }
 
-/** One ArchiveNode with everything that comes of it, by kind. */
+/** One ArchiveNode with all its children, by kind. */
 function family(index: number): ReadonlyMap<string, readonly string[]> {
   const object = archiveNode({ name: `node-${index}`, uid: randomUUID() });
   const node = effectiveNode(object, SETTINGS);

@@ -11,7 +11,7 @@ import {
   type Reflector,
   type ReflectorOptions,
 } from "@archivestream/kube-runtime/runtime/reflector.ts";
-import { SharedParts, type Transform, transformAtTheDoor } from "@archivestream/kube-runtime/runtime/transforms.ts";
+import { SharedParts, type Transform, withoutUnusedFields } from "@archivestream/kube-runtime/runtime/transforms.ts";
 import { BROWSER_APP } from "./ownership.ts";
 import { type KnownKind, OPTIONAL_KINDS, RESOURCES } from "./resource-types.ts";
 import type { ServiceObject } from "./service-addresses.ts";
@@ -50,8 +50,8 @@ export type CacheOptions = Omit<
   readonly namespaces: readonly string[];
 };
 
-/** Two parts for each of 10,000 ArchiveNodes. */
-const SHARED_PARTS = 20_000;
+/** Beyond this number of ArchiveNodes, their children share fewer values. */
+const EXPECTED_OWNERS = 10_000;
 
 const CHILDREN = { labelSelector: LABELS.node } as const;
 /** Selected by their StatefulSets' selector label, because browser pods lack the label of an archive's own pods. */
@@ -61,8 +61,8 @@ const METADATA = { ...CHILDREN, metadataOnly: true } as const;
 export function createCaches(options: CacheOptions): Caches {
   const reflectors: Reflector<KubeObject>[] = [];
   const caches = new Map<string, KindCache<KubeObject>>();
-  const parts = new SharedParts(SHARED_PARTS);
-  const transform: Transform = (object) => parts.transform(transformAtTheDoor(object));
+  const parts = new SharedParts(EXPECTED_OWNERS);
+  const transform: Transform = (object) => parts.transform(withoutUnusedFields(object));
   const cacheOf = <T extends KubeObject>(kind: KnownKind, scope: Partial<ReflectorOptions>): KindCache<T> => {
     const { namespaces, ...rest } = options;
     const parts = (namespaces.length === 0 ? [undefined] : namespaces).map((namespace) =>
@@ -108,6 +108,6 @@ function unite<T extends KubeObject>(resource: ResourceType, parts: readonly Ref
       if (resource.namespaced && parts.length === 1) return parts[0]?.cache.get(key);
       return parts.map((part) => part.cache.get(key)).find((object) => object !== undefined);
     },
-    list: () => parts.flatMap((part) => part.cache.list()),
+    list: () => ([] as T[]).concat(...parts.map((part) => part.cache.list())),
   };
 }

@@ -14,7 +14,7 @@ test.each([
   expect(serviceNamespace(server.host, "archives")).toBe(namespace);
 });
 
-test("what is no URL calls nobody", () => {
+test("an invalid URL has no server", () => {
   expect(calledServer("minio:9000 ")).toBeUndefined();
   expect(calledServer("")).toBeUndefined();
 });

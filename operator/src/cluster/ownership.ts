@@ -2,8 +2,11 @@
  * Sets and checks the labels and owner reference that mark an object as belonging to an ArchiveNode. None of the
  * ArchiveNode's own metadata is copied. Pure.
  */
-import { API_VERSION, LABEL_VALUES, LABELS } from "@archivestream/crds";
+import { API_VERSION, FIELD_MANAGERS, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import type { OwnerReference } from "@archivestream/kube-runtime/client/objects.ts";
+
+/** Options of a merge patch by the ArchiveNode controller. */
+export const MERGE_PATCH = { contentType: "application/merge-patch+json", fieldManager: FIELD_MANAGERS.node } as const;
 
 /** An object to apply: exactly the fields this operator owns. */
 export interface Child {

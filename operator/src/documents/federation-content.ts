@@ -13,15 +13,15 @@ import type { FederationReports } from "../model/federation-facts.ts";
 import { fillingPolicy } from "../model/filling-policy.ts";
 import type { Neighbourhood } from "../model/neighbourhoods.ts";
 import { regionOfNode } from "../model/regions.ts";
-import { givenEndpoints, isApproved, peersWith, type ResolvedPeer } from "../model/resolved-peers.ts";
+import { givenEndpoints, isApproved, peersOf, type ResolvedPeer } from "../model/resolved-peers.ts";
 import {
   announces,
   isDryRun,
   isProgrammable,
+  policiesOf,
   policyEntry,
   pulls,
   type ResolvedPolicy,
-  selectsNode,
 } from "../model/resolved-policies.ts";
 import { speedLimitsOf } from "../model/speed-limits.ts";
 import { type TrustContent, trustContent } from "./trust/trust-content.ts";
@@ -50,17 +50,18 @@ const LONGEST_TIMEOUT_MS = 10_000;
 
 export function nodeFederation(
   node: ArchiveNode,
-  { peers, policies }: Neighbourhood,
+  neighbourhood: Neighbourhood,
   allowList: readonly string[],
   authorities: Authorities = NO_AUTHORITIES,
   reports: readonly FederationReports[] = [],
 ): NodeFederation {
+  const peers = peersOf(node, neighbourhood.peers);
   const trust = trustContent(node, peers, allowList, authorities);
   const trusted = new Set(trust.trusted.map(({ nodeID }) => nodeID));
-  const connected = peers.filter(isApproved).filter((peer) => peersWith(node, peer) && trusted.has(peer.nodeID));
-  const selecting = policies.filter((policy) => selectsNode(policy, node));
+  const connected = peers.filter(isApproved).filter((peer) => trusted.has(peer.nodeID));
+  const selecting = policiesOf(node, neighbourhood.policies);
   const seeds = (node.spec.discovery?.seeds ?? []).map(baseUrl);
-  const addresses = addressesOf(node, peers);
+  const addresses = addressesOf(peers);
   const search = searchOf(node);
   const limits = speedLimitsOf(node.spec);
   const entries = (isWanted: (policy: ResolvedPolicy) => boolean) =>
@@ -119,10 +120,8 @@ function advertisedMtls({ spec }: ArchiveNode): Pick<FederationDocument, "advert
 }
 
 /** Addresses of peers known only by address. The pods connect there to identify the peer. */
-function addressesOf(node: ArchiveNode, peers: readonly ResolvedPeer[]): string[] {
-  const unknown = peers.filter(
-    (peer) => isKnownByAddress(peer) && peer.object.spec.suspend !== true && peersWith(node, peer),
-  );
+function addressesOf(peers: readonly ResolvedPeer[]): string[] {
+  const unknown = peers.filter((peer) => isKnownByAddress(peer) && peer.object.spec.suspend !== true);
   return [...new Set(unknown.flatMap(({ endpoints }) => endpoints))].sort().slice(0, MAX_ADDRESSES);
 }
 

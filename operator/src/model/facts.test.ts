@@ -21,7 +21,7 @@ test("an unknown node has no facts", () => {
   expect(of("a/x")).toEqual({ pods: new Map() });
 });
 
-test("a changed fact wakes its own node; an equal one wakes nobody", () => {
+test("a changed fact wakes its own node; an equal one wakes none", () => {
   const { putIdentity, woken } = setUp();
   putIdentity("a/x", LOST);
   putIdentity("a/x", { ...LOST });
@@ -81,7 +81,7 @@ test("controllers that slow down are counted one by one", () => {
   expect(woken).toHaveLength(3);
 });
 
-test("pages that a pod reports are kept until it says something else, and told apart by who changed", () => {
+test("pages that a pod reports are kept until they change, and each change names its pod", () => {
   const { board } = setUp();
   const changed: boolean[] = [];
   board.changes.listen((change) => {

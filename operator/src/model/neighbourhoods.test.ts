@@ -67,7 +67,7 @@ function namespace(isOurs: (node: ArchiveNode) => boolean = () => true) {
   return { neighbourhoods, work, put, putNode, gone, shadowed };
 }
 
-test(`of ${PEERS} peers a change, a status and a look at each cost what they concern`, () => {
+test(`of ${PEERS} peers a change, a status update and a lookup each read only the affected objects`, () => {
   const { neighbourhoods, work, put, gone } = namespace();
   const lookAtAll = () => {
     for (let number = 0; number < PEERS; number++) neighbourhoods.peer({ namespace: NAMESPACE, name: `p${number}` });

@@ -1,12 +1,15 @@
 /** Keeps the resolved peers, policies and nodes of each namespace, and updates them incrementally. */
 import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
+import type { LabelSelector } from "@archivestream/kube-runtime/client/label-selector.ts";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
+import { anyOf, labelsChanged, specChanged } from "@archivestream/kube-runtime/runtime/predicates.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
+import { proposes } from "./admission-rule.ts";
 import { PeerIndex } from "./peer-index.ts";
 import type { ResolvedPeer } from "./resolved-peers.ts";
-import type { ResolvedPolicy } from "./resolved-policies.ts";
-import { resolvePolicies } from "./resolved-policies.ts";
+import { byPrecedence, policiesOf, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
+import { indexByLabels } from "./selector-index.ts";
 
 /** The resolved FederationPeers and SyncPolicies of a namespace. */
 export interface Neighbourhood {
@@ -28,8 +31,21 @@ interface Known {
   readonly peers: PeerIndex;
   neighbourhood: Neighbourhood | undefined;
   policies: Neighbourhood["policies"] | undefined;
-  nodes: { readonly ours: readonly ArchiveNode[]; readonly hasOthers: boolean } | undefined;
+  nodes: { readonly ours: readonly NodeKey[]; readonly hasOthers: boolean } | undefined;
+  /** Names of the ArchiveNodes that propose discovered peers. */
+  readonly proposing: Set<string>;
 }
+
+type NodeKey = Pick<ArchiveNode["metadata"], "namespace" | "name" | "labels">;
+
+/** A change of the status alone invalidates nothing. */
+const affectsOthers = anyOf<KubeObject>(
+  specChanged,
+  labelsChanged,
+  (change) => change.type === "updated" && change.object.metadata.uid !== change.previous.metadata.uid,
+);
+const nodesWithLabels = indexByLabels(({ labels }: NodeKey) => labels);
+const peersWithLabels = indexByLabels(({ object }: ResolvedPeer) => object.metadata.labels);
 
 export class Neighbourhoods {
   readonly #caches: NeighbourhoodCaches;
@@ -51,16 +67,19 @@ export class Neighbourhoods {
       if (type === "deleted") peers.remove(object.metadata.name);
       else peers.put(object as KubeObject & FederationPeer);
     });
-    follow("SyncPolicy", (_change, known) => {
-      known.policies = undefined;
+    follow("SyncPolicy", (change, known) => {
+      if (affectsOthers(change)) known.policies = undefined;
     });
-    follow("ArchiveNode", ({ object }, known) => {
-      known.nodes = undefined;
-      known.peers.nodeChanged(object.metadata.name);
+    follow("ArchiveNode", (change, known) => {
+      const { name } = change.object.metadata;
+      if (affectsOthers(change)) known.nodes = undefined;
+      if (change.type !== "deleted" && proposes(change.object as KubeObject & ArchiveNode)) known.proposing.add(name);
+      else known.proposing.delete(name);
+      known.peers.nodeChanged(name);
     });
   }
 
-  /** Returns the same object until something other than the status of a peer changes. */
+  /** Returns the same object until something other than a status changes, so the statuses in it may be stale. */
   of(namespace: string): Neighbourhood {
     const known = this.#in(namespace);
     known.policies ??= resolvePolicies(inside(this.#caches.syncPolicies.list(), namespace));
@@ -69,6 +88,23 @@ export class Neighbourhoods {
     if (known.neighbourhood?.peers !== peers || known.neighbourhood.policies !== policies)
       known.neighbourhood = { peers, policies };
     return known.neighbourhood;
+  }
+
+  /**
+   * The part of a namespace that concerns one policy: the policy with its current status, the peers that it selects,
+   * and the other policies that select one of its nodes.
+   */
+  ofPolicy(object: SyncPolicy): Neighbourhood & { readonly nodes: readonly ArchiveNode[] } {
+    const { metadata, spec } = object;
+    const { peers, policies } = this.of(metadata.namespace);
+    const nodes = spec.nodeSelector === undefined ? [] : this.nodes(metadata.namespace, spec.nodeSelector);
+    const selecting = new Set(nodes.flatMap((node) => policiesOf(node, policies)));
+    const others = [...selecting].filter(({ uid }) => uid !== metadata.uid);
+    return {
+      nodes,
+      peers: spec.peerSelector === undefined ? [] : peersWithLabels(peers, spec.peerSelector),
+      policies: [...resolvePolicies([object]), ...others].sort(byPrecedence),
+    };
   }
 
   /** Undefined when the object is gone or being deleted. */
@@ -97,8 +133,17 @@ export class Neighbourhoods {
   }
 
   /** ArchiveNodes of a namespace that this operator acts on, by name; those being deleted are left out. */
-  nodes(namespace: string): readonly ArchiveNode[] {
-    return this.#nodesIn(namespace).ours;
+  nodes(namespace: string, selector: LabelSelector = {}): readonly ArchiveNode[] {
+    const keys = nodesWithLabels(this.#nodesIn(namespace).ours, selector);
+    return keys.flatMap((key) => this.#caches.archiveNodes.get(key) ?? []);
+  }
+
+  /** Those of {@link nodes} that propose discovered peers. */
+  proposingNodes(namespace: string): readonly ArchiveNode[] {
+    return [...this.#in(namespace).proposing]
+      .sort()
+      .flatMap((name) => this.#caches.archiveNodes.get({ namespace, name }) ?? [])
+      .filter((node) => this.#isOurs(node) && node.metadata.deletionTimestamp === undefined);
   }
 
   /**
@@ -123,7 +168,8 @@ export class Neighbourhoods {
     const ours = all.filter((node) => this.#isOurs(node));
     const living = ours
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-      .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+      .map(({ metadata }) => metadata)
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
     known.nodes = { ours: living, hasOthers: ours.length < all.length };
     return known.nodes;
   }
@@ -134,6 +180,7 @@ export class Neighbourhoods {
       neighbourhood: undefined,
       policies: undefined,
       nodes: undefined,
+      proposing: new Set<string>(),
     };
     this.#known.set(namespace, known);
     return known;

@@ -1,4 +1,4 @@
-/** Schedules that the API server takes by their form, and that name no time, are told from those that do. */
+/** Detects well-formed schedules that never fire. */
 import { expect, test } from "vitest";
 import { neverBegins } from "./policy-rhythm.ts";
 

@@ -1,4 +1,4 @@
-/** Which of a peer's addresses a node calls first, and where the peer is said to be. */
+/** Which of a peer's addresses a node calls first, and the region of the peer. */
 import type { FederationPeer } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { inDialOrder, regionOfPeer } from "./regions.ts";

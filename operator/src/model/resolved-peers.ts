@@ -9,6 +9,7 @@ import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector
 import { advertisedUrl, baseUrl, serviceUrl } from "../cluster/peer-address.ts";
 import { isAdmittedByRule, ruleCovers } from "./admission-rule.ts";
 import { inDialOrder, regionOfPeer } from "./regions.ts";
+import { indexBySelector } from "./selector-index.ts";
 
 export interface ResolvedPeer {
   readonly object: FederationPeer;
@@ -48,6 +49,13 @@ export function peersWith(node: ArchiveNode, peer: ResolvedPeer): boolean {
   const isSelf =
     peer.nodeRef === node.metadata.name || (peer.nodeID !== undefined && peer.nodeID === node.status?.nodeID);
   return !isSelf && (nodeSelector === undefined || matchesLabels(nodeSelector, node.metadata.labels));
+}
+
+const peersSelecting = indexBySelector(({ object }: ResolvedPeer) => object.spec.nodeSelector ?? {});
+
+/** The peers for which {@link peersWith} is true. */
+export function peersOf(node: ArchiveNode, peers: readonly ResolvedPeer[]): readonly ResolvedPeer[] {
+  return peersSelecting(peers, node.metadata.labels).filter((peer) => peersWith(node, peer));
 }
 
 /** Admitted, and not shadowed by another object. */

@@ -9,6 +9,7 @@ import type { PolicyEntry } from "@archivestream/node/contract";
 import { limitsOf } from "./policy-limits.ts";
 import { neverBegins, type Rhythm, rhythmOf } from "./policy-rhythm.ts";
 import { isApproved, peersWith, type ResolvedPeer } from "./resolved-peers.ts";
+import { indexBySelector } from "./selector-index.ts";
 import { isTimeZone } from "./time-zone.ts";
 
 export interface ResolvedPolicy {
@@ -31,6 +32,13 @@ export function resolvePolicies(policies: readonly SyncPolicy[]): readonly Resol
 export function selectsNode({ object }: ResolvedPolicy, { metadata }: ArchiveNode): boolean {
   const { nodeSelector } = object.spec;
   return nodeSelector !== undefined && matchesLabels(nodeSelector, metadata.labels);
+}
+
+const policiesSelecting = indexBySelector(({ object }: ResolvedPolicy) => object.spec.nodeSelector);
+
+/** The policies that select the node. */
+export function policiesOf(node: ArchiveNode, policies: readonly ResolvedPolicy[]): readonly ResolvedPolicy[] {
+  return policiesSelecting(policies, node.metadata.labels);
 }
 
 export function selectsPeer({ object }: ResolvedPolicy, peer: ResolvedPeer): boolean {
@@ -147,7 +155,7 @@ function refusal(spec: SyncPolicy["spec"], rhythm: Rhythm | undefined): Resolved
   };
 }
 
-function byPrecedence(one: ResolvedPolicy, other: ResolvedPolicy): number {
+export function byPrecedence(one: ResolvedPolicy, other: ResolvedPolicy): number {
   const high = one.object.spec.priority ?? 0;
   const low = other.object.spec.priority ?? 0;
   if (high !== low) return low - high;

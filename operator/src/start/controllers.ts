@@ -1,6 +1,6 @@
 /** Lists the controllers, and creates their shared dependencies. Part of the composition root. */
 import type { ArchiveNode } from "@archivestream/crds";
-import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type ObjectKey, parseKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { ObjectMetadata } from "@archivestream/kube-runtime/client/secret-object.ts";
 import type { Manager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { PORTS } from "@archivestream/node/contract";
@@ -8,7 +8,7 @@ import { archiveNodeController } from "../controllers/archive-node/controller.ts
 import { DataRetention, DELETION_RECHECK_MS } from "../controllers/archive-node/data-retention.ts";
 import { DocumentIssuer } from "../controllers/archive-node/documents.ts";
 import type { OperatorSettings } from "../controllers/archive-node/effective.ts";
-import { createNodePeering } from "../controllers/archive-node/node-peering.ts";
+import { watchReferences } from "../controllers/archive-node/references.ts";
 import { Allotments } from "../controllers/discovery/allotments.ts";
 import { discoveryController } from "../controllers/discovery/controller.ts";
 import { federationPeerController } from "../controllers/federation-peer/controller.ts";
@@ -16,12 +16,18 @@ import { nodeIdentityController } from "../controllers/node-identity/controller.
 import { secretStore } from "../controllers/node-identity/secret-store.ts";
 import { syncPolicyController } from "../controllers/sync-policy/controller.ts";
 import { AdminClient } from "../documents/delivery/client.ts";
-import { FactBoard, federationReports, identityOf } from "../model/facts.ts";
+import { AdminPoller } from "../documents/delivery/poller.ts";
+import { FactBoard, federationReports } from "../model/facts.ts";
 import { Neighbourhoods } from "../model/neighbourhoods.ts";
 import type { ControllerContext, WiredController } from "../wiring/wiring.ts";
-import { departBy } from "./departing-pods.ts";
-import { createPolledPods } from "./polled-pods.ts";
-import { addPolling, type PollingOverrides } from "./polling.ts";
+
+/** What tests replace. */
+export interface PollingOverrides {
+  /** Port on which fake pods serve the admin API. */
+  readonly adminPort?: number;
+  /** Polling interval for reports on peers and policies, in milliseconds. */
+  readonly reportPeriodMs?: number;
+}
 
 export interface ControllersDeps
   extends Pick<
@@ -51,7 +57,7 @@ export function addControllers(deps: ControllersDeps): void {
     reports: (node) => federationReports(facts, node),
     clock,
   });
-  const peering = createNodePeering(context, {
+  const references = watchReferences(context, {
     readSecret: (key, signal) => secrets.read(key, signal),
     isOverBudget: (node) => allotments.of(node).isExceeded,
   });
@@ -61,25 +67,34 @@ export function addControllers(deps: ControllersDeps): void {
     leaveNamespace: deps.leaveNamespace,
     leavingMs: (node) => (dataRetention.isUnderWay(node) ? DELETION_RECHECK_MS : undefined),
   });
-  const admin = new AdminClient(identity.credentials);
-  const pods = createPolledPods(
-    {
-      pods: caches.pods,
-      nodes: context.archiveNodes,
-      issued: context.issued,
-      identity: (node) => identityOf(context.facts, node),
-    },
-    deps.polling.adminPort ?? PORTS.admin,
-  );
+  const adminClient = new AdminClient(identity.credentials);
+  const poller = new AdminPoller({
+    client: adminClient,
+    facts,
+    clock,
+    hasPeering: (node) => hasPeering(context, parseKey(node)),
+    reportPeriodMs: deps.polling.reportPeriodMs,
+    failed: (error) => deps.log.error({ err: error }, "polling a pod failed"),
+    random: Math.random,
+  });
+  const admin = { client: adminClient, poller, port: deps.polling.adminPort ?? PORTS.admin };
   const controllers: readonly WiredController[] = [
-    archiveNodeController(context, { settings, issuer, dataRetention, depart: departBy(admin, pods), peering }),
+    archiveNodeController(context, { settings, issuer, dataRetention, references, admin }),
     identity,
     federationPeerController(context),
     syncPolicyController(context),
     discoveryController(context, allotments),
   ];
   for (const controller of controllers) add(deps, controller);
-  addPolling({ ...context, ...deps.polling, manager: deps.manager, client: admin, pods });
+  deps.manager.addBackground({
+    name: "admin-poller",
+    run: (signal) => poller.run(signal).finally(() => adminClient.close()),
+  });
+}
+
+function hasPeering({ caches, neighbourhoods }: ControllerContext, node: ObjectKey): boolean {
+  const mode = caches.archiveNodes.get(node)?.spec.discovery?.mode ?? "Disabled";
+  return mode !== "Disabled" || neighbourhoods.of(node.namespace).peers.length > 0;
 }
 
 function contextOf({ className, leftToOthers, ...deps }: ControllersDeps, issuer: DocumentIssuer): ControllerContext {

@@ -24,8 +24,7 @@ import { createCaches } from "../cluster/caches.ts";
 import type { Config } from "../config/config.ts";
 import { createObjectMetrics } from "../observability/object-metrics.ts";
 import { createRegistry } from "../observability/registry.ts";
-import { addControllers } from "./controllers.ts";
-import type { PollingOverrides } from "./polling.ts";
+import { addControllers, type PollingOverrides } from "./controllers.ts";
 import { mountedCertificate, selfSignedCertificate } from "./serving-certificate.ts";
 
 /** What tests replace. */

@@ -1,6 +1,8 @@
-/** A changed peer or policy wakes the ArchiveNodes whose documents it is part of, these wake it, and nobody else is woken. */
+/** Which ArchiveNodes a changed peer or policy triggers, and which peers and policies a changed node triggers. */
 import { API_VERSION, type ArchiveNode, type FederationPeer, type SyncPolicy } from "@archivestream/crds";
+import { type LabelSelector, matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
 import { expect, test } from "vitest";
+import { proposes } from "../model/admission-rule.ts";
 import { resolvePeer } from "../model/resolved-peers.ts";
 import { resolvePolicies } from "../model/resolved-policies.ts";
 import { nodesOfPeer, nodesOfPolicy, peersOfNode, policiesOfNode } from "./concerned-objects.ts";
@@ -17,9 +19,18 @@ function node(name: string, pool: string, spec: ArchiveNode["spec"] = {}): Archi
 
 const NODES = [node("a", "one"), node("b", "two"), node("c", "three")];
 
+function selectFrom(nodes: readonly ArchiveNode[]) {
+  return (_namespace: string, selector: LabelSelector = {}) =>
+    nodes.filter(({ metadata }) => matchesLabels(selector, metadata.labels));
+}
+
 /** @param twins - other objects for the same archive */
 function namesFor(changed: FederationPeer, twins: readonly FederationPeer[] = [], nodes = NODES): readonly string[] {
-  const around = { nodes: () => nodes, twins: () => twins.map((twin) => resolvePeer(twin, () => undefined)) };
+  const around = {
+    nodes: selectFrom(nodes),
+    proposingNodes: () => nodes.filter(proposes),
+    twins: () => twins.map((twin) => resolvePeer(twin, () => undefined)),
+  };
   return nodesOfPeer(changed, around).map(({ name }) => name);
 }
 
@@ -32,20 +43,20 @@ test("another object for the same archive may count from now on, at its own node
   expect(namesFor(peer("p", only("two")), [peer("twin", only("three"))])).toEqual(["b", "c"]);
 });
 
-test("a node that proposes peers has room for so many, whoever selects it", () => {
+test("a node that proposes peers is concerned by every peer, because its number of peers is limited", () => {
   const proposing = node("d", "four", { discovery: { mode: "Propose" } });
   expect(namesFor(peer("p", only("two")), [], [...NODES, proposing])).toEqual(["b", "d"]);
 });
 
 test("a policy concerns the nodes that it selects", () => {
   const policy = (spec: object) => ({ metadata: { namespace: NAMESPACE }, spec }) as SyncPolicy;
-  const names = (spec: object) => nodesOfPolicy(policy(spec), { nodes: () => NODES }).map(({ name }) => name);
+  const names = (spec: object) => nodesOfPolicy(policy(spec), { nodes: selectFrom(NODES) }).map(({ name }) => name);
   expect(names(only("one"))).toEqual(["a"]);
   expect(names({ nodeSelector: {} })).toEqual(["a", "b", "c"]);
   expect(names({})).toEqual([]);
 });
 
-test("what a node does is reported by the peers it speaks with and the policies that select it", () => {
+test("a node concerns its peers and the policies that select it", () => {
   const [one] = NODES as [ArchiveNode];
   const peers = [peer("of-one", only("one")), peer("of-two", only("two")), peer("of-all", {})];
   const neighbourhood = { peers: peers.map((object) => resolvePeer(object, () => undefined)) };

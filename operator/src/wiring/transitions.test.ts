@@ -1,4 +1,4 @@
-/** Peers and policies tell in Events what a person should know, and nothing on the way to it. */
+/** Which changes of peers and policies result in Events. */
 import type { Condition } from "@archivestream/crds";
 import { expect, test } from "vitest";
 import { notesOfReport } from "./transitions.ts";
@@ -14,14 +14,14 @@ const condition = (type: string, status: Condition["status"], reason = "Because"
 const noted = (before: readonly Condition[], ...after: readonly Condition[]) =>
   notes({ conditions: before }, { conditions: after }).map(({ type, note }) => `${type} ${note}`);
 
-test("a mistake in a new object is told at once, and that it works after all", () => {
+test("a mistake in a new object is reported at once, and so is its recovery", () => {
   const wrong = condition("Ready", "False", "NotResolved");
   expect(noted([], wrong)).toEqual(["Warning Ready: the message"]);
   expect(noted([wrong], wrong)).toEqual([]);
   expect(noted([wrong], condition("Ready", "True", "Ready"))).toEqual(["Normal Ready: the message"]);
 });
 
-test("what is under way or was asked for is not told", () => {
+test("intermediate and requested states get no Event", () => {
   expect(noted([], condition("Ready", "Unknown", "Pending"))).toEqual([]);
   expect(noted([], condition("Ready", "False", "NotProgrammed"), condition("Reconciling", "True"))).toEqual([]);
   expect(noted([condition("Ready", "True")], condition("Ready", "False", "Suspended"))).toEqual([]);

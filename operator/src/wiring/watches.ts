@@ -6,6 +6,7 @@ import { type ArchiveNode, GROUP, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
 import {
+  afterFirstList,
   annotationsChanged,
   anyOf,
   labelsChanged,
@@ -45,13 +46,16 @@ export function ownSources(caches: Caches, kind: KnownKind, resyncMs: number): r
     .map((reflector) => source({ reflector, predicate, priority: USER_PRIORITY, resyncMs }));
 }
 
-/** Fires when the spec or labels change on one of our objects that affects others in its namespace. */
+/**
+ * Fires when the spec or labels change on one of our objects that affects others in its namespace. The first list is
+ * ignored, because each controller queues all its objects at the start anyway.
+ */
 export function concernedSources(
   caches: Caches,
   kind: KnownKind,
   concerned: (object: KubeObject) => readonly ObjectKey[],
 ): readonly BoundSource[] {
-  const predicate = anyOf(specChanged, labelsChanged);
+  const predicate = afterFirstList(anyOf(specChanged, labelsChanged));
   return caches.reflectorsOf(kind).map((reflector) => source({ reflector, keysOf: concerned, predicate }));
 }
 
@@ -61,7 +65,9 @@ export function nodeSources(
   concerned: (namespace: string) => readonly ObjectKey[],
 ): readonly BoundSource[] {
   const identity = differsIn((node) => [advertisedUrl(node), node.status?.nodeID]);
-  const predicate = anyOf<KubeObject>((change) => change.type !== "updated" || identity(change), labelsChanged);
+  const predicate = afterFirstList(
+    anyOf<KubeObject>((change) => change.type !== "updated" || identity(change), labelsChanged),
+  );
   const keysOf = inNamespaceOf(concerned);
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }

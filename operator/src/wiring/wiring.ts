@@ -2,7 +2,7 @@
  * The dependencies of each controller, and what it provides: its reconciler, event sources and background tasks. The
  * composition root is then just a list of controllers.
  */
-import { type ArchiveNode, FIELD_MANAGERS } from "@archivestream/crds";
+import { type ArchiveNode, type FederationPeer, FIELD_MANAGERS, type SyncPolicy } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
 import type { KubeMetrics } from "@archivestream/kube-runtime/client/metrics.ts";
@@ -58,13 +58,30 @@ export interface NamespaceView {
   readonly issued: ControllerContext["issued"];
 }
 
-export function viewOfNamespace(
-  { facts, neighbourhoods, issued }: ControllerContext,
-  namespace: string,
+/** Limited to the nodes that the peer's selector matches. */
+export function viewOfPeer(context: ControllerContext, { metadata, spec }: FederationPeer): NamespaceView {
+  const { neighbourhoods } = context;
+  return viewOf(
+    context,
+    neighbourhoods.of(metadata.namespace),
+    neighbourhoods.nodes(metadata.namespace, spec.nodeSelector),
+  );
+}
+
+/** Limited to the nodes, peers and other policies that concern the policy. */
+export function viewOfPolicy(context: ControllerContext, policy: SyncPolicy): NamespaceView {
+  const { nodes, ...neighbourhood } = context.neighbourhoods.ofPolicy(policy);
+  return viewOf(context, neighbourhood, nodes);
+}
+
+function viewOf(
+  { facts, issued }: ControllerContext,
+  neighbourhood: Neighbourhood,
+  nodes: readonly ArchiveNode[],
 ): NamespaceView {
   return {
-    neighbourhood: neighbourhoods.of(namespace),
-    nodes: neighbourhoods.nodes(namespace),
+    neighbourhood,
+    nodes,
     facts: (node) => nodeFacts(facts, node),
     reports: (node) => federationReports(facts, node),
     issued,

@@ -7,80 +7,112 @@
  */
 import { FIELD_MANAGERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
-import type { Apply } from "@archivestream/kube-runtime/client/apply.ts";
-import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
-import type {
-  KubeObject,
-  ObjectKey,
-  OwnerReference,
-  ResourceType,
-} from "@archivestream/kube-runtime/client/objects.ts";
-import { type Child, isOrphan, isOwnedBy } from "../../cluster/ownership.ts";
+import { type Apply, createApply } from "@archivestream/kube-runtime/client/apply.ts";
+import { type KubeObject, keyOf, type OwnerReference } from "@archivestream/kube-runtime/client/objects.ts";
+import { type Child, isOrphan, isOwnedBy, MERGE_PATCH } from "../../cluster/ownership.ts";
 import { resourceOf } from "../../cluster/resource-types.ts";
+import type { ControllerContext } from "../../wiring/wiring.ts";
+import { Contests } from "./contests.ts";
 import { ArchiveNodeError } from "./errors.ts";
 
-export interface ChildrenDeps {
-  readonly client: KubeClient;
-  readonly apply: Apply;
-  readonly cached: (resource: ResourceType, key: ObjectKey) => KubeObject | undefined;
-}
+type ChildrenContext = Pick<ControllerContext, "client" | "caches" | "clock" | "metrics" | "log">;
 
-/**
- * @throws {ArchiveNodeError} CHILD_NOT_OWNED
- * @throws {FormerChildError} retry when the cluster has deleted it
- */
-export async function applyChild(deps: ChildrenDeps, child: Child, signal: AbortSignal): Promise<void> {
-  const known = deps.cached(resourceOf(child.kind), keyOf(child));
-  if (known !== undefined && isOwned(known, child)) {
-    await applyOwn(deps, child, signal);
-    return;
+export class Children {
+  /** Fields that other programs keep reverting. They are left as they are. */
+  readonly contests: Contests;
+  readonly #context: ChildrenContext;
+  readonly #apply: Apply;
+
+  constructor(context: ChildrenContext) {
+    const { caches, client, clock, metrics, log } = context;
+    this.#context = context;
+    this.contests = new Contests({
+      clock,
+      read: (object, signal) => client.get(resourceOf(object.kind), keyOf(object), signal),
+    });
+    this.#apply = createApply({
+      client,
+      clock,
+      metrics,
+      resourceOf: (object) => resourceOf(object.kind),
+      cached: (resource, key) => {
+        const cache = caches.of(resource.kind);
+        return cache === undefined ? undefined : { object: cache.get(key), metadataOnly: cache.metadataOnly };
+      },
+      drifted: (object, field) => {
+        const { namespace, name } = object.metadata;
+        const isLost = this.contests.isLost(object, field);
+        log[isLost ? "debug" : "info"](
+          { kind: object.kind, namespace, name, field },
+          "another program changed a managed field",
+        );
+        return isLost;
+      },
+    });
   }
-  // The API server would let us apply it, because the fields of a former child are ours too. With a StatefulSet the new
-  // archive would get pods on a volume that is being deleted.
-  if (known !== undefined && isOfFormerNode(known, child)) throw new FormerChildError(child);
-  await applyNew(deps, child, signal);
-}
 
-async function applyNew(deps: ChildrenDeps, child: Child, signal: AbortSignal): Promise<void> {
-  try {
-    await deps.apply(child, { fieldManager: FIELD_MANAGERS.node, force: false }, signal);
-  } catch (error) {
-    if (!(error instanceof KubeError) || (error.code !== "FIELD_CONFLICT" && error.code !== "INVALID")) throw error;
-    const live = await deps.client.get(resourceOf(child.kind), keyOf(child), signal);
-    if (live === undefined) throw error;
-    if (isOfFormerNode(live, child)) throw new FormerChildError(child);
-    if (!isOwned(live, child) && !isOrphan(live.metadata, child.metadata.labels)) throw strangerError(live, child);
-    await applyOwn(deps, child, signal);
+  /**
+   * Server-side apply under our field manager; makes no request if nothing would change.
+   *
+   * @throws {ArchiveNodeError} CHILD_NOT_OWNED
+   * @throws {FormerChildError} retry when the cluster has deleted it
+   */
+  async apply(child: Child, signal: AbortSignal): Promise<void> {
+    const known = this.#cached(child);
+    if (known !== undefined && isOwned(known, child)) return this.#applyOwn(child, signal);
+    // The API server would let us apply it, because the fields of a former child are ours too. With a StatefulSet the
+    // new archive would get pods on a volume that is being deleted.
+    if (known !== undefined && isOfFormerNode(known, child)) throw new FormerChildError(child);
+    return this.#applyNew(child, signal);
+  }
+
+  /** Deletes the child if the cache has it and it is this node's. */
+  async remove(child: Child, signal: AbortSignal): Promise<void> {
+    const known = this.#cached(child);
+    if (known === undefined || known.metadata.deletionTimestamp !== undefined || !isOwned(known, child)) return;
+    const { uid, resourceVersion } = known.metadata;
+    if (uid !== undefined) await this.#context.client.delete(targetOf(child), { uid, resourceVersion }, signal);
+  }
+
+  #cached(child: Child): KubeObject | undefined {
+    return this.#context.caches.of(child.kind)?.get(keyOf(child));
+  }
+
+  async #applyNew(child: Child, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#send(child, { force: false }, signal);
+    } catch (error) {
+      if (!(error instanceof KubeError) || (error.code !== "FIELD_CONFLICT" && error.code !== "INVALID")) throw error;
+      const live = await this.#context.client.get(resourceOf(child.kind), keyOf(child), signal);
+      if (live === undefined) throw error;
+      if (isOfFormerNode(live, child)) throw new FormerChildError(child);
+      if (!isOwned(live, child) && !isOrphan(live.metadata, child.metadata.labels)) throw notOwnedError(live, child);
+      await this.#applyOwn(child, signal);
+    }
+  }
+
+  /**
+   * Server-side apply never removes what another manager added to a list, and that may conflict with ours (two ports of
+   * one name); in that case the whole lists are replaced first.
+   */
+  async #applyOwn(child: Child, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#send(child, { force: true }, signal);
+    } catch (error) {
+      if (!(error instanceof KubeError) || error.code !== "INVALID") throw error;
+      await this.#context.client.patch(targetOf(child), child, MERGE_PATCH, signal);
+      await this.#send(child, { force: true }, signal);
+    }
+  }
+
+  async #send(child: Child, { force }: { readonly force: boolean }, signal: AbortSignal): Promise<void> {
+    const { outcome } = await this.#apply(child, { fieldManager: FIELD_MANAGERS.node, force }, signal);
+    if (outcome !== "left") this.contests.settled(child);
   }
 }
 
-/**
- * Applies a child that we own. Server-side apply never removes what another manager added to a list, and that may
- * conflict with ours (two ports of one name); in that case the whole lists are replaced first.
- */
-async function applyOwn(deps: ChildrenDeps, child: Child, signal: AbortSignal): Promise<void> {
-  const fieldManager = FIELD_MANAGERS.node;
-  try {
-    await deps.apply(child, { fieldManager }, signal);
-  } catch (error) {
-    if (!(error instanceof KubeError) || error.code !== "INVALID") throw error;
-    const target = { resource: resourceOf(child.kind), key: keyOf(child) };
-    await deps.client.patch(target, child, { contentType: "application/merge-patch+json", fieldManager }, signal);
-    await deps.apply(child, { fieldManager }, signal);
-  }
-}
-
-/** Deletes the child if the cache has it and it is this node's. */
-export async function removeChild(deps: ChildrenDeps, child: Child, signal: AbortSignal): Promise<void> {
-  const resource = resourceOf(child.kind);
-  const known = deps.cached(resource, keyOf(child));
-  if (known === undefined || known.metadata.deletionTimestamp !== undefined || !isOwned(known, child)) return;
-  const { uid, resourceVersion } = known.metadata;
-  if (uid !== undefined) await deps.client.delete({ resource, key: keyOf(child) }, { uid, resourceVersion }, signal);
-}
-
-function keyOf(child: Child): ObjectKey {
-  return { namespace: child.metadata.namespace, name: child.metadata.name };
+function targetOf(child: Child) {
+  return { resource: resourceOf(child.kind), key: keyOf(child) };
 }
 
 function isOwned(live: KubeObject, child: Child): boolean {
@@ -100,7 +132,7 @@ function isOfFormerNode(live: KubeObject, child: Child): boolean {
 }
 
 /** An object of a deleted ArchiveNode with the same name is still there. */
-export class FormerChildError extends Error {
+class FormerChildError extends Error {
   override readonly name = "FormerChildError";
 
   constructor({ kind, metadata }: Child) {
@@ -108,11 +140,11 @@ export class FormerChildError extends Error {
   }
 }
 
-function strangerError(live: KubeObject, child: Child): Error {
+function notOwnedError(live: KubeObject, child: Child): Error {
   const controller = controllerOf(live);
   return new ArchiveNodeError("CHILD_NOT_OWNED", {
     kind: child.kind,
     name: child.metadata.name,
-    owner: controller === undefined ? "nobody this operator knows" : `${controller.kind} ${controller.name}`,
+    owner: controller === undefined ? "an unknown owner" : `${controller.kind} ${controller.name}`,
   });
 }

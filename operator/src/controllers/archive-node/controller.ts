@@ -1,101 +1,70 @@
-/** Wires the ArchiveNode controller: its event sources, access to children, and status reporting. */
+/** Wires the ArchiveNode controller: its event sources, and the state that they share with the reconciler. */
 import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
-import { type Apply, createApply } from "@archivestream/kube-runtime/client/apply.ts";
-import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
-import type { Background } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { type BoundSource, newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { childNames, podName } from "../../cluster/names.ts";
-import { OPTIONAL_KINDS, RESOURCES, resourceOf } from "../../cluster/resource-types.ts";
-import { nodeFacts } from "../../model/facts.ts";
-import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
+import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
+import type { AdminClient } from "../../documents/delivery/client.ts";
+import { departBy } from "../../documents/delivery/departure.ts";
+import { type PolledPod, polledPods } from "../../documents/delivery/polled-pod.ts";
+import type { AdminPoller } from "../../documents/delivery/poller.ts";
+import { identityOf } from "../../model/facts.ts";
 import { nodesOfPeer, nodesOfPolicy } from "../../wiring/concerned-objects.ts";
-import { watchNamed } from "../../wiring/named-objects.ts";
 import { childSources, concernedSources, nodeSources, ownSources } from "../../wiring/watches.ts";
-import { type ControllerContext, heldBackFacts, statusWriter, type WiredController } from "../../wiring/wiring.ts";
-import { BackupSecrets } from "./backup-secrets.ts";
+import { type ControllerContext, heldBackFacts, type WiredController } from "../../wiring/wiring.ts";
 import { browsersUnderWay } from "./browser-rollout.ts";
-import { applyChild, type ChildrenDeps, removeChild } from "./children.ts";
-import { Contests } from "./contests.ts";
-import type { DataRetention } from "./data-retention.ts";
-import type { DepartureAnnouncementDeps } from "./departure-announcement.ts";
-import { departureAnnouncementDeps } from "./departure-client.ts";
-import type { DocumentIssuer } from "./documents.ts";
 import { effectiveNode, type OperatorSettings } from "./effective.ts";
 import { changesUnderWay, FleetRollout, type FoundArchive } from "./fleet-rollout.ts";
-import {
-  type NodeCaches,
-  observe,
-  observedBrowser,
-  observedStatefulSet,
-  restartedAt,
-  storedDocuments,
-} from "./observe.ts";
-import type { PeeringInput } from "./peering.ts";
-import { primaryRecords } from "./promotion-effects.ts";
-import { resizeCaches } from "./readers/resize-caches.ts";
-import { createArchiveNodeReconciler } from "./reconciler.ts";
-import { RedisSecrets } from "./redis-secrets.ts";
-import { lastRefusal } from "./refusal-events.ts";
-import { missingClaims } from "./source-claims.ts";
-import { type Strangers, watchStrangers } from "./strangers.ts";
-import { transitionNotes } from "./transitions.ts";
+import { watchForeignObjects } from "./foreign-objects.ts";
+import { archivePods, observedBrowser, observedStatefulSet } from "./observe.ts";
+import { createArchiveNodeReconciler, forgetInputs, type ReconcilerParts } from "./reconciler.ts";
 import { lacksImage } from "./trouble.ts";
-import { volumeDeps } from "./volume-client.ts";
-import { carryOutGrowth } from "./volume-effects.ts";
 
-export interface ArchiveNodeParts {
-  readonly settings: OperatorSettings;
-  readonly issuer: DocumentIssuer;
-  readonly dataRetention: DataRetention;
-  /** Asks a pod to announce the node's departure to its peers. */
-  readonly depart: DepartureAnnouncementDeps["depart"];
-  /** The peers that a node may communicate with. */
-  readonly peering: {
-    of(node: ArchiveNode, signal: AbortSignal): Promise<PeeringInput>;
-    forget(node: ObjectKey): void;
-    readonly sources: readonly BoundSource[];
-    readonly backgrounds: readonly Background[];
-  };
+export interface ArchiveNodeParts
+  extends Pick<ReconcilerParts, "settings" | "issuer" | "dataRetention" | "references"> {
+  /** Access to the admin port of the pods. */
+  readonly admin: { readonly client: AdminClient; readonly poller: AdminPoller; readonly port: number };
 }
 
 const NAME = "archive-node";
 
-export function archiveNodeController(context: ControllerContext, parts: ArchiveNodeParts): WiredController {
-  const { caches, facts, resyncMs } = context;
-  const { dataRetention, peering } = parts;
-  const redisWatch = watchNamed(context, "redis-secret-watch", "Secret");
-  const backupWatch = watchNamed(context, "backup-secret-watch", "Secret");
-  const read = (key: ObjectKey, signal: AbortSignal) =>
-    context.client.get<SecretObject & KubeObject>(RESOURCES.Secret, key, signal);
-  const redis = new RedisSecrets({ read, watch: redisWatch.watch });
-  const backup = new BackupSecrets({ read, watch: backupWatch.watch });
-  const strangers = watchStrangers(context);
-  const forget = (node: ObjectKey) => {
-    facts.forget(keyText(node));
-    strangers.follow(node, undefined);
-    peering.forget(node);
-    redis.forget(node);
-    backup.forget(node);
+export function archiveNodeController(
+  context: ControllerContext,
+  { admin, ...parts }: ArchiveNodeParts,
+): WiredController {
+  const { archiveNodes, caches, facts, resyncMs } = context;
+  const { dataRetention, references, settings } = parts;
+  const foreignObjects = watchForeignObjects(context);
+  const rollout = fleetRollout(context, settings);
+  const browserRollout = rolloutOfBrowsers(context, settings);
+  dataRetention.follow(caches.reflectorsOf("ArchiveNode"), context.isOurs, (node) =>
+    forgetInputs({ facts, foreignObjects, references }, node),
+  );
+  const podsOf = (key: ObjectKey): readonly PolledPod[] => {
+    const node = archiveNodes.get(key);
+    if (node === undefined) return [];
+    return polledPods(node, archivePods(key, caches), {
+      port: admin.port,
+      nodeID: identityOf(facts, keyText(key)),
+      documents: context.issued(node.metadata.uid),
+    });
   };
-  dataRetention.follow(caches.reflectorsOf("ArchiveNode"), context.isOurs, forget);
-  const rollout = fleetRollout(context, parts.settings);
-  const browserRollout = rolloutOfBrowsers(context, parts.settings);
+  const depart = departBy(admin.client, podsOf);
+  const reconcile = createArchiveNodeReconciler(context, { ...parts, foreignObjects, rollout, browserRollout, depart });
   const allNodes = () => caches.archiveNodes.list().map(keyOf);
   return {
     name: NAME,
     kind: "ArchiveNode",
-    reconcile: reconcilerOf(context, parts, { redis, backup, rollout, browserRollout, strangers, forget }),
+    // Every change of pods, documents or identity triggers a reconcile, so the poller needs no event sources of its own.
+    // Documents are pushed even if the reconcile fails.
+    reconcile: (key, signal) => reconcile(key, signal).finally(() => admin.poller.setPods(keyText(key), podsOf(key))),
     heldBack: heldBackFacts(facts, NAME),
     sources: [
       ...ownSources(caches, "ArchiveNode", resyncMs),
       ...childSources(caches),
       ...neighbourSources(context),
-      ...peering.sources,
-      redisWatch.source,
-      backupWatch.source,
-      ...strangers.sources,
+      ...references.sources,
+      ...foreignObjects.sources,
       // A report page that disappears triggers no reconcile until another page reports something different.
       newsSource(facts.changes, ({ kind, node, now }) => (kind === "federation" && now === undefined ? [] : [node])),
       newsSource(rollout.turns, (node) => [node]),
@@ -104,7 +73,7 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
       // When an optional kind is installed after the operator has started, every node gets its objects of that kind.
       ...OPTIONAL_KINDS.flatMap(caches.reflectorsOf).map(({ served }) => newsSource(served, allNodes, -100)),
     ],
-    backgrounds: [...peering.backgrounds, redisWatch.background, backupWatch.background, ...strangers.backgrounds],
+    backgrounds: [...references.backgrounds, ...foreignObjects.backgrounds],
   };
 }
 
@@ -146,97 +115,4 @@ function rolloutOfBrowsers({ caches, isOurs }: ControllerContext, settings: Oper
   });
   const underWay = () => browsersUnderWay(caches.archiveNodes.list().filter(isOurs).map(found), settings.browserImage);
   return new FleetRollout({ atOnce: settings.archivesAtOnce, underWay });
-}
-
-interface OwnParts {
-  readonly redis: RedisSecrets;
-  readonly backup: BackupSecrets;
-  readonly rollout: FleetRollout;
-  readonly browserRollout: FleetRollout;
-  readonly strangers: Strangers;
-  readonly forget: (node: ObjectKey) => void;
-}
-
-function reconcilerOf(
-  context: ControllerContext,
-  { settings, issuer, dataRetention, depart, peering }: ArchiveNodeParts,
-  { redis, backup, rollout, browserRollout, strangers, forget }: OwnParts,
-) {
-  const { caches, client, archiveNodes, facts } = context;
-  const contests = new Contests({
-    clock: context.clock,
-    read: (object, signal) => client.get(resourceOf(object.kind), keyOf(object), signal),
-  });
-  const children: ChildrenDeps = {
-    client,
-    apply: contestedApply(context, contests),
-    cached: (resource, key) => caches.of(resource.kind)?.get(key),
-  };
-  const nodeCaches: NodeCaches = {
-    ...caches,
-    facts: (node) => nodeFacts(facts, node),
-    isServed: (kind) => caches.of(kind)?.isServed ?? false,
-  };
-  const volumes = volumeDeps(client, archiveNodes);
-  return createArchiveNodeReconciler({
-    archiveNodes,
-    observe: (node) => observe(node, nodeCaches),
-    restartedAt: (node) => restartedAt(node, caches),
-    departureAnnouncement: departureAnnouncementDeps(context, depart),
-    refusal: (missing, signal) => lastRefusal(client, missing, signal),
-    storedDocuments: (node) => storedDocuments(node, nodeCaches),
-    issuer,
-    peering: (node, signal) => peering.of(node, signal),
-    redis: (node, signal) => redis.of(node, signal),
-    backup: (node, signal) => backup.of(node, signal),
-    missingClaims: (node, signal) =>
-      missingClaims(node, (key, ending) => client.get(RESOURCES.PersistentVolumeClaim, key, ending), signal),
-    apply: (child, signal) => applyChild(children, child, signal),
-    contested: (node, signal) => contests.of(node, signal),
-    followBlocker: (node, blocked) => strangers.follow(node, blocked),
-    remove: (child, signal) => removeChild(children, child, signal),
-    replacePod: async ({ namespace }, { name, uid }, signal) => {
-      await client.delete({ resource: RESOURCES.Pod, key: { namespace, name } }, { uid }, signal);
-    },
-    primary: primaryRecords(client),
-    grow: (node, growth, signal) => carryOutGrowth(volumes, node, growth, signal),
-    resizeCaches: (node, resize, signal) => resizeCaches(volumes, node, resize, signal),
-    writeStatus: createAnnouncedStatus({
-      write: statusWriter(context, "ArchiveNode"),
-      announce: context.recordEvent,
-      notes: transitionNotes,
-    }),
-    forget,
-    deleteLeftData: (key, signal) => dataRetention.carryOut(key, signal),
-    rollout,
-    browserRollout,
-    digestOf: documentDigest,
-    settings,
-    now: context.now,
-  });
-}
-
-/** Applies children, except for fields that other programs keep reverting. */
-function contestedApply({ caches, client, clock, metrics, log }: ControllerContext, contests: Contests): Apply {
-  const apply = createApply({
-    client,
-    clock,
-    metrics,
-    resourceOf: (object) => resourceOf(object.kind),
-    cached: (resource, key) => {
-      const cache = caches.of(resource.kind);
-      return cache === undefined ? undefined : { object: cache.get(key), metadataOnly: cache.metadataOnly };
-    },
-    drifted: (object, field) => {
-      const { namespace, name } = object.metadata;
-      const isLost = contests.isLost(object, field);
-      log[isLost ? "debug" : "info"]({ kind: object.kind, namespace, name, field }, "somebody changed a field of ours");
-      return isLost;
-    },
-  });
-  return async (object, options, signal) => {
-    const result = await apply(object, options, signal);
-    if (result.outcome !== "left") contests.settled(object);
-    return result;
-  };
 }

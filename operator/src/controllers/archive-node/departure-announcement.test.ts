@@ -1,4 +1,6 @@
 import { type ArchiveNode, FINALIZERS } from "@archivestream/crds";
+import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
+import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
 import {
@@ -17,11 +19,13 @@ function setUp(departure: Awaited<ReturnType<DepartureAnnouncementDeps["depart"]
   const notes: string[] = [];
   const deps: DepartureAnnouncementDeps = {
     depart: async () => departure,
-    setFinalizers: async (_node, finalizers) => {
-      written.push(finalizers);
-      return isThere;
-    },
-    tell: async (_node, { reason, note }) => {
+    client: {
+      patch: async (_target: unknown, body: { readonly metadata: { readonly finalizers: readonly string[] } }) => {
+        written.push(body.metadata.finalizers);
+        if (!isThere) throw new KubeError("NOT_FOUND", { method: "PATCH", path: "/alpha" });
+      },
+    } as unknown as KubeClient,
+    recordEvent: async (_node, { reason, note }) => {
       told.push(reason);
       notes.push(note);
     },
@@ -37,7 +41,7 @@ function node(announce: string | undefined, metadata: Partial<ArchiveNode["metad
 
 const leaving = (announce?: string) => node(announce, { deletionTimestamp: DELETED_AT, finalizers: ["theirs", HOLD] });
 
-test("only a node that announces is held, and no longer than its spec says so", async () => {
+test("a node has the finalizer only while its spec asks for an announcement", async () => {
   const { deps, written } = setUp(undefined);
   await updateDepartureFinalizer(deps, node(undefined), SIGNAL);
   await updateDepartureFinalizer(deps, node("1m", { finalizers: [HOLD] }), SIGNAL);
@@ -48,18 +52,18 @@ test("only a node that announces is held, and no longer than its spec says so", 
 });
 
 test.each([
-  ["all peers know", { peers: 2, told: 2 }, 1, "DepartureAnnounced"],
+  ["all peers are notified", { peers: 2, told: 2 }, 1, "DepartureAnnounced"],
   ["there is no peer", { peers: 0, told: 0 }, 1, "DepartureAnnounced"],
   ["no pod runs", "no-pod", 1, "DepartureNotAnnounced"],
-  ["the time is over", { peers: 2, told: 1 }, 60, "DepartureNotAnnounced"],
-] as const)("a deleted node goes when %s", async (_when, departure, afterSeconds, reason) => {
+  ["the timeout has expired", { peers: 2, told: 1 }, 60, "DepartureNotAnnounced"],
+] as const)("the finalizer is removed when %s", async (_when, departure, afterSeconds, reason) => {
   const { deps, written, told } = setUp(departure, afterSeconds);
   expect(await announceDeparture(deps, leaving("1m"), SIGNAL)).toEqual({ kind: "done" });
   expect([written, told]).toEqual([[["theirs"]], [reason]]);
 });
 
-test.each([["a peer does not know yet", { peers: 2, told: 1 }] as const, ["no pod answers", undefined] as const])(
-  "while %s, a deleted node is held, until the field is taken out",
+test.each([["a peer is not notified yet", { peers: 2, told: 1 }] as const, ["no pod responds", undefined] as const])(
+  "while %s, the finalizer stays, until the field is removed",
   async (_what, departure) => {
     const { deps, written } = setUp(departure);
     expect(await announceDeparture(deps, leaving("1m"), SIGNAL)).toMatchObject({ kind: "requeueAfter" });
@@ -69,13 +73,13 @@ test.each([["a peer does not know yet", { peers: 2, told: 1 }] as const, ["no po
   },
 );
 
-test("what is said of a node that is gone already is not said again", async () => {
+test("a node that is already gone gets no second Event", async () => {
   const { deps, told } = setUp("no-pod", 1, false);
   expect(await announceDeparture(deps, leaving("1m"), SIGNAL)).toEqual({ kind: "done" });
   expect(told).toEqual([]);
 });
 
-test("after a foreground deletion the Event says why nobody was told", async () => {
+test("after a foreground deletion the Event explains why no peer was notified", async () => {
   const { deps, notes } = setUp("no-pod");
   const finalizers = ["foregroundDeletion", HOLD];
   await announceDeparture(deps, node("1m", { deletionTimestamp: DELETED_AT, finalizers }), SIGNAL);

@@ -8,8 +8,7 @@ import type { NodeFederation } from "../../documents/federation-content.ts";
 import { trustTextIn } from "../../documents/trust/stored-document.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { effectiveNode } from "./effective.ts";
-import { federationConfigMap } from "./resources/config-maps.ts";
-import { trustSecret } from "./resources/trust-secret.ts";
+import { federationConfigMap, trustSecret } from "./resources/stored-documents.ts";
 
 test("a peer whose replaced pin still counts is one peer", () => {
   const pinned = (digit: string) => ({ nodeID: "a".repeat(64), pins: [`sha256:${digit.repeat(64)}`], peerUID: "uid" });

@@ -31,7 +31,7 @@ import type { Document, Documents } from "../../documents/issued-documents.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
 import type { EffectiveNode } from "./effective.ts";
 import { ArchiveNodeError } from "./errors.ts";
-import { assignmentOf, nodeConfig } from "./resources/config-maps.ts";
+import { assignmentOf, nodeConfig } from "./resources/node-config.ts";
 
 interface Issued {
   readonly sequence: number;

@@ -1,11 +1,12 @@
 /** Reads an ArchiveNode's children from the caches and extracts the fields that decisions need. */
 import { ANNOTATIONS, type ArchiveNode, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import type { Caches } from "../../cluster/caches.ts";
 import { childNames, DATA_VOLUME, podName } from "../../cluster/names.ts";
-import { OPTIONAL_KINDS, type OptionalKind } from "../../cluster/resource-types.ts";
-import { balancerHosts, type ServiceObject } from "../../cluster/service-addresses.ts";
+import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
+import { balancerHosts } from "../../cluster/service-addresses.ts";
 import type { ClaimObject, ClaimSpec, PodObject, StatefulSetObject } from "../../cluster/workload-objects.ts";
-import type { NodeFacts } from "../../model/facts.ts";
+import { type FactBoard, type NodeFacts, nodeFacts } from "../../model/facts.ts";
 import { primaryRecord } from "../../model/primary-record.ts";
 import type { StoredDocuments } from "./documents.ts";
 import { replicasOf } from "./effective.ts";
@@ -20,7 +21,8 @@ import type {
   ObservedStatefulSet,
 } from "./observed.ts";
 import { CACHE_VOLUME, readersName } from "./readers/reader-names.ts";
-import { DOCUMENT_ANNOTATION, RESTARTED_AT } from "./resources/annotations.ts";
+import { RESTARTED_AT } from "./resources/stateful-set.ts";
+import { DOCUMENT_ANNOTATION } from "./resources/stored-documents.ts";
 import { ARCHIVE, BROWSER, type Program, troubleOf } from "./trouble.ts";
 
 /** Highest number of pods a node can have; pods and claims are found by their names. */
@@ -30,20 +32,7 @@ export interface Cached<T> {
   get(key: ObjectKey): T | undefined;
 }
 
-export interface NodeCaches {
-  readonly statefulSets: Cached<StatefulSetObject>;
-  readonly claims: Cached<ClaimObject>;
-  readonly pods: Cached<PodObject>;
-  readonly services: Cached<ServiceObject>;
-  /** Metadata only. */
-  readonly secrets: Cached<KubeObject>;
-  readonly configMaps: Cached<KubeObject>;
-  readonly facts: (node: string) => NodeFacts;
-  /** Whether an optional kind is installed in the cluster. */
-  readonly isServed: (kind: OptionalKind) => boolean;
-}
-
-export function observe(node: ArchiveNode, caches: NodeCaches): ObservedState {
+export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): ObservedState {
   const { name, namespace } = node.metadata;
   const statefulSet = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
   const ordinals = podNames(name);
@@ -59,16 +48,16 @@ export function observe(node: ArchiveNode, caches: NodeCaches): ObservedState {
     browser: observedBrowser({ namespace, name }, caches),
     readers: node.spec.storage?.objectStore && observedReaders({ namespace, name }, caches),
     balancerHosts: balancerHosts(caches.services.get({ namespace, name: childNames(name).service })),
-    facts: caches.facts(keyText({ namespace, name })),
+    facts: nodeFacts(facts, keyText({ namespace, name })),
     recoveryKeyInCluster: caches.secrets.get({ namespace, name: childNames(name).recovery }) !== undefined,
-    optionalKinds: new Set(OPTIONAL_KINDS.filter((kind) => caches.isServed(kind))),
+    optionalKinds: new Set(OPTIONAL_KINDS.filter((kind) => caches.of(kind)?.isServed === true)),
   };
 }
 
 /** @returns undefined if no browser pod is needed */
 export function observedBrowser(
   { namespace, name }: ObjectKey,
-  caches: Pick<NodeCaches, "statefulSets" | "pods">,
+  caches: Pick<Caches, "statefulSets" | "pods">,
 ): ObservedPods | undefined {
   const { browser } = childNames(name);
   const statefulSet = caches.statefulSets.get({ namespace, name: browser });
@@ -81,7 +70,7 @@ export function observedBrowser(
   };
 }
 
-function observedReaders({ namespace, name }: ObjectKey, caches: NodeCaches): ObservedState["readers"] {
+function observedReaders({ namespace, name }: ObjectKey, caches: Caches): ObservedState["readers"] {
   // An ArchiveNode called NAME-reader has objects of the same names.
   const own = <T extends Pick<KubeObject, "metadata">>(cache: Cached<T>, names: readonly string[]): T[] =>
     names
@@ -98,6 +87,12 @@ function observedReaders({ namespace, name }: ObjectKey, caches: NodeCaches): Ob
     leavingPods: pods.flatMap(leavingPod),
     claims: own(caches.claims, claims).flatMap((claim) => observedClaim(claim, false)),
   };
+}
+
+/** The pods of both StatefulSets of an archive. */
+export function archivePods({ namespace, name }: ObjectKey, caches: Pick<Caches, "pods">): readonly PodObject[] {
+  const names = [...podNames(name), ...podNames(readersName(name))];
+  return names.flatMap((pod) => caches.pods.get({ namespace, name: pod }) ?? []);
 }
 
 function podNames(node: string): readonly string[] {
@@ -128,7 +123,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
  */
 export function restartedAt(
   { namespace, name }: ObjectKey,
-  caches: Pick<NodeCaches, "statefulSets" | "pods">,
+  caches: Pick<Caches, "statefulSets" | "pods">,
 ): string | undefined {
   const statefulSet = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
   if (statefulSet !== undefined) return statefulSet.spec.template?.metadata?.annotations?.[RESTARTED_AT];
@@ -208,7 +203,7 @@ function leavingPod({ metadata, spec }: PodObject): LeavingPod[] {
     : [{ name, uid, endsBefore: deletionTimestamp, finalizers, machine: spec?.nodeName }];
 }
 
-export function storedDocuments(node: ArchiveNode, caches: NodeCaches): StoredDocuments {
+export function storedDocuments(node: ArchiveNode, caches: Caches, { pods }: NodeFacts): StoredDocuments {
   const { name, namespace } = node.metadata;
   const names = childNames(name);
   const annotation = (cache: Cached<KubeObject>, child: string) =>
@@ -218,8 +213,6 @@ export function storedDocuments(node: ArchiveNode, caches: NodeCaches): StoredDo
     federation: annotation(caches.configMaps, names.federation),
     trustFloor: node.status?.trust?.sequence ?? 0,
     federationFloor: node.status?.federation?.configSequence ?? 0,
-    held: [...caches.facts(keyText({ namespace, name })).pods.values()].flatMap((report) =>
-      report.state === "answered" ? report.status : [],
-    ),
+    held: [...pods.values()].flatMap((report) => (report.state === "answered" ? report.status : [])),
   };
 }

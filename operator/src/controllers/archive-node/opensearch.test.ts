@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
 import { condition, facts, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
-import { nodeConfig } from "./resources/config-maps.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
+import { nodeConfig } from "./resources/node-config.ts";
 import { podTemplate } from "./resources/pod-template.ts";
 
 const CLUSTER = {
@@ -22,7 +22,7 @@ function childrenOf(spec: ArchiveNodeSpec) {
   return { config: nodeConfig(node), pod: podTemplate(node, "digest").spec, policy: networkPolicy(node, SETTINGS) };
 }
 
-test("an object that names OpenSearch as earlier releases allowed keeps its pods, and says how to confirm", () => {
+test("an object that names OpenSearch as earlier releases allowed keeps its pods, and its status explains how to confirm", () => {
   expect(childrenOf(RELEASED)).toEqual(childrenOf({}));
   const status = statusOf({ spec: RELEASED });
   expect(condition(status, "Accepted")).toMatchObject({ status: "True", reason: "OpenSearchNotEnabled" });

@@ -6,7 +6,7 @@ import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Verdict } from "../../model/kstatus.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { type Finding, findingOf } from "../../model/peer-finding.ts";
-import { isApproved, peersWith } from "../../model/resolved-peers.ts";
+import { isApproved, peersOf } from "../../model/resolved-peers.ts";
 import { restoreCondition } from "./restore-condition.ts";
 import { type Decision, unlessStored, verdict } from "./verdict.ts";
 
@@ -38,7 +38,7 @@ const NAMES_SHOWN = 5;
 
 export function peeringOf(input: PeeringInput): Peering {
   const { node, neighbourhood, federation, reports } = input;
-  const mine = neighbourhood.peers.filter((peer) => peer.shadowedBy === undefined && peersWith(node, peer));
+  const mine = peersOf(node, neighbourhood.peers).filter((peer) => peer.shadowedBy === undefined);
   const trusted = new Set(federation.trust.trusted.map(({ nodeID }) => nodeID));
   const approved = mine.filter(isApproved);
   const dialled = approved.filter(({ object, nodeID }) => object.spec.suspend !== true && trusted.has(nodeID));
@@ -64,10 +64,10 @@ export function peeringOf(input: PeeringInput): Peering {
 }
 
 function discoveryLimited({ node, isOverBudget }: PeeringInput): Verdict<"DiscoveryLimited"> | undefined {
-  const isToldSo = node.status?.conditions?.some(({ reason }) => reason === "DiscoveryBudgetExceeded") ?? false;
+  const isInStatus = node.status?.conditions?.some(({ reason }) => reason === "DiscoveryBudgetExceeded") ?? false;
   // A node without pods discovers no peers.
-  if (node.spec.replicas === 0 || !(isOverBudget ?? isToldSo)) return undefined;
-  const message = `more peers are offered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) has room for, and no further FederationPeer is made; raise it, or name those that you do not want in spec.discovery.deny`;
+  if (node.spec.replicas === 0 || !(isOverBudget ?? isInStatus)) return undefined;
+  const message = `more peers were discovered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) allows, so no further FederationPeer is created; raise it, or name those that you do not want in spec.discovery.deny`;
   return verdict("DiscoveryLimited", "True", "DiscoveryBudgetExceeded", message);
 }
 
@@ -82,13 +82,13 @@ function reachableCondition(
       "no approved peer to connect to; create a FederationPeer to join a federation",
     );
   if (findings.some(({ finding }) => finding.state === "unknown"))
-    return unlessStored("PeersReachable", "waiting for the pods to say whom they reach");
+    return unlessStored("PeersReachable", "waiting for the pods to report which peers they reach");
   const lost = findings.filter(({ finding }) => finding.state === "unreachable").map(({ name }) => name);
   if (lost.length === 0)
-    return verdict("PeersReachable", "True", "AllReachable", `${findings.length} of ${findings.length} peers answer`);
+    return verdict("PeersReachable", "True", "AllReachable", `${findings.length} of ${findings.length} peers respond`);
   const shown = lost.toSorted().slice(0, NAMES_SHOWN).join(" ");
   const more = lost.length > NAMES_SHOWN ? ` and ${lost.length - NAMES_SHOWN} more` : "";
-  const message = `${findings.length - lost.length} of ${findings.length} peers answer; kubectl describe fpeer ${shown}${more}`;
+  const message = `${findings.length - lost.length} of ${findings.length} peers respond; kubectl describe fpeer ${shown}${more}`;
   return verdict(
     "PeersReachable",
     "False",
@@ -99,7 +99,7 @@ function reachableCondition(
 
 function trustProblem({ node, federation: { trust }, allowed, authorities }: PeeringInput) {
   if (trust.refused > 0) {
-    const message = `${trust.refused} of ${trust.trusted.length + trust.refused} peers found no room in the trust document; shorten the lists of spec.trust.allowListRefs`;
+    const message = `${trust.refused} of ${trust.trusted.length + trust.refused} peers do not fit into the trust document; shorten the lists of spec.trust.allowListRefs`;
     return verdict("TrustSynced", "False", "TooManyEntries", message);
   }
   const problem = allowed.problem ?? authorities.problem;
@@ -108,6 +108,6 @@ function trustProblem({ node, federation: { trust }, allowed, authorities }: Pee
   const { authorities: general, peerAuthorities } = trust.members;
   if ((require !== "CA" && require !== "KeyAndCA") || general !== undefined || peerAuthorities !== undefined)
     return undefined;
-  const message = `spec.trust.require is ${require} and no authority is named, so nobody is let in; name one in spec.trust.caBundleRefs`;
+  const message = `spec.trust.require is ${require} and no authority is named, so no peer is admitted; name one in spec.trust.caBundleRefs`;
   return verdict("TrustSynced", "False", "NoAuthority", message);
 }

@@ -3,14 +3,16 @@
  * Pure.
  */
 
+import { ANNOTATIONS } from "@archivestream/crds";
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import type { CalledServer } from "../../cluster/called-server.ts";
 import type { Child } from "../../cluster/ownership.ts";
 import type { OptionalKind } from "../../cluster/resource-types.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
 import { type EffectiveNode, type OperatorSettings, storageProblem } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
+import { primaryAnswer } from "./pod-reports.ts";
 import { readersOf } from "./readers/reader-names.ts";
-import { replicasNow } from "./replicas-now.ts";
 import {
   browserNetworkPolicy,
   browserService,
@@ -19,15 +21,12 @@ import {
   hasBrowser,
 } from "./resources/browser.ts";
 import { certificate } from "./resources/certificate.ts";
-import { configConfigMap, federationConfigMap } from "./resources/config-maps.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
-import { podDisruptionBudget } from "./resources/pod-disruption-budget.ts";
 import { httpRoute, isRouted, tlsRoute } from "./resources/routes.ts";
-import { serviceAccount } from "./resources/service-account.ts";
 import { serviceMonitor } from "./resources/service-monitor.ts";
 import { clientService, headlessService, readService } from "./resources/services.ts";
-import { statefulSet } from "./resources/stateful-set.ts";
-import { trustSecret } from "./resources/trust-secret.ts";
+import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
+import { configConfigMap, federationConfigMap, trustSecret } from "./resources/stored-documents.ts";
 import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volume-growth.ts";
 
 export interface Plan {
@@ -35,7 +34,7 @@ export interface Plan {
    * Prerequisites of the pods. These children do not depend on each other, and all of them are applied before the pods.
    */
   readonly apply: readonly Child[];
-  /** The StatefulSet; undefined while it must not be applied. */
+  /** The StatefulSet, annotated with the hash of its spec; undefined while it must not be applied. */
   readonly pods: Child | undefined;
   /** Optional children that the spec does not need, whether or not they exist. */
   readonly remove: readonly Child[];
@@ -115,10 +114,28 @@ function mayApplyStatefulSet(growth: VolumeGrowth): boolean {
 }
 
 function statefulSetOf({ node, observed, documents }: Omit<PlanInput, "settings">, growth: VolumeGrowth): Child {
-  return statefulSet({
+  const set = statefulSet({
     node,
     configDigest: documents.configDigest,
     replicas: replicasNow(node, observed),
     claim: claimTemplateFor(node.storage, observed, growth),
   });
+  const annotations = { ...set.metadata.annotations, [ANNOTATIONS.podsHash]: documentDigest(set["spec"]) };
+  return { ...set, metadata: { ...set.metadata, annotations } };
+}
+
+/**
+ * How many pods to request now.
+ *
+ * A read replica is ready when it has copied the files of the first pod, and a StatefulSet replaces that one last. If
+ * the first pod runs a release from before read replicas, each would wait for the other. So no pods are added until it
+ * has been replaced, or reports that it supports replication.
+ */
+export function replicasNow(node: EffectiveNode, observed: ObservedState): number {
+  const { statefulSet: set } = observed;
+  if (set === undefined || set.specReplicas === 0 || node.replicas <= set.specReplicas) return node.replicas;
+  const isOfThisRelease = set.podsHash !== undefined && set.image === node.image;
+  const isReplaced = isOfThisRelease && set.upToDate && set.updatedReplicas >= set.specReplicas;
+  const canBeCopied = primaryAnswer(node, observed)?.status.member !== undefined;
+  return isReplaced || canBeCopied ? node.replicas : set.specReplicas;
 }

@@ -1,104 +1,125 @@
-/** When a node is looked at again, and what is left alone; its children are fakes that answer as the API server would. */
+/** When a node is reconciled again, and what is left unchanged. The API server and the caches are fakes. */
 import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import { KubeError, type KubeErrorCode } from "@archivestream/kube-runtime/client/api-errors.ts";
-import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
+import type { KubeClient, PatchOptions } from "@archivestream/kube-runtime/client/client.ts";
+import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
+import type { KubeObject, ObjectKey, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
+import type { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
+import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { NOTHING, POD, RUNNING, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
-import type { Child } from "../../cluster/ownership.ts";
-import { nodeFederation } from "../../documents/federation-content.ts";
-import { NO_AUTHORITIES } from "../../model/authorities.ts";
+import { SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
+import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { createCaches } from "../../cluster/caches.ts";
+import type { KnownKind } from "../../cluster/resource-types.ts";
+import { FactBoard } from "../../model/facts.ts";
+import { Neighbourhoods } from "../../model/neighbourhoods.ts";
+import type { ControllerContext } from "../../wiring/wiring.ts";
+import { DataRetention } from "./data-retention.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { ArchiveNodeError } from "./errors.ts";
 import { FleetRollout } from "./fleet-rollout.ts";
-import type { ObservedState } from "./observed.ts";
 import { createArchiveNodeReconciler } from "./reconciler.ts";
-import { RESTARTED_AT } from "./resources/annotations.ts";
+import { watchReferences } from "./references.ts";
+import { RESTARTED_AT } from "./resources/stateful-set.ts";
 
 const KEY = { namespace: "archives", name: "alpha" };
 const FIVE_MINUTES_MS = 300_000;
 
-function setUp({ refusal, observed = NOTHING }: { readonly refusal?: Error; readonly observed?: ObservedState } = {}) {
+function cachedObject(kind: KnownKind, name: string, content: object): KubeObject {
+  const metadata = { namespace: KEY.namespace, name, uid: name, generation: 1 };
+  return { apiVersion: "v1", kind, metadata, ...content };
+}
+
+function statefulSet(name: string, { status = {}, annotations = {} } = {}): KubeObject {
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "10Gi" } } };
+  return cachedObject("StatefulSet", name, {
+    spec: { replicas: 1, template: { metadata: { annotations } }, volumeClaimTemplates: [{ spec: claim }] },
+    status: { observedGeneration: 1, replicas: 1, readyReplicas: 1, updatedReplicas: 1, ...status },
+  });
+}
+
+/** The children of an archive whose pod is ready. */
+const RUNNING = [
+  statefulSet("alpha"),
+  cachedObject("Pod", "alpha-0", { status: { conditions: [{ type: "Ready", status: "True" }] } }),
+];
+
+function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly cached?: readonly KubeObject[] } = {}) {
   const rollout = new FleetRollout({ atOnce: 1, underWay: () => [] });
-  const browserRollout = new FleetRollout({ atOnce: 1, underWay: () => [] });
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
   const applied: string[] = [];
-  let pods: Child | undefined;
-  let restartedAt = "2026-11-24T00:00:00Z";
+  let pods: KubeObject | undefined;
   let whileApplying = () => {};
-  const issuer = new DocumentIssuer();
   let stored: ArchiveNode | undefined;
-  const reconcile = createArchiveNodeReconciler({
+  let version = 0;
+  const client = {
+    // The claims that a spec names exist.
+    get: async ({ kind }: ResourceType, { name }: ObjectKey) =>
+      kind === "PersistentVolumeClaim" ? cachedObject(kind, name, {}) : undefined,
+    patch: async (_target: unknown, body: KubeObject & { status: ArchiveNodeStatus }, options: PatchOptions) => {
+      if (options.subresource === "status") statuses.push(body.status);
+      else {
+        if (refusal !== undefined && body.kind === "StatefulSet") throw refusal;
+        applied.push(body.kind);
+        if (body.kind === "StatefulSet") pods = body;
+        whileApplying();
+      }
+      return body;
+    },
+    delete: async ({ key }: { readonly key: ObjectKey }) => void replaced.push(key.name),
+  } as unknown as KubeClient;
+  const clock = createFakeClock();
+  const caches = createCaches({ client, clock, log: SILENT, namespaces: [] });
+  const putInCache = (object: KubeObject) => {
+    const cache = caches.reflectorsOf(object.kind as KnownKind)[0]?.cache as ObjectCache<KubeObject>;
+    cache.upsert({ ...object, metadata: { ...object.metadata, resourceVersion: String(++version) } });
+  };
+  for (const object of cached) putInCache(object);
+  const issuer = new DocumentIssuer();
+  const context: ControllerContext = {
+    client,
+    caches,
+    clock,
+    log: SILENT,
+    metrics: NO_KUBE_METRICS,
+    recordEvent: async () => {},
+    resyncMs: FIVE_MINUTES_MS,
+    facts: new FactBoard(),
+    neighbourhoods: new Neighbourhoods(caches, () => true),
+    isOurs: () => true,
+    ownNodesChanged: new Topic(),
     archiveNodes: { get: () => stored },
-    observe: () => observed,
-    restartedAt: () => restartedAt,
-    departureAnnouncement: {
-      depart: async () => "no-pod",
-      setFinalizers: async () => true,
-      tell: async () => {},
-      now: () => new Date("2026-11-24T00:00:00Z"),
-    },
-    refusal: async () => undefined,
-    storedDocuments: () => ({ trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 }),
-    issuer,
-    peering: async (node) => {
-      const neighbourhood = { peers: [], policies: [] };
-      const allowed = { nodeIDs: [], problem: undefined };
-      return {
-        node,
-        neighbourhood,
-        federation: nodeFederation(node, neighbourhood, []),
-        allowed,
-        authorities: NO_AUTHORITIES,
-        reports: [],
-        isOverBudget: undefined,
-      };
-    },
-    redis: async () => undefined,
-    missingClaims: async () => [],
-    backup: async () => undefined,
-    contested: async () => [],
-    apply: async (child) => {
-      if (refusal !== undefined && child.kind === "StatefulSet") throw refusal;
-      applied.push(child.kind);
-      if (child.kind === "StatefulSet") pods = child;
-      whileApplying();
-    },
-    followBlocker: (_node, blocked) => void blockers.push(blocked?.reason),
-    remove: async () => {},
-    replacePod: async (_node, { name }) => void replaced.push(name),
-    resizeCaches: async () => undefined,
-    primary: { record: async () => {}, copyToClaims: async () => {} },
-    grow: async () => ({ growthRefused: undefined }),
-    writeStatus: async (_node, status) => {
-      statuses.push(status);
-      return undefined;
-    },
-    deleteLeftData: async () => {},
-    forget: () => {},
-    rollout,
-    browserRollout,
-    digestOf: documentDigest,
-    settings: SETTINGS,
+    issued: (uid) => issuer.issued(uid),
     now: () => new Date("2026-11-24T00:00:00Z"),
+  };
+  const reconcile = createArchiveNodeReconciler(context, {
+    settings: SETTINGS,
+    issuer,
+    references: watchReferences(context, { readSecret: async () => undefined, isOverBudget: () => undefined }),
+    foreignObjects: { follow: (_node, blocked) => void blockers.push(blocked?.reason), sources: [], backgrounds: [] },
+    dataRetention: new DataRetention({ client, clock, claims: caches.claims, secrets: caches.secrets }),
+    rollout,
+    browserRollout: new FleetRollout({ atOnce: 1, underWay: () => [] }),
+    depart: async () => "no-pod",
   });
   return {
-    /** Reconciles what is stored from now on; undefined: the node is gone. */
+    /** Stores a node and reconciles it; undefined deletes the node. */
     see: (parts: ArchiveNodeParts | undefined) => {
       stored = parts === undefined ? undefined : archiveNode(parts);
+      clock.advance(1_000); // status writes are at least this far apart
       return reconcile(KEY, AbortSignal.timeout(1_000));
     },
     stalled: () => statuses.at(-1)?.conditions?.find(({ type }) => type === "Stalled"),
     trust: () => issuer.issued(archiveNode().metadata.uid)?.trust,
     applied,
-    /** Somebody restarts the pods while their other objects are applied. */
+    /** A user restarts the pods while the other children are applied. */
     restartMeanwhile: (at: string) => {
-      whileApplying = () => {
-        restartedAt = at;
-      };
+      whileApplying = () => putInCache(statefulSet("alpha", { annotations: { [RESTARTED_AT]: at } }));
     },
     pods: () => pods,
     replaced,
@@ -114,15 +135,15 @@ function refused(code: KubeErrorCode, message: string): KubeError {
 const OF_A_POLICY = 'is forbidden: ValidatingAdmissionPolicy "small" with binding "small" denied request: too large';
 
 test.each([
-  ["a missing right", refused("FORBIDDEN", "cannot patch resource"), "Forbidden"],
-  ["a policy that calls the object invalid", refused("INVALID", OF_A_POLICY), "Forbidden"],
+  ["a missing permission", refused("FORBIDDEN", "cannot patch resource"), "Forbidden"],
+  ["a denial by an admission policy", refused("INVALID", OF_A_POLICY), "Forbidden"],
   [
-    "a stranger's object",
+    "a conflict with a foreign object",
     new ArchiveNodeError("CHILD_NOT_OWNED", { kind: "S", name: "a", owner: "b" }),
     "ChildNotOwned",
   ],
 ])(
-  "after %s the node is looked at again soon, and then more rarely: that may end without an event",
+  "after %s the node is rechecked soon, then less often, because the cause may end without an event",
   async (_what, refusal, reason) => {
     const { see, stalled } = setUp({ refusal });
     expect(await see({})).toEqual({ kind: "requeueAfter", delayMs: 30_000 });
@@ -132,7 +153,7 @@ test.each([
   },
 );
 
-test("a node that a quota blocks is looked at as soon each time", async () => {
+test("a node that a quota blocks is always rechecked at the short interval", async () => {
   const message = 'services "alpha" is forbidden: exceeded quota: tight, requested: count/services=1';
   const { see, stalled } = setUp({ refusal: refused("FORBIDDEN", message) });
   await see({});
@@ -140,7 +161,7 @@ test("a node that a quota blocks is looked at as soon each time", async () => {
   expect(await see({ status: { conditions } })).toEqual({ kind: "requeueAfter", delayMs: 30_000 });
 });
 
-test("what blocks a node is followed until nothing does", async () => {
+test("a blocker is watched only while it blocks", async () => {
   const taken = new ArchiveNodeError("CHILD_NOT_OWNED", { kind: "Service", name: "alpha", owner: "b" });
   const blocked = setUp({ refusal: taken });
   await blocked.see({});
@@ -150,14 +171,14 @@ test("what blocks a node is followed until nothing does", async () => {
   expect(free.blockers).toEqual([undefined]);
 });
 
-test("what the API server calls invalid is said, and then waits for another spec", async () => {
+test("a child that the API server rejects as invalid is reported, and not retried", async () => {
   const { see, stalled } = setUp({ refusal: refused("INVALID", "spec.template: must be smaller") });
   await expect(see({})).rejects.toThrow(TerminalError);
   expect(stalled()).toMatchObject({ status: "True", reason: "InvalidSpec" });
   expect(stalled()?.message).toContain("spec.template: must be smaller");
 });
 
-test("what no archive can be given is said before anything is written", async () => {
+test("an invalid configuration is reported before anything is written", async () => {
   const { see, stalled, applied } = setUp();
   const collections = [{ name: "news", access: "Staff" as "Public" }];
   await expect(see({ spec: { collections } })).rejects.toThrow(TerminalError);
@@ -174,7 +195,7 @@ test.each([
   expect(stalled()?.message).toContain(`given ${field}: there is no collection "books"`);
 });
 
-test("a failure that may pass is passed on", async () => {
+test("a transient failure is rethrown", async () => {
   const refusal = refused("TIMEOUT", "too slow");
   await expect(setUp({ refusal }).see({})).rejects.toBe(refusal);
 });
@@ -190,7 +211,7 @@ test("while a node is suspended its documents are those that were issued before"
   expect(trust()?.sequence).toBe(2);
 });
 
-test("of a node that is gone no document is kept", async () => {
+test("the documents of a deleted node are dropped", async () => {
   const { see, trust } = setUp();
   await see({});
   expect(trust()).toBeDefined();
@@ -198,7 +219,7 @@ test("of a node that is gone no document is kept", async () => {
   expect(trust()).toBeUndefined();
 });
 
-test("of a node that was made anew only its own documents are kept", async () => {
+test("a recreated node does not inherit documents", async () => {
   const { see, trust } = setUp();
   await see({});
   await see({ uid: "another" });
@@ -233,7 +254,7 @@ test.each<[ArchiveNode["spec"], string]>([
     },
     "spec.endpoint.archivedSites.url: use a URL",
   ],
-])("what no node can use is named before pods get it: %j", async (spec, message) => {
+])("an unusable setting is reported before pods get it: %j", async (spec, message) => {
   const world = setUp();
   await expect(world.see({ spec })).rejects.toThrow(TerminalError);
   expect(world.stalled()?.reason).toBe("InvalidSpec");
@@ -243,15 +264,15 @@ test.each<[ArchiveNode["spec"], string]>([
 
 const OTHER = { namespace: "archives", name: "beta", image: "example.test/archive-node:1.2.3" };
 
-test("an archive that cannot be given its new pods holds up no other", async () => {
-  const { see, stalled, rollout } = setUp({ observed: RUNNING, refusal: refused("FORBIDDEN", "exceeded quota") });
+test("an archive whose StatefulSet is refused does not block other rollouts", async () => {
+  const { see, stalled, rollout } = setUp({ cached: RUNNING, refusal: refused("FORBIDDEN", "exceeded quota") });
   await see({ status: statusOf() });
   expect(stalled()?.reason).toBe("Forbidden");
   expect(rollout.begin(OTHER)).toBe(true);
 });
 
 test("an archive that is paused while it waits for its turn leaves it to the next one", async () => {
-  const { see, applied, rollout } = setUp({ observed: RUNNING });
+  const { see, applied, rollout } = setUp({ cached: RUNNING });
   const told: string[] = [];
   rollout.turns.listen(({ name }) => told.push(name));
   rollout.begin(OTHER);
@@ -263,7 +284,7 @@ test("an archive that is paused while it waits for its turn leaves it to the nex
   expect(told).toEqual(["gamma"]);
 });
 
-test("pods that are restarted while the archive is worked on are not restarted back", async () => {
+test("a restart during a reconcile is not undone", async () => {
   const { see, restartMeanwhile, pods } = setUp();
   restartMeanwhile("2026-11-24T00:05:00Z");
   await see({});
@@ -273,10 +294,10 @@ test("pods that are restarted while the archive is worked on are not restarted b
 });
 
 test("a browser pod that failed before its image was corrected is replaced", async () => {
-  const set = { ...RUNNING.statefulSet!, readyReplicas: 0, updateRevision: "corrected" };
-  const pod = { ...POD, name: "alpha-browser-0", ready: false, wasReady: false, trouble: "image x cannot be pulled" };
-  const browser = { statefulSet: set, pods: [pod], leavingPods: [] };
-  const { see, replaced } = setUp({ observed: { ...RUNNING, browser } });
+  const set = statefulSet("alpha-browser", { status: { readyReplicas: 0, updateRevision: "corrected" } });
+  const containerStatuses = [{ image: "x", state: { waiting: { reason: "ErrImagePull" } } }];
+  const pod = cachedObject("Pod", "alpha-browser-0", { status: { containerStatuses } });
+  const { see, replaced } = setUp({ cached: [...RUNNING, set, pod] });
   await see({ status: statusOf(), spec: { browser: { mode: "Always" } } });
   expect(replaced).toEqual(["alpha-browser-0"]);
 });

@@ -16,98 +16,60 @@ import {
 import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import type { CalledServer } from "../../cluster/called-server.ts";
 import { childNames } from "../../cluster/names.ts";
-import type { Child } from "../../cluster/ownership.ts";
+import { RESOURCES } from "../../cluster/resource-types.ts";
 import { serversOf } from "../../documents/federation-content.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
+import { nodeFacts } from "../../model/facts.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
+import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
+import { type ControllerContext, statusWriter } from "../../wiring/wiring.ts";
 import { withGrownVolumes } from "./automatic-growth.ts";
 import { openRequests } from "./backup-requests.ts";
-import type { BackupFinding } from "./backup-secrets.ts";
 import { type Blocked, blockedBy } from "./blocked.ts";
 import { browserImageNow, browserStage } from "./browser-rollout.ts";
+import { Children } from "./children.ts";
 import type { Contest } from "./contests.ts";
+import type { DataRetention } from "./data-retention.ts";
 import {
   announceDeparture,
   type DepartureAnnouncementDeps,
   updateDepartureFinalizer,
 } from "./departure-announcement.ts";
-import type { DocumentIssuer, StoredDocuments } from "./documents.ts";
+import type { DocumentIssuer } from "./documents.ts";
 import { type EffectiveNode, effectiveNode, type OperatorSettings } from "./effective.ts";
 import { podToReplace } from "./failed-pods.ts";
 import { type FleetRollout, stageOf, waitsForTurn } from "./fleet-rollout.ts";
+import type { ForeignObjects } from "./foreign-objects.ts";
+import { observe, restartedAt, storedDocuments } from "./observe.ts";
 import type { ObservedPod, ObservedState } from "./observed.ts";
-import { type PeeringInput, peeringOf } from "./peering.ts";
+import { peeringOf } from "./peering.ts";
 import { type Plan, plan } from "./plan.ts";
 import { type PromotionStep, planPromotion } from "./promotion.ts";
-import { newerOnClaims, type PrimaryRecords } from "./promotion-effects.ts";
-import { type CacheResize, planCacheResize, withReaders } from "./readers/plan.ts";
+import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion-effects.ts";
+import { planCacheResize, withReaders } from "./readers/plan.ts";
 import { wholeArchive } from "./readers/whole-archive.ts";
-import type { RedisFinding } from "./redis-secrets.ts";
-import type { MissingPods } from "./refusal-events.ts";
+import type { Referenced, References } from "./references.ts";
+import { lastRefusal } from "./refusal-events.ts";
 import { withRestart } from "./resources/stateful-set.ts";
-import { CLAIM_RECHECK_MS, withoutSourcesOn } from "./source-claims.ts";
+import { CLAIM_RECHECK_MS, missingClaims, withoutSourcesOn } from "./source-claims.ts";
 import { archiveNodeStatus, TAKES_LONG_MS } from "./status.ts";
-import type { GrowthEffects } from "./volume-effects.ts";
+import { transitionNotes } from "./transitions.ts";
+import { growVolumes, resizeCaches } from "./volume-effects.ts";
 import { planGrowth, type VolumeGrowth } from "./volume-growth.ts";
 
-export interface ArchiveNodeReconcilerDeps {
-  readonly archiveNodes: { get(key: ObjectKey): ArchiveNode | undefined };
-  readonly observe: (node: ArchiveNode) => ObservedState;
-  /**
-   * When the pods were last restarted by `kubectl rollout restart`. Read right before the apply, which would undo a
-   * later one.
-   */
-  readonly restartedAt: (node: ObjectKey) => string | undefined;
-  readonly departureAnnouncement: DepartureAnnouncementDeps;
-  /** The StatefulSet controller's message on why no pod can be created. */
-  readonly refusal: (missing: MissingPods, signal: AbortSignal) => Promise<string | undefined>;
-  readonly storedDocuments: (node: ArchiveNode) => StoredDocuments;
-  readonly issuer: DocumentIssuer;
-  /** The node's peers, and what its pods report about them. */
-  readonly peering: (node: ArchiveNode, signal: AbortSignal) => Promise<PeeringInput>;
-  /** Findings from the Redis Secrets; undefined without Redis. */
-  readonly redis: (node: ArchiveNode, signal: AbortSignal) => Promise<RedisFinding | undefined>;
-  /** Findings from the backup Secrets; undefined without backups. */
-  readonly backup: (node: ArchiveNode, signal: AbortSignal) => Promise<BackupFinding | undefined>;
-  /**
-   * Server-side apply under our field manager; repeats are no-ops.
-   *
-   * @throws {ArchiveNodeError} CHILD_NOT_OWNED
-   */
-  readonly apply: (child: Child, signal: AbortSignal) => Promise<void>;
-  /**
-   * Called with what blocks a node, or with nothing. A blocking foreign object is watched, and its deletion triggers a
-   * reconcile.
-   */
-  readonly followBlocker: (node: ObjectKey, blocked: Blocked | undefined) => void;
-  /** Fields that other programs keep changing. */
-  readonly contested: (node: ArchiveNode["metadata"], signal: AbortSignal) => Promise<readonly Contest[]>;
-  /** Claims of `spec.ingest` that do not exist. */
-  readonly missingClaims: (node: ArchiveNode, signal: AbortSignal) => Promise<readonly string[]>;
-  /** Deletes an owned child if it exists. */
-  readonly remove: (child: Child, signal: AbortSignal) => Promise<void>;
-  /** Deletes a pod, so that the StatefulSet recreates it. */
-  readonly replacePod: (node: EffectiveNode, pod: ObservedPod, signal: AbortSignal) => Promise<void>;
-  readonly primary: PrimaryRecords;
-  readonly grow: (node: EffectiveNode, growth: Plan["growth"], signal: AbortSignal) => Promise<GrowthEffects>;
-  /** @returns why a cache volume cannot grow, if one cannot */
-  readonly resizeCaches: (node: EffectiveNode, resize: CacheResize, signal: AbortSignal) => Promise<string | undefined>;
-  /** @returns the requeue delay in milliseconds if the write was deferred */
-  readonly writeStatus: (
-    node: ArchiveNode,
-    status: ArchiveNodeStatus,
-    signal: AbortSignal,
-  ) => Promise<number | undefined>;
-  readonly forget: (key: ObjectKey) => void;
-  /** Deletes the data of a deleted node with this name, if its spec requested that. */
-  readonly deleteLeftData: (key: ObjectKey, signal: AbortSignal) => Promise<void>;
-  readonly rollout: FleetRollout;
-  /** Rollout of browser pods. */
-  readonly browserRollout: FleetRollout;
-  /** Digest of a document. */
-  readonly digestOf: (document: unknown) => string;
+/** The state that the reconciler shares with the event sources and with other controllers. */
+export interface ReconcilerParts extends Pick<DepartureAnnouncementDeps, "depart"> {
   readonly settings: OperatorSettings;
-  readonly now: () => Date;
+  readonly issuer: DocumentIssuer;
+  readonly references: References;
+  readonly foreignObjects: ForeignObjects;
+  readonly dataRetention: DataRetention;
+  readonly rollout: FleetRollout;
+  readonly browserRollout: FleetRollout;
+}
+
+interface Deps extends ControllerContext, ReconcilerParts {
+  readonly children: Children;
 }
 
 /** A certificate expires without an event, so conditions are computed again this often. */
@@ -130,54 +92,59 @@ const TURN_RECHECK_MS = 600_000;
 const RECORDED_RECHECK_MS = 500;
 
 /** The reconciler writes the status and throws a TerminalError if only a change to the spec or a child can help. */
-export function createArchiveNodeReconciler(deps: ArchiveNodeReconcilerDeps): Reconciler {
+export function createArchiveNodeReconciler(context: ControllerContext, parts: ReconcilerParts): Reconciler {
+  const deps: Deps = { ...context, ...parts, children: new Children(context) };
+  const { caches, client, facts } = context;
+  const writeStatus = createAnnouncedStatus({
+    write: statusWriter(context, "ArchiveNode"),
+    announce: context.recordEvent,
+    notes: transitionNotes,
+  });
+  const readClaim = (key: ObjectKey, signal: AbortSignal) => client.get(RESOURCES.PersistentVolumeClaim, key, signal);
   return async (key, signal) => {
-    await deps.deleteLeftData(key, signal);
+    await deps.dataRetention.carryOut(key, signal);
     const object = deps.archiveNodes.get(key);
     if (object === undefined) {
       forget(deps, key);
       return DONE;
     }
-    if (object.metadata.deletionTimestamp !== undefined)
-      return announceDeparture(deps.departureAnnouncement, object, signal);
-    await updateDepartureFinalizer(deps.departureAnnouncement, object, signal);
+    if (object.metadata.deletionTimestamp !== undefined) return announceDeparture(deps, object, signal);
+    await updateDepartureFinalizer(deps, object, signal);
 
     const now = deps.now();
-    const missingClaims = await deps.missingClaims(object, signal);
-    const seen = deps.observe(object);
-    const node = withGrownVolumes(withoutSourcesOn(missingClaims, effectiveNode(object, deps.settings)), seen);
-    const observed = await withRefusal(deps, { object, node, observed: seen, now }, signal);
-    const peering = await deps.peering(object, signal);
-    const redis = await deps.redis(object, signal);
-    const backup = await deps.backup(object, signal);
-    const work = { object, node, observed, peering, redis, backup, now };
+    const missing = await missingClaims(object, readClaim, signal);
+    const cached = observe(object, caches, facts);
+    const node = withGrownVolumes(withoutSourcesOn(missing, effectiveNode(object, deps.settings)), cached);
+    const observed = await withRefusal(deps, { object, node, observed: cached, now }, signal);
+    const work = { object, node, observed, now, ...(await deps.references.of(object, signal)) };
+
     const done = node.spec.suspend === true ? keepAsIs(deps, work) : await applyPlan(deps, work, signal);
     const { documents, growth, blocked, promotion } = done;
     if (promotion?.next !== undefined) return lookAgainAfter(RECORDED_RECHECK_MS);
-    deps.followBlocker(key, blocked);
-    const notImplemented = notImplementedFields("ArchiveNode", object.spec);
-    const contested = await deps.contested(object.metadata, signal);
+    deps.foreignObjects.follow(key, blocked);
+
+    const contested = await deps.children.contests.of(object.metadata, signal);
     const status = archiveNodeStatus(object, {
       ...wholeArchive(work),
-      notImplemented,
+      notImplemented: notImplementedFields("ArchiveNode", object.spec),
       documents,
       growth,
       blocked,
       now,
-      peering: peeringOf(peering),
-      redis,
-      backup,
+      peering: peeringOf(work.peering),
+      redis: work.redis,
+      backup: work.backup,
       contested,
-      missingClaims,
+      missingClaims: missing,
       promotion,
       waitsForTurn: done.waitsForTurn,
     });
-    noteTurn(deps.rollout, work, done, status);
-    noteBrowser(deps, work, done);
-    const putOffMs = await deps.writeStatus(object, status, signal);
-    if (putOffMs !== undefined) return lookAgainAfter(putOffMs);
+    recordRolloutStage(deps.rollout, work, done, status);
+    recordBrowserStage(deps, work, done);
+    const deferredMs = await writeStatus(object, status, signal);
+    if (deferredMs !== undefined) return lookAgainAfter(deferredMs);
     if (blocked !== undefined) return lookAgainAfter(blockedRecheckMs(blocked, status, now));
-    return lookAgainAfter(Math.min(recheckMs(status, observed, now), ...retriesMs(contested, missingClaims, done)));
+    return lookAgainAfter(Math.min(recheckMs(status, observed, now), ...retriesMs(contested, missing, done)));
   };
 }
 
@@ -190,11 +157,21 @@ function retriesMs(contested: readonly Contest[], missingClaims: readonly string
   ];
 }
 
-function forget({ issuer, rollout, browserRollout, ...deps }: ArchiveNodeReconcilerDeps, key: ObjectKey): void {
-  issuer.forget(key);
-  rollout.forget(key);
-  browserRollout.forget(key);
-  deps.forget(key);
+function forget(deps: Deps, key: ObjectKey): void {
+  deps.issuer.forget(key);
+  deps.rollout.forget(key);
+  deps.browserRollout.forget(key);
+  forgetInputs(deps, key);
+}
+
+/** Drops what is known about a deleted node, so that a new node with its name does not inherit it. */
+export function forgetInputs(
+  { facts, foreignObjects, references }: Pick<Deps, "facts" | "foreignObjects" | "references">,
+  key: ObjectKey,
+): void {
+  facts.forget(keyText(key));
+  foreignObjects.follow(key, undefined);
+  references.forget(key);
 }
 
 /** @throws {TerminalError} there is nothing to wait for */
@@ -230,8 +207,8 @@ function recheckMs({ conditions = [] }: ArchiveNodeStatus, observed: ObservedSta
  * those that are being deleted.
  */
 async function withRefusal(
-  deps: ArchiveNodeReconcilerDeps,
-  { object, node, observed, now }: Omit<Work, "peering" | "redis" | "backup">,
+  deps: Deps,
+  { object, node, observed, now }: Omit<Work, keyof Referenced>,
   signal: AbortSignal,
 ): Promise<ObservedState> {
   const { statefulSet, pods, leavingPods } = observed;
@@ -239,17 +216,14 @@ async function withRefusal(
   const isLacking = ({ type, status }: { readonly type: string; readonly status: string }) =>
     (type === "Available" || type === "Ready") && status !== "True";
   const since = object.status?.conditions?.find(isLacking)?.lastTransitionTime ?? wholeSeconds(now);
-  const refusal = await deps.refusal({ namespace: node.namespace, uid: statefulSet.uid, since }, signal);
+  const refusal = await lastRefusal(deps.client, { namespace: node.namespace, uid: statefulSet.uid, since }, signal);
   return refusal === undefined ? observed : { ...observed, refusal };
 }
 
-interface Work {
+interface Work extends Referenced {
   readonly object: ArchiveNode;
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
-  readonly peering: PeeringInput;
-  readonly redis: RedisFinding | undefined;
-  readonly backup: BackupFinding | undefined;
   readonly now: Date;
 }
 
@@ -266,33 +240,33 @@ interface Done {
 }
 
 /** While a node is suspended, its children stay as they are, and its pods get no newer documents. */
-function keepAsIs(deps: ArchiveNodeReconcilerDeps, { node, observed }: Work): Done {
+function keepAsIs(deps: Deps, { node, observed }: Work): Done {
   const growth = planGrowth(node.storage, observed);
   return { documents: deps.issuer.issued(node.uid), growth, blocked: undefined, waitsForTurn: false };
 }
 
-async function applyPlan(deps: ArchiveNodeReconcilerDeps, work: Work, signal: AbortSignal): Promise<Done> {
+async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<Done> {
   const { node, observed } = work;
   let growth = planGrowth(node.storage, observed);
   try {
     const next = newerOnClaims(node, observed);
     if (next !== undefined) {
-      await deps.primary.record(work.object, next, signal);
+      await recordPrimary(deps.client, work.object, next, signal);
       return { documents: undefined, growth, blocked: undefined, waitsForTurn: false, promotion: { next } };
     }
-    await deps.primary.copyToClaims(node, observed, signal);
+    await copyPrimaryToClaims(deps.client, node, observed, signal);
     const documents = issueDocuments(deps, work);
     const called = calledServers(work);
     const browserImage = browserImageNow(deps.browserRollout, work, deps.settings.browserImage);
     const planned = plan({ node, observed, documents, called, settings: { ...deps.settings, browserImage } });
-    const podsHash = planned.pods && deps.digestOf(planned.pods["spec"]);
+    const podsHash = planned.pods?.metadata.annotations?.[ANNOTATIONS.podsHash];
     const waits = podsHash !== undefined && waitsForTurn(deps.rollout, { ...work, podsHash });
-    const carriedOut = waits ? withoutPods(node, planned) : withReaders(marked(planned, podsHash), work, deps.digestOf);
+    const allowed = waits ? withoutPods(node, planned) : withReaders(planned, work);
     const refused =
-      (await carryOut(deps, node, carriedOut, signal)) ??
-      (waits ? undefined : await deps.resizeCaches(node, planCacheResize(work), signal));
+      (await applyChildren(deps, node, allowed, signal)) ??
+      (waits ? undefined : await resizeCaches(deps.client, node, planCacheResize(work), signal));
     if (refused !== undefined) growth = { step: "not-expandable", message: refused };
-    for (const pod of failedPods(work, waits)) await deps.replacePod(node, pod, signal);
+    for (const pod of failedPods(work, waits)) await replacePod(deps, node, pod, signal);
     const promotion = await promote(deps, work, signal);
     return { documents, growth, blocked: undefined, podsHash, waitsForTurn: waits, promotion };
   } catch (error) {
@@ -308,14 +282,14 @@ function calledServers({ peering, redis, backup }: Work): readonly CalledServer[
   return [...serversOf(peering.federation.federation), ...ofRedis, ...(backup?.servers ?? [])];
 }
 
-async function promote(deps: ArchiveNodeReconcilerDeps, work: Work, signal: AbortSignal): Promise<PromotionStep> {
+async function promote(deps: Deps, work: Work, signal: AbortSignal): Promise<PromotionStep> {
   const { object, node, now } = work;
   const request = object.metadata.annotations?.[ANNOTATIONS.promote];
   // Observed again: only pods that exist after the documents were stored can have started without them.
-  const observed = node.primary.state === "Released" ? deps.observe(object) : work.observed;
+  const observed = node.primary.state === "Released" ? observe(object, deps.caches, deps.facts) : work.observed;
   const step = planPromotion({ node, observed, request, stored: object.status?.primary, now });
-  if (step.replace !== undefined) await deps.replacePod(node, step.replace, signal);
-  if (step.next !== undefined) await deps.primary.record(object, step.next, signal);
+  if (step.replace !== undefined) await replacePod(deps, node, step.replace, signal);
+  if (step.next !== undefined) await recordPrimary(deps.client, object, step.next, signal);
   return step;
 }
 
@@ -329,13 +303,18 @@ function failedPods({ node, observed }: Work, waits: boolean): readonly Observed
 }
 
 /** A blocked archive keeps its current pods, so it does not hold up other rollouts. */
-function noteTurn(rollout: FleetRollout, { node, observed }: Work, done: Done, status: ArchiveNodeStatus): void {
+function recordRolloutStage(
+  rollout: FleetRollout,
+  { node, observed }: Work,
+  done: Done,
+  status: ArchiveNodeStatus,
+): void {
   const { podsHash, blocked, waitsForTurn: waits } = done;
   if (!waits) rollout.leave(node);
   rollout.note(node, blocked === undefined ? stageOf({ node, observed, podsHash }, status) : undefined);
 }
 
-function noteBrowser({ browserRollout, settings }: ArchiveNodeReconcilerDeps, work: Work, { blocked }: Done): void {
+function recordBrowserStage({ browserRollout, settings }: Deps, work: Work, { blocked }: Done): void {
   const { namespace, name } = work.node;
   const stage = blocked === undefined ? browserStage(work, settings.browserImage) : undefined;
   if (stage !== "changing") browserRollout.leave(work.node);
@@ -348,34 +327,39 @@ function withoutPods({ name }: EffectiveNode, planned: Plan): Plan {
   return { ...planned, apply: planned.apply.filter(({ metadata }) => metadata.name !== config), pods: undefined };
 }
 
-function marked(planned: Plan, podsHash: string | undefined): Plan {
-  if (planned.pods === undefined || podsHash === undefined) return planned;
-  const { metadata } = planned.pods;
-  const annotations = { ...metadata.annotations, [ANNOTATIONS.podsHash]: podsHash };
-  return { ...planned, pods: { ...planned.pods, metadata: { ...metadata, annotations } } };
+/** Deletes a pod, so that the StatefulSet recreates it. */
+async function replacePod(
+  { client }: Deps,
+  { namespace }: EffectiveNode,
+  { name, uid }: ObservedPod,
+  signal: AbortSignal,
+): Promise<void> {
+  await client.delete({ resource: RESOURCES.Pod, key: { namespace, name } }, { uid }, signal);
 }
 
 /** @returns why the volumes cannot grow, if they cannot */
-async function carryOut(
-  deps: ArchiveNodeReconcilerDeps,
+async function applyChildren(
+  deps: Deps,
   node: EffectiveNode,
   planned: Plan,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  await together(planned.apply.map((child) => deps.apply(child, signal)));
-  if (planned.pods !== undefined) await deps.apply(withRestart(planned.pods, deps.restartedAt(node)), signal);
-  await together(planned.remove.map((child) => deps.remove(child, signal)));
-  return (await deps.grow(node, planned.growth, signal)).growthRefused;
+  const { children, caches } = deps;
+  await together(planned.apply.map((child) => children.apply(child, signal)));
+  // The restart time is read right before the apply, which would otherwise undo a later `kubectl rollout restart`.
+  if (planned.pods !== undefined) await children.apply(withRestart(planned.pods, restartedAt(node, caches)), signal);
+  await together(planned.remove.map((child) => children.remove(child, signal)));
+  return growVolumes(deps, node, planned.growth, signal);
 }
 
-function issueDocuments(deps: ArchiveNodeReconcilerDeps, { object, node, peering, now }: Work): Documents {
+function issueDocuments(deps: Deps, { object, node, peering, now }: Work): Documents {
   const createdAt = object.metadata.creationTimestamp;
   if (createdAt === undefined) throw new TypeError(`${keyText(node)} has no creationTimestamp`);
   return deps.issuer.issue({
     node,
     createdAt,
     now,
-    stored: deps.storedDocuments(object),
+    stored: storedDocuments(object, deps.caches, nodeFacts(deps.facts, keyText(node))),
     federation: peering.federation,
     requests: openRequests(object),
   });

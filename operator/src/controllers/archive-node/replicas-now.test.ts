@@ -3,7 +3,7 @@ import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
 import { facts, RUNNING, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
-import { replicasNow } from "./replicas-now.ts";
+import { replicasNow } from "./plan.ts";
 
 const SET = { ...RUNNING.statefulSet!, podsHash: "of its pods" };
 const FORMER = { ...SET, image: "example.test/archive-node:1.2.2", podsHash: undefined };

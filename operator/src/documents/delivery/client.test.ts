@@ -30,7 +30,7 @@ afterEach(async () => {
   for (const step of cleanUp.splice(0).reverse()) await step();
 });
 
-/** A pod's admin port that does as told. */
+/** A pod's admin port with a given handler. */
 async function pod(handler: Handler, tls: ServerOptions = good): Promise<AdminTarget> {
   const mutual = { ca: authority.ca, requestCert: true, rejectUnauthorized: true, minVersion: "TLSv1.3" } as const;
   return listening(createServer({ ...mutual, ...tls }, handler));
@@ -68,7 +68,7 @@ const answerStatus: Handler = (request, response) => {
   else response.writeHead(200, { etag, "content-type": "application/json" }).end(JSON.stringify(ANSWER));
 };
 
-test("a status comes with its ETag, and is unchanged when asked for with it", async () => {
+test("a status comes with its ETag, and is unchanged when requested with it", async () => {
   const asked = await pod(answerStatus);
   const from = client();
   const signal = AbortSignal.timeout(10_000);
@@ -77,12 +77,12 @@ test("a status comes with its ETag, and is unchanged when asked for with it", as
   expect(await from.status(asked, '"older"', signal)).toEqual({ etag: '"one"', status: ANSWER });
 });
 
-test("a 304 that nobody asked for is no status", async () => {
+test("a 304 to a request without an ETag is an error", async () => {
   const error = await failure(await pod((_request, response) => response.writeHead(304).end()));
   expect(error).toMatchObject({ code: "BAD_ANSWER", details: { status: 304 } });
 });
 
-test("a document is sent as it is; what became of it is told apart", async () => {
+test("a document is sent as it is; the outcomes are distinguished", async () => {
   const bodies: string[] = [];
   const answers = [200, 409, 422];
   const asked = await pod((request, response) => {
@@ -168,13 +168,13 @@ test("a server that knows no TLS 1.3 is refused", async () => {
   expect(error.code).toBe("TLS_FAILED");
 });
 
-test("a pod that does not accept the operator's certificate is told apart from a silent one", async () => {
+test("a pod that does not accept the operator's certificate is distinguished from an unresponsive one", async () => {
   const stranger = await (await testAuthority("another-ca")).issue({ commonName: "x", usage: "clientAuth" });
   const error = await failure(await pod(answerStatus), client({ shows: stranger }));
   expect(["TLS_FAILED", "CUT"]).toContain(error.code); // TLS 1.3 servers judge after the client may send
 });
 
-test("nobody listening is unreachable", async () => {
+test("a closed port is unreachable", async () => {
   const server = createTcpServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
@@ -185,7 +185,7 @@ test("nobody listening is unreachable", async () => {
 });
 
 test.each<[string, Handler]>([
-  ["before the answer", (request) => request.socket.destroy()],
+  ["before the response", (request) => request.socket.destroy()],
   [
     "in the middle of the body",
     (request, response) => {
@@ -196,11 +196,11 @@ test.each<[string, Handler]>([
 ])("a connection that is cut %s", async (_name, handler) => {
   const error = await failure(await pod(handler));
   expect(error.code).toBe("CUT");
-  expect(error.message).toContain("closes the connection before its answer is complete");
+  expect(error.message).toContain("closes the connection before its response is complete");
 });
 
 test.each<[string, Handler]>([
-  ["no answer at all", () => undefined],
+  ["no response at all", () => undefined],
   [
     "a body that never ends",
     (_request, response) => {
@@ -211,7 +211,7 @@ test.each<[string, Handler]>([
 ])("%s ends at the deadline", async (_name, handler) => {
   const error = await failure(await pod(handler), client({ deadlineMs: SHORT_MS }));
   expect(error).toMatchObject({ code: "TIMEOUT", details: { afterMs: SHORT_MS } });
-  expect(error.message).toBe("does not answer within 0.3 s; check the pod's log, CPU and disk");
+  expect(error.message).toBe("does not respond within 0.3 s; check the pod's log, CPU and disk");
 });
 
 test("a huge body is not read to its end", async () => {
@@ -231,11 +231,11 @@ test("a huge body is not read to its end", async () => {
 });
 
 test.each([
-  [500, "answers 500 (status was asked for); check the pod's log"],
-  [503, "answers 503 (status was asked for); check the pod's log"],
+  [500, "responds with 500 (status request); check the pod's log"],
+  [503, "responds with 503 (status request); check the pod's log"],
   [403, "refuses the operator's certificate; delete the pod if this lasts two minutes"],
-  [404, "answers 404 (status was asked for); check that spec.image is an archive node of this release"],
-])("an answer %i says what to look at", async (status, sentence) => {
+  [404, "responds with 404 (status request); check that spec.image is an archive node of this release"],
+])("the message for status %i names what to check", async (status, sentence) => {
   const error = await failure(await pod((_request, response) => response.writeHead(status).end("no")));
   expect(error).toMatchObject({ code: "BAD_ANSWER", details: { status } });
   expect(error.message).toBe(sentence);

@@ -47,10 +47,10 @@ const DEADLINE_MS = 5_000;
 const KEEP_ALIVE_MS = 8_000;
 /**
  * A resumed TLS session authenticates the pod with two thirds of the CPU time of a full handshake (2.3 ms vs. 3.5 ms
- * per call), and polls are most of an idle operator's work. Each takes 1.2 kB; pods beyond this number get a full
- * handshake.
+ * per call), and polls are most of an idle operator's work. Each takes 1.2 kB. Pods accept a session for five
+ * minutes, and no more than this number are polled in that time.
  */
-const SESSIONS = 5_000;
+const SESSIONS = 1_500;
 /** A status is under 4 KiB; a larger response is invalid. */
 const BODY_LIMIT_BYTES = 64 * 1024;
 /** 4,000 peers with long addresses. */
@@ -78,13 +78,13 @@ export class AdminClient {
    */
   async status(target: AdminTarget, etag: string | undefined, signal: AbortSignal): Promise<StatusAnswer> {
     const headers = etag === undefined ? {} : { "if-none-match": etag };
-    const answer = await this.#send(target, { method: "GET", path: ADMIN_PATHS.status, headers }, signal);
-    if (answer.status === NOT_MODIFIED && etag !== undefined) return "unchanged";
-    const bad = (reason: string) => new AdminError("BAD_ANSWER", { pod: target.pod, status: answer.status, reason });
-    if (answer.status !== 200) throw bad("status was asked for");
-    const body = parseJson(answer.body);
+    const response = await this.#send(target, { method: "GET", path: ADMIN_PATHS.status, headers }, signal);
+    if (response.status === NOT_MODIFIED && etag !== undefined) return "unchanged";
+    const bad = (reason: string) => new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason });
+    if (response.status !== 200) throw bad("status request");
+    const body = parseJson(response.body);
     if (!Value.Check(AdminStatusSchema, body)) throw bad("not a status document");
-    return { etag: answer.etag, status: body };
+    return { etag: response.etag, status: body };
   }
 
   /**
@@ -101,14 +101,14 @@ export class AdminClient {
   ): Promise<ReportAnswer<P>> {
     const headers = etag === undefined ? {} : { "if-none-match": etag };
     const call = { method: "GET", path: ADMIN_PATHS[page], headers, limitBytes: REPORT_LIMIT_BYTES } as const;
-    const answer = await this.#send(target, call, signal);
-    if (answer.status === NOT_MODIFIED && etag !== undefined) return "unchanged";
-    if (answer.status === NOT_FOUND) return "unknown";
-    const bad = (reason: string) => new AdminError("BAD_ANSWER", { pod: target.pod, status: answer.status, reason });
-    if (answer.status !== 200) throw bad(`${page} were asked for`);
-    const body = parseJson(answer.body);
+    const response = await this.#send(target, call, signal);
+    if (response.status === NOT_MODIFIED && etag !== undefined) return "unchanged";
+    if (response.status === NOT_FOUND) return "unknown";
+    const bad = (reason: string) => new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason });
+    if (response.status !== 200) throw bad(`${page} request`);
+    const body = parseJson(response.body);
     if (!Value.Check(REPORT_SCHEMAS[page], body)) throw bad(`not a report of ${page}`);
-    return { etag: answer.etag, report: body as Reports[P] };
+    return { etag: response.etag, report: body as Reports[P] };
   }
 
   /**
@@ -119,8 +119,7 @@ export class AdminClient {
     const headers = { "content-type": "application/json" };
     const { status } = await this.#send(target, { method: "PUT", path, headers, body: document }, signal);
     const outcome = PUSH_OUTCOMES.get(status);
-    if (outcome === undefined)
-      throw new AdminError("BAD_ANSWER", { pod: target.pod, status, reason: "a document was pushed" });
+    if (outcome === undefined) throw new AdminError("BAD_ANSWER", { pod: target.pod, status, reason: "document push" });
     return outcome;
   }
 
@@ -130,10 +129,10 @@ export class AdminClient {
    * @throws {AdminError}
    */
   async depart(target: AdminTarget, signal: AbortSignal): Promise<AdminDeparture> {
-    const answer = await this.#send(target, { method: "POST", path: ADMIN_PATHS.departure, headers: {} }, signal);
-    const body = parseJson(answer.body);
-    if (answer.status === 200 && Value.Check(AdminDepartureSchema, body)) return body;
-    throw new AdminError("BAD_ANSWER", { pod: target.pod, status: answer.status, reason: "it was to tell its peers" });
+    const response = await this.#send(target, { method: "POST", path: ADMIN_PATHS.departure, headers: {} }, signal);
+    const body = parseJson(response.body);
+    if (response.status === 200 && Value.Check(AdminDepartureSchema, body)) return body;
+    throw new AdminError("BAD_ANSWER", { pod: target.pod, status: response.status, reason: "departure request" });
   }
 
   close(): void {
@@ -141,11 +140,11 @@ export class AdminClient {
     this.#current = undefined;
   }
 
-  async #send(target: AdminTarget, call: Call, signal: AbortSignal): Promise<Answer> {
+  async #send(target: AdminTarget, call: Call, signal: AbortSignal): Promise<Response> {
     const agent = this.#agent();
     const deadline = AbortSignal.timeout(this.#deadlineMs);
     try {
-      const asked = request({
+      const outgoing = request({
         agent,
         host: target.address,
         port: target.port,
@@ -155,13 +154,13 @@ export class AdminClient {
         headers: { ...call.headers, host: target.serverName },
         signal: AbortSignal.any([signal, deadline]),
       });
-      asked.end(call.body);
-      const [answer] = (await once(asked, "response")) as [IncomingMessage];
-      const { statusCode: status = 0, headers } = answer;
+      outgoing.end(call.body);
+      const [response] = (await once(outgoing, "response")) as [IncomingMessage];
+      const { statusCode: status = 0, headers } = response;
       return {
         status,
         etag: headers.etag,
-        body: await readBody(target.pod, answer, call.limitBytes ?? BODY_LIMIT_BYTES),
+        body: await readBody(target.pod, response, call.limitBytes ?? BODY_LIMIT_BYTES),
       };
     } catch (cause) {
       if (cause instanceof AdminError) throw cause;
@@ -190,7 +189,7 @@ export class AdminClient {
   }
 }
 
-interface Answer {
+interface Response {
   readonly status: number;
   readonly etag: string | undefined;
   readonly body: string;

@@ -23,24 +23,24 @@ export type AdminErrorCode = keyof AdminErrorDetails;
 /**
  * What happened, after the words "the admin port of pod x", and what to do about it. The same text for the same cause.
  */
-const SENTENCES: { readonly [C in AdminErrorCode]: (details: AdminErrorDetails[C]) => string } = {
+const MESSAGES: { readonly [C in AdminErrorCode]: (details: AdminErrorDetails[C]) => string } = {
   UNREACHABLE: ({ reason }) => `cannot be reached (${reason}); check the pod's log and NetworkPolicies`,
   TLS_FAILED: ({ reason }) =>
-    `and the operator refuse each other's certificates (${reason}); a renewed one is taken within two minutes, delete the pod if this lasts`,
-  TIMEOUT: ({ afterMs }) => `does not answer within ${afterMs / 1_000} s; check the pod's log, CPU and disk`,
-  CUT: ({ reason }) => `closes the connection before its answer is complete (${reason}); check the pod's log`,
+    `and the operator refuse each other's certificates (${reason}); a renewed one is loaded within two minutes, delete the pod if this lasts`,
+  TIMEOUT: ({ afterMs }) => `does not respond within ${afterMs / 1_000} s; check the pod's log, CPU and disk`,
+  CUT: ({ reason }) => `closes the connection before its response is complete (${reason}); check the pod's log`,
   TOO_LARGE: ({ limitBytes }) =>
-    `answers with more than ${limitBytes} bytes; check that spec.image is an archive node of this release`,
+    `responds with more than ${limitBytes} bytes; check that spec.image is an archive node of this release`,
   BAD_ANSWER: ({ status, reason }) => {
     if (status === FORBIDDEN) return "refuses the operator's certificate; delete the pod if this lasts two minutes";
     const next =
       status >= SERVER_ERROR ? "check the pod's log" : "check that spec.image is an archive node of this release";
-    return `answers ${status} (${reason}); ${next}`;
+    return `responds with ${status} (${reason}); ${next}`;
   },
-  NO_CREDENTIALS: () => "is not asked: the operator has no certificate yet; see the Stalled condition",
+  NO_CREDENTIALS: () => "is not polled: the operator has no certificate yet; see the Stalled condition",
 };
 const FORBIDDEN = 403;
 const SERVER_ERROR = 500;
 
-export const AdminError = errorKind<AdminErrorDetails>("AdminError", SENTENCES);
+export const AdminError = errorKind<AdminErrorDetails>("AdminError", MESSAGES);
 export type AdminError<C extends AdminErrorCode = AdminErrorCode> = CodedErrorOf<AdminErrorDetails, C>;

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { Pace, paced } from "./pace.ts";
+import { Pace } from "./pace.ts";
 
 const NEVER = new AbortController().signal;
 const RATE = { perSecond: 50, burst: 10 };
@@ -60,26 +60,4 @@ test("an abort ends the wait at once", async () => {
   const waiting = pace.turn(stop.signal);
   stop.abort();
   await waiting;
-});
-
-test("polls and documents share one pace", async () => {
-  const turns: string[] = [];
-  const client = paced(
-    {
-      status: async () => {
-        turns.push("status");
-        return "unchanged";
-      },
-      report: async () => "unchanged" as const,
-      push: async () => {
-        turns.push("push");
-        return "taken";
-      },
-    },
-    { turn: async () => void turns.push("turn") },
-  );
-  const target = { pod: "a/x-0", address: "127.0.0.1", port: 1, serverName: "x" };
-  expect(await client.status(target, undefined, NEVER)).toBe("unchanged");
-  expect(await client.push(target, "/", "{}", NEVER)).toBe("taken");
-  expect(turns).toEqual(["turn", "status", "turn", "push"]);
 });

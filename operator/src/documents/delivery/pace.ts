@@ -1,11 +1,10 @@
 /**
- * Rate-limits calls to pods in FIFO order. Polls and document pushes share the limit.
+ * Rate-limits polls of pods in FIFO order.
  *
  * After a restart the operator has to poll every pod at once. The limit keeps that from overloading the pods and the
  * network.
  */
 import { type Clock, pause } from "@archivestream/kube-runtime/client/clock.ts";
-import type { AdminClient } from "./client.ts";
 
 export interface PaceOptions {
   readonly perSecond: number;
@@ -13,7 +12,7 @@ export interface PaceOptions {
   readonly burst: number;
 }
 
-/** Calls per second over all pods; the burst is what one tick of the poller starts. */
+/** Polls per second across all pods. The requests of one poll share a connection, and count once. */
 export const ADMIN_PACE: PaceOptions = { perSecond: 50, burst: 16 };
 
 export class Pace {
@@ -36,25 +35,4 @@ export class Pace {
     this.#dueMs = dueMs + this.#intervalMs;
     await pause(this.#clock, dueMs - nowMs, signal);
   }
-}
-
-/** Wraps the calls so that each waits for its turn. A call's deadline starts when it is let through. */
-export function paced(
-  client: Pick<AdminClient, "status" | "push" | "report">,
-  pace: Pick<Pace, "turn">,
-): Pick<AdminClient, "status" | "push" | "report"> {
-  return {
-    status: async (target, etag, signal) => {
-      await pace.turn(signal);
-      return client.status(target, etag, signal);
-    },
-    report: async (target, page, etag, signal) => {
-      await pace.turn(signal);
-      return client.report(target, page, etag, signal);
-    },
-    push: async (target, path, document, signal) => {
-      await pace.turn(signal);
-      return client.push(target, path, document, signal);
-    },
-  };
 }

@@ -1,4 +1,9 @@
-/** A pod that the operator polls, and its desired documents. */
+/** The pods that the operator polls, and their desired documents. Pure. */
+import { type ArchiveNode, LABELS } from "@archivestream/crds";
+import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
+import { podHost } from "../../cluster/names.ts";
+import type { PodObject } from "../../cluster/workload-objects.ts";
+import { primaryPod, primaryRecord } from "../../model/primary-record.ts";
 import type { AdminTarget } from "./client.ts";
 
 export interface PolledPod extends AdminTarget {
@@ -21,4 +26,32 @@ export interface PolledPod extends AdminTarget {
 export interface WantedDocuments {
   readonly trust: { readonly sequence: number; readonly text: string };
   readonly federation: { readonly sequence: number; readonly text: string };
+}
+
+/** Those pods of a node that have an address and are not terminating. */
+export function polledPods(
+  owner: ArchiveNode,
+  pods: readonly PodObject[],
+  { port, nodeID, documents }: Pick<PolledPod, "port" | "nodeID" | "documents">,
+): readonly PolledPod[] {
+  const { namespace, name: node, annotations } = owner.metadata;
+  const primary = primaryPod({ name: node, primary: primaryRecord(annotations) });
+  return pods.flatMap(({ metadata: { name, uid, labels, deletionTimestamp }, status }) => {
+    if (labels?.[LABELS.node] !== node || deletionTimestamp !== undefined) return [];
+    if (uid === undefined || status?.podIP === undefined) return [];
+    return {
+      pod: `${namespace}/${name}`,
+      podName: name,
+      isPrimary: name === primary,
+      node: keyText(owner.metadata),
+      uid,
+      ready: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? false,
+      address: status.podIP,
+      port,
+      serverName: podHost(node, name, namespace),
+      documents,
+      nodeID,
+      ...(owner.spec.trust?.revocation?.push === "Disabled" ? { takesTrustFromVolume: true as const } : {}),
+    };
+  });
 }

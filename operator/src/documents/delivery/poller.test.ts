@@ -1,17 +1,17 @@
-/** Whom the poller asks, what it hands over, and what it says of those that do not answer. */
-import { afterEach, expect, test } from "vitest";
+/** When pods are polled, which documents they get, and which facts result. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
 import { ANSWER } from "../../../../test/testkit/archive-node-status.ts";
-import { waitUntil } from "../../../../test/testkit/wait-until.ts";
-import type { PushOutcome, StatusAnswer } from "./client.ts";
+import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
+import { FactBoard } from "../../model/facts.ts";
+import type { PushOutcome, ReportAnswer, StatusAnswer } from "./client.ts";
 import { AdminError } from "./errors.ts";
 import type { PolledPod } from "./polled-pod.ts";
-import { AdminPoller, type PollReport } from "./poller.ts";
+import { AdminPoller } from "./poller.ts";
+import type { ReportPage } from "./reports.ts";
 
-const DEADLINE = { deadlineMs: 10_000, everyMs: 2 };
-const stops: (() => Promise<void>)[] = [];
-afterEach(async () => {
-  for (const stop of stops.splice(0)) await stop();
-});
+const NODE = "a/x";
+const MINUTE_MS = 60_000;
 
 function polledPod(uid: string, sequence = 1): PolledPod {
   const wanted = (name: string) => ({ sequence, text: `${name} ${sequence}` });
@@ -19,7 +19,7 @@ function polledPod(uid: string, sequence = 1): PolledPod {
     pod: `a/${uid}`,
     podName: uid,
     isPrimary: true,
-    node: "a/x",
+    node: NODE,
     uid,
     ready: true,
     address: "127.0.0.1",
@@ -30,151 +30,168 @@ function polledPod(uid: string, sequence = 1): PolledPod {
   };
 }
 
-interface Pods {
-  pods: PolledPod[];
-  readonly answer: (pod: string, etag: string | undefined) => StatusAnswer;
-  readonly push?: (path: string, document: string) => PushOutcome;
+interface Behaviour {
+  status?: (etag: string | undefined) => StatusAnswer;
+  readonly push?: PushOutcome;
+  hasPeering?: boolean;
 }
 
-interface RunOptions {
-  readonly tickMs?: number;
-  readonly stepMs?: number;
-  /** Moved by the test instead. */
-  readonly time?: { readonly nowMs: number };
+function unreachable(): never {
+  throw new AdminError("UNREACHABLE", { pod: "a/p", reason: "ECONNREFUSED" });
 }
 
-/** A running poller whose time moves on by a minute and a half at each look, so that everybody is always due. */
-function run(given: Pods, { tickMs = 1, stepMs = 90_000, time }: RunOptions = {}) {
-  const seen = { asked: [] as string[], pushed: [] as string[], reports: [] as PollReport[], gone: [] as string[] };
-  let elapsedMs = 0;
+function startPoller(behaviour: Behaviour = {}) {
+  const clock = createFakeClock();
+  const facts = new FactBoard();
+  const polls: string[] = [];
+  const pushed: string[] = [];
+  const pages: string[] = [];
   const poller = new AdminPoller({
     client: {
       status: async ({ pod }, etag) => {
-        seen.asked.push(`${pod} ${etag ?? "-"}`);
-        return given.answer(pod, etag);
+        polls.push(`${pod} ${etag ?? "-"}`);
+        return behaviour.status?.(etag) ?? (etag === undefined ? { etag: "1", status: ANSWER } : "unchanged");
       },
-      push: async (_pod, path, document) => {
-        seen.pushed.push(document);
-        return given.push?.(path, document) ?? "taken";
+      push: async (_pod, _path, document) => {
+        pushed.push(document);
+        return behaviour.push ?? "taken";
+      },
+      report: async <P extends ReportPage>(_pod: unknown, page: P, etag: string | undefined) => {
+        pages.push(`${page} ${etag ?? "-"}`);
+        return (etag === undefined ? { etag: "2", report: { page } } : "unchanged") as ReportAnswer<P>;
       },
     },
-    pods: () => given.pods,
-    report: (_pod, report) => seen.reports.push(report),
-    gone: ({ uid }) => seen.gone.push(uid),
-    nowMs: () => {
-      elapsedMs += stepMs;
-      return time?.nowMs ?? elapsedMs;
-    },
+    facts,
+    clock,
+    hasPeering: () => behaviour.hasPeering ?? false,
+    failed: (error) => expect.unreachable(String(error)),
     random: () => 0.5,
-    tickMs,
   });
   const stop = new AbortController();
   const running = poller.run(stop.signal);
-  stops.push(async () => {
+  onTestFinished(async () => {
     stop.abort();
     await running;
   });
-  return seen;
-}
-
-test("an unchanged answer is reported with the status known before", async () => {
-  const seen = run({
-    pods: [polledPod("p")],
-    answer: (_pod, etag) => (etag === '"1"' ? "unchanged" : { etag: '"1"', status: ANSWER }),
-  });
-  await waitUntil("three reports", async () => seen.reports.length >= 3, DEADLINE);
-  expect(seen.asked.slice(0, 3)).toEqual(["a/p -", 'a/p "1"', 'a/p "1"']);
-  for (const report of seen.reports) expect(report).toEqual({ state: "answered", podUid: "p", status: ANSWER });
-  expect(seen.pushed).toEqual([]);
-});
-
-test("a pod gets the documents that it lacks, and no others", async () => {
-  const status = { ...ANSWER, trust: { ...ANSWER.trust, sequence: 3 } };
-  const seen = run({ pods: [polledPod("p", 3)], answer: () => ({ etag: undefined, status }) });
-  await waitUntil("a push", async () => seen.pushed.length > 0, DEADLINE);
-  expect(new Set(seen.pushed)).toEqual(new Set(["federation 3"]));
-});
-
-test("a document that the pod refuses is reported, and offered again: another program may run there by then", async () => {
-  const seen = run({
-    pods: [polledPod("p", 3)],
-    answer: () => ({ etag: undefined, status: { ...ANSWER, trust: { ...ANSWER.trust, sequence: 3 } } }),
-    push: () => "refused",
-  });
-  await waitUntil("two reports", async () => seen.reports.length >= 2, DEADLINE);
-  expect(seen.reports[0]).toMatchObject({ state: "answered", refused: ["federation"] });
-  expect(seen.pushed.length).toBeGreaterThan(1);
-});
-
-test("a trust document is left to the volume of a pod that takes it from there alone", async () => {
-  const pods = [{ ...polledPod("p", 3), takesTrustFromVolume: true as const }];
-  const seen = run({ pods, answer: () => ({ etag: undefined, status: ANSWER }) });
-  await waitUntil("a push", async () => seen.pushed.length > 1, DEADLINE);
-  expect(new Set(seen.pushed)).toEqual(new Set(["federation 3"]));
-});
-
-test("silence is reported after the third call, and a later answer at once", async () => {
-  let calls = 0;
-  const seen = run({
-    pods: [polledPod("p")],
-    answer: () => {
-      calls += 1;
-      if (calls <= 4) throw new AdminError("UNREACHABLE", { pod: "a/p", reason: "ECONNREFUSED" });
-      return { etag: undefined, status: ANSWER };
+  return {
+    polls,
+    pushed,
+    pages,
+    fact: (pod = "p") => facts.of("pod", NODE).get(pod),
+    reports: () => [...facts.of("federation", NODE).keys()],
+    // The fake pods respond without I/O, so every due poll has ended after one turn of the event loop.
+    setPods: async (...pods: readonly PolledPod[]) => {
+      poller.setPods(NODE, pods);
+      await nextTurn();
     },
-  });
-  await waitUntil("an answer", async () => seen.reports.some(({ state }) => state === "answered"), DEADLINE);
-  expect(seen.reports.map(({ state }) => state).slice(0, 3)).toEqual(["unreachable", "unreachable", "answered"]);
-  expect(JSON.stringify(seen.reports[0])).toContain("ECONNREFUSED");
-});
-
-test("a pod that becomes ready is asked at once, however often it was silent while its image was pulled", async () => {
-  const starting = { ...polledPod("p"), ready: false };
-  let isRunning = false;
-  const time = { nowMs: 0 };
-  const given: Pods = {
-    pods: [starting],
-    answer: () => {
-      if (!isRunning) throw new AdminError("UNREACHABLE", { pod: "a/p", reason: "ECONNREFUSED" });
-      return { etag: undefined, status: ANSWER };
+    advance: async (ms: number) => {
+      clock.advance(ms);
+      await nextTurn();
     },
   };
-  const seen = run(given, { time });
-  for (const silent of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]) {
-    time.nowMs += 60_000;
-    await waitUntil(`call ${silent}`, async () => seen.asked.length >= silent, DEADLINE);
-  }
-  isRunning = true;
-  given.pods = [{ ...starting, ready: true }];
-  await waitUntil("an answer", async () => seen.reports.some(({ state }) => state === "answered"), DEADLINE);
+}
+
+test("a pod is polled at once, and then once a minute with its ETag", async () => {
+  const { setPods, advance, polls, pushed, pages, fact } = startPoller();
+  await setPods(polledPod("p"));
+  await setPods(polledPod("p"));
+  await advance(MINUTE_MS - 1);
+  expect(polls).toEqual(["a/p -"]);
+  await advance(1);
+  expect(polls).toEqual(["a/p -", "a/p 1"]);
+  expect(fact()).toEqual({ state: "answered", podUid: "p", status: ANSWER });
+  expect([pushed, pages]).toEqual([[], []]);
 });
 
-test("without credentials nothing is reported, because nothing was asked", async () => {
-  const seen = run({
-    pods: [polledPod("p")],
-    answer: () => {
+test("a new document is pushed at once, and only the one that the pod lacks", async () => {
+  const status = { ...ANSWER, trust: { ...ANSWER.trust, sequence: 3 } };
+  const { setPods, pushed } = startPoller({ status: () => ({ etag: undefined, status }) });
+  await setPods(polledPod("p"));
+  await setPods(polledPod("p", 3));
+  expect(pushed).toEqual(["federation 3"]);
+});
+
+test("a refused document is reported and pushed again, because the pod may have been upgraded", async () => {
+  const { setPods, advance, pushed, fact } = startPoller({ push: "refused" });
+  await setPods(polledPod("p", 3));
+  expect(fact()).toMatchObject({ state: "answered", refused: ["trust", "federation"] });
+  await advance(5_000);
+  expect(pushed).toHaveLength(4);
+});
+
+test("no trust document is pushed to a pod that takes it from its volume", async () => {
+  const { setPods, pushed } = startPoller();
+  await setPods({ ...polledPod("p", 3), takesTrustFromVolume: true });
+  expect(pushed).toEqual(["federation 3"]);
+});
+
+test("a pod is reported unreachable after the third failure, and reachable after the next response", async () => {
+  const behaviour: Behaviour = { status: unreachable };
+  const { setPods, advance, fact } = startPoller(behaviour);
+  await setPods(polledPod("p"));
+  await advance(5_000);
+  expect(fact()).toBeUndefined();
+  await advance(5_000);
+  expect(fact()).toMatchObject({ state: "unreachable", message: expect.stringContaining("ECONNREFUSED") });
+  delete behaviour.status;
+  await advance(5_000);
+  expect(fact()?.state).toBe("answered");
+});
+
+test("a pod that becomes ready is polled at once, however often it failed before", async () => {
+  const behaviour: Behaviour = { status: unreachable };
+  const { setPods, advance, fact } = startPoller(behaviour);
+  await setPods({ ...polledPod("p"), ready: false });
+  for (let failures = 1; failures < 10; failures++) await advance(MINUTE_MS);
+  delete behaviour.status;
+  await setPods(polledPod("p"));
+  expect(fact()?.state).toBe("answered");
+});
+
+test("a missing client certificate does not make a pod unreachable", async () => {
+  const { setPods, advance, polls, fact } = startPoller({
+    status: () => {
       throw new AdminError("NO_CREDENTIALS", {});
     },
   });
-  await waitUntil("five tries", async () => seen.asked.length >= 5, DEADLINE);
-  expect(seen.reports).toEqual([]);
+  await setPods(polledPod("p"));
+  for (let retries = 0; retries < 4; retries++) await advance(500);
+  expect(polls).toHaveLength(5);
+  expect(fact()).toBeUndefined();
 });
 
-test("a pod that went is named once and not asked again; its successor starts afresh", async () => {
-  const given: Pods = { pods: [polledPod("old")], answer: () => ({ etag: '"1"', status: ANSWER }) };
-  const seen = run(given);
-  await waitUntil("an answer of the old pod", async () => seen.reports.length > 0, DEADLINE);
-  given.pods = [polledPod("new")];
-  await waitUntil("the new pod to be asked", async () => seen.asked.includes("a/new -"), DEADLINE);
-  const asked = seen.asked.filter((one) => one.startsWith("a/old")).length;
-  await waitUntil("the new pod to be asked again", async () => seen.asked.includes('a/new "1"'), DEADLINE);
-  expect(seen.gone).toEqual(["old"]);
-  expect(seen.asked.filter((one) => one.startsWith("a/old"))).toHaveLength(asked);
+test("the facts of a removed pod are retracted, and it is not polled again", async () => {
+  const { setPods, advance, polls, fact, reports } = startPoller({ hasPeering: true });
+  await setPods(polledPod("old"));
+  await setPods(polledPod("new"));
+  await advance(MINUTE_MS);
+  expect(polls).toEqual(["a/old -", "a/new -", "a/new 1"]);
+  expect([fact("old"), reports()]).toEqual([undefined, ["new"]]);
 });
 
-test("pods that wait because too many are asked are asked as soon as one has answered, not at the next look", async () => {
-  const pods = Array.from({ length: 40 }, (_, index) => polledPod(`p${index}`));
-  const seen = run({ pods, answer: () => ({ etag: undefined, status: ANSWER }) }, { tickMs: 3_600_000, stepMs: 0 });
-  await waitUntil("every pod to be asked within the first look", async () => seen.asked.length >= 40, DEADLINE);
-  expect(new Set(seen.asked).size).toBe(40);
+test("reports are read from the ready primary, every ten seconds while the node has peers", async () => {
+  const behaviour: Behaviour = {};
+  const { setPods, advance, pages, reports } = startPoller(behaviour);
+  const pods = [polledPod("p"), { ...polledPod("replica"), isPrimary: false }];
+  await setPods(...pods);
+  behaviour.hasPeering = true;
+  await setPods(...pods);
+  expect(reports()).toEqual(["p"]);
+  await advance(10_000);
+  expect(pages).toEqual(["peers -", "policies -", "discoveries -", "peers 2", "policies 2", "discoveries 2"]);
+  behaviour.hasPeering = false;
+  await advance(10_000);
+  expect(reports()).toEqual([]);
+});
+
+test("many pods are polled at the limited rate, and a new document overtakes them", async () => {
+  const { setPods, advance, polls, pushed } = startPoller();
+  const others = Array.from({ length: 200 }, (_, index) => polledPod(`p${index}`));
+  await setPods(polledPod("p"), ...others);
+  await setPods(polledPod("p", 2), ...others);
+  for (let step = 0; step < 20; step++) await advance(20);
+  expect(pushed).toContain("trust 2");
+  expect(polls.length).toBeLessThan(40);
+  for (let step = 0; step < 200; step++) await advance(20);
+  expect(polls).toContain("a/p199 -");
 });

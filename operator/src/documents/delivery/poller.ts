@@ -1,93 +1,202 @@
 /**
- * Polls every pod for its status, often while something lags and rarely otherwise, and pushes the documents that it
- * does not have yet.
+ * Polls every pod, often while something lags and rarely otherwise. One poll reads the status, pushes the documents
+ * that the pod lacks, and reads its reports on peers, policies and discoveries, all over one connection. Each response
+ * has an ETag, so an idle pod responds with 304.
  *
- * Responses are passed on as reports without interpretation. The client limits the call rate.
+ * Responses are published as facts without interpretation. Nothing runs between polls: the ArchiveNode controller
+ * passes on changes of pods and documents.
  */
+import { addAbortListener } from "node:events";
+import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
+import { NO_QUEUE_METRICS, WorkQueue } from "@archivestream/kube-runtime/runtime/work-queue.ts";
 import { ADMIN_PATHS, type AdminStatus } from "@archivestream/node/contract";
+import type { FactBoard } from "../../model/facts.ts";
 import type { AdminClient, PushOutcome } from "./client.ts";
 import { AdminError } from "./errors.ts";
-import { type PodState, PollLoop, type PollTiming } from "./poll-loop.ts";
+import { ADMIN_PACE, Pace } from "./pace.ts";
 import type { PolledPod, WantedDocuments } from "./polled-pod.ts";
-import { nextPollMs } from "./schedule.ts";
+import { REPORT_PAGES, type ReportPage } from "./reports.ts";
+import { PollSlots, retryPollMs } from "./schedule.ts";
 
-export type PollReport =
-  | {
-      readonly state: "answered";
-      readonly podUid: string;
-      readonly status: AdminStatus;
-      /** Documents that the pod lacks and rejects; absent if none. */
-      readonly refused?: readonly DocumentName[];
-    }
-  /** `message` goes after "the admin port of pod x". */
-  | { readonly state: "unreachable"; readonly podUid: string; readonly message: string };
-
-export type DocumentName = "trust" | "federation";
-
-export interface PollerDeps extends PollTiming {
-  readonly client: Pick<AdminClient, "status" | "push">;
-  /** Pods with an address, as the cache has them now. */
-  readonly pods: () => readonly PolledPod[];
-  readonly report: (pod: PolledPod, report: PollReport) => void;
-  /** Called when a pod is gone. */
-  readonly gone: (pod: PolledPod) => void;
+export interface PollerDeps {
+  readonly client: Pick<AdminClient, "status" | "push" | "report">;
+  readonly facts: FactBoard;
+  readonly clock: Clock;
+  /** Whether the node has peers or discovery. Only then does its primary have reports. */
+  readonly hasPeering: (node: string) => boolean;
+  /** Polling interval for reports when there are few pods, in milliseconds. */
+  readonly reportPeriodMs?: number | undefined;
+  /** Called with errors other than failed requests. */
+  readonly failed: (error: unknown) => void;
+  readonly random: () => number;
 }
 
-interface AskedPod extends PodState {
-  readonly etag: string | undefined;
-  readonly status: AdminStatus | undefined;
-  readonly failures: number;
+interface PollState {
+  pod: PolledPod;
+  etag: string | undefined;
+  status: AdminStatus | undefined;
+  /** Failed polls in a row. */
+  failures: number;
+  /** Monotonic time of its next routine poll. */
+  slotMs: number;
+  /** Whether its reports are read. */
+  hasReports: boolean;
+  reportEtags: Partial<Record<ReportPage, string | undefined>>;
 }
 
 interface Pushed {
-  readonly name: DocumentName;
+  readonly name: "trust" | "federation";
   readonly outcome: PushOutcome;
 }
 
-/** Concurrent calls. Even if every call times out after 5 s, 1,000 pods are polled in about five minutes. */
+/** Concurrent polls. Even if every one times out after 5 s, 1,000 pods are polled in about five minutes. */
 const CONCURRENCY = 16;
 /** A single lost packet must not change a condition. */
 const FAILURES_BEFORE_REPORT = 3;
-/** Delay in milliseconds before polling a pod that accepted a document. */
-const AFTER_PUSH_MS = 500;
+const STATUS_PERIOD_MS = 60_000;
+const REPORT_PERIOD_MS = 10_000;
+/** Delay before polling a pod that accepted a document, or that could not be polled for lack of a client certificate. */
+const SOON_MS = 500;
+/** A pod that has a new federation document will soon have new reports. */
+const AFTER_DOCUMENT_MS = 1_000;
+/** Queue priorities: a changed pod or document comes before the polls of a restart. */
+const CHANGED = 100;
+const ROUTINE = 0;
 
 export class AdminPoller {
   readonly #deps: PollerDeps;
-  readonly #loop: PollLoop<AskedPod>;
+  /** UIDs of pods. */
+  readonly #queue: WorkQueue;
+  readonly #pace: Pace;
+  /** By pod UID. */
+  readonly #states = new Map<string, PollState>();
+  /** By `namespace/name` of the ArchiveNode. */
+  readonly #podsOfNodes = new Map<string, readonly PolledPod[]>();
+  readonly #statusSlots = new PollSlots(STATUS_PERIOD_MS);
+  readonly #reportSlots: PollSlots;
 
   constructor(deps: PollerDeps) {
     this.#deps = deps;
-    const ask = (state: AskedPod, signal: AbortSignal) => this.#ask(state, signal);
-    this.#loop = new PollLoop({ ...deps, concurrency: CONCURRENCY, stateNow, ask });
+    this.#queue = new WorkQueue(deps.clock, NO_QUEUE_METRICS);
+    this.#pace = new Pace(deps.clock, ADMIN_PACE);
+    this.#reportSlots = new PollSlots(deps.reportPeriodMs ?? REPORT_PERIOD_MS);
+  }
+
+  /** Replaces the pods of a node. New pods, and those with new documents, are polled immediately. */
+  setPods(node: string, pods: readonly PolledPod[]): void {
+    for (const { uid } of this.#podsOfNodes.get(node) ?? [])
+      if (!pods.some((pod) => pod.uid === uid)) this.#remove(uid);
+    if (pods.length === 0) this.#podsOfNodes.delete(node);
+    else this.#podsOfNodes.set(node, pods);
+    for (const pod of pods) this.#update(pod);
   }
 
   /** Polls until the signal aborts. */
-  run(signal: AbortSignal): Promise<void> {
-    return this.#loop.run(signal);
+  async run(signal: AbortSignal): Promise<void> {
+    using _listening = addAbortListener(signal, () => this.#queue.close());
+    await Promise.all(Array.from({ length: CONCURRENCY }, () => this.#work(signal)));
   }
 
-  async #ask(state: AskedPod, signal: AbortSignal): Promise<void> {
-    const { pod } = state;
-    try {
-      const answer = await this.#deps.client.status(pod, state.etag, signal);
-      const status = answer === "unchanged" ? state.status : answer.status;
-      const etag = answer === "unchanged" ? state.etag : answer.etag;
-      const pushed = status === undefined ? [] : await this.#push(pod, status, signal);
-      const isTaken = pushed.some(({ outcome }) => outcome === "taken");
-      this.#schedule(pod, { etag, status, failures: 0 }, isTaken);
-      if (status === undefined) return;
-      this.#deps.report(pod, answered(pod, status, pushed));
-    } catch (error) {
-      if (!(error instanceof AdminError)) throw error;
-      if (signal.aborted || error.code === "NO_CREDENTIALS") return;
-      const failures = state.failures + 1;
-      this.#schedule(pod, { etag: undefined, status: undefined, failures }, false);
-      if (failures < FAILURES_BEFORE_REPORT) return;
-      this.#deps.report(pod, { state: "unreachable", podUid: pod.uid, message: error.message });
+  #update(pod: PolledPod): void {
+    const state = this.#states.get(pod.uid);
+    if (state === undefined) {
+      this.#states.set(pod.uid, {
+        pod,
+        etag: undefined,
+        status: undefined,
+        failures: 0,
+        slotMs: Number.NEGATIVE_INFINITY,
+        hasReports: false,
+        reportEtags: {},
+      });
+      this.#queue.add(pod.uid, ROUTINE);
+      return;
+    }
+    const before = state.pod;
+    state.pod = pod;
+    const becameReady = pod.ready && !before.ready;
+    // Failures from before the pod was ready do not count, because the program may not have been running yet.
+    if (becameReady) state.failures = 0;
+    const needsReports = this.#needsReports(pod);
+    if (!needsReports) this.#dropReports(state);
+    const lacksReports = needsReports && state.status !== undefined && !state.hasReports;
+    const hasNewIdentity =
+      pod.nodeID !== before.nodeID && state.status !== undefined && pod.nodeID !== state.status.nodeID;
+    const becamePrimary = pod.isPrimary && !before.isPrimary;
+    if (becameReady || becamePrimary || lacksReports || hasNewIdentity || isNewer(pod.documents, before.documents))
+      this.#queue.add(pod.uid, CHANGED);
+  }
+
+  #remove(uid: string): void {
+    const state = this.#states.get(uid);
+    if (state === undefined) return;
+    this.#states.delete(uid);
+    this.#dropReports(state);
+    this.#deps.facts.put("pod", state.pod.node, state.pod.podName, undefined);
+  }
+
+  #needsReports({ ready, isPrimary, node }: PolledPod): boolean {
+    return ready && isPrimary && this.#deps.hasPeering(node);
+  }
+
+  #dropReports(state: PollState): void {
+    if (!state.hasReports) return;
+    state.hasReports = false;
+    state.reportEtags = {};
+    this.#deps.facts.put("federation", state.pod.node, state.pod.podName, undefined);
+  }
+
+  async #work(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      const taken = await this.#queue.take();
+      if (taken === undefined) return;
+      const state = this.#states.get(taken.key);
+      if (state !== undefined) {
+        await this.#pace.turn(signal);
+        const delayMs = await this.#poll(state, signal).catch((error: unknown) => this.#fail(state, error, signal));
+        this.#queue.addAfter(taken.key, ROUTINE, delayMs);
+      }
+      this.#queue.done(taken.key);
     }
   }
 
-  /** Sends the pod the documents that it does not have. A pod that accepted one is polled again right away. */
+  /** @returns milliseconds until the next poll */
+  async #poll(state: PollState, signal: AbortSignal): Promise<number> {
+    const { pod, status: before } = state;
+    const response = await this.#deps.client.status(pod, state.etag, signal);
+    if (response !== "unchanged") {
+      state.etag = response.etag;
+      state.status = response.status;
+    }
+    const { status } = state;
+    if (status === undefined) return this.#delayMs(state);
+    const pushed = await this.#push(pod, status, signal);
+    state.failures = 0;
+    if (!this.#states.has(pod.uid)) return SOON_MS;
+    const refused = pushed.filter(({ outcome }) => outcome === "refused").map(({ name }) => name);
+    const report = { state: "answered", podUid: pod.uid, status } as const;
+    this.#deps.facts.put("pod", pod.node, pod.podName, refused.length === 0 ? report : { ...report, refused });
+    if (pushed.some(({ outcome }) => outcome === "taken")) return SOON_MS;
+    if (this.#needsReports(state.pod)) await this.#readReports(state, signal);
+    else this.#dropReports(state);
+    const hasNewDocument = before !== undefined && before.federation.sequence !== status.federation.sequence;
+    return hasNewDocument && state.hasReports ? AFTER_DOCUMENT_MS : this.#delayMs(state);
+  }
+
+  /** @returns milliseconds until the next poll */
+  #fail(state: PollState, error: unknown, signal: AbortSignal): number {
+    if (signal.aborted || (error instanceof AdminError && error.code === "NO_CREDENTIALS")) return SOON_MS;
+    state.etag = undefined;
+    state.status = undefined;
+    state.failures += 1;
+    const { node, podName, uid } = state.pod;
+    if (!(error instanceof AdminError)) this.#deps.failed(error);
+    else if (state.failures >= FAILURES_BEFORE_REPORT && this.#states.has(uid))
+      this.#deps.facts.put("pod", node, podName, { state: "unreachable", podUid: uid, message: error.message });
+    return this.#delayMs(state);
+  }
+
+  /** Sends the pod the documents that it does not have. */
   async #push(pod: PolledPod, status: AdminStatus, signal: AbortSignal): Promise<readonly Pushed[]> {
     const wanted = pod.documents;
     if (wanted === undefined) return [];
@@ -101,32 +210,36 @@ export class AdminPoller {
     return pushed;
   }
 
-  #schedule(pod: PolledPod, known: Pick<AskedPod, "etag" | "status" | "failures">, pushed: boolean): void {
-    const delayMs = pushed
-      ? AFTER_PUSH_MS
-      : nextPollMs({
-          lagging: lags(pod, known.status),
-          failures: known.failures,
-          podCount: this.#loop.podCount,
-          random: this.#deps.random,
+  /** A failure changes nothing: the status request determines whether a pod is reachable. */
+  async #readReports(state: PollState, signal: AbortSignal): Promise<void> {
+    const { client, facts } = this.#deps;
+    const { node, podName } = state.pod;
+    if (!state.hasReports) state.slotMs = Number.NEGATIVE_INFINITY;
+    state.hasReports = true;
+    try {
+      for (const page of REPORT_PAGES) {
+        const response = await client.report(state.pod, page, state.reportEtags[page], signal);
+        if (!state.hasReports) return;
+        if (response === "unchanged" || response === "unknown") continue;
+        state.reportEtags[page] = response.etag;
+        facts.put("federation", node, podName, {
+          ...facts.of("federation", node).get(podName),
+          [page]: response.report,
         });
-    this.#loop.put({ pod, ...known, dueMs: this.#deps.nowMs() + delayMs });
+      }
+    } catch (error) {
+      if (!(error instanceof AdminError)) throw error;
+    }
   }
-}
 
-function answered({ uid }: PolledPod, status: AdminStatus, pushed: readonly Pushed[]): PollReport {
-  const refused = pushed.filter(({ outcome }) => outcome === "refused").map(({ name }) => name);
-  const report = { state: "answered", podUid: uid, status } as const;
-  return refused.length === 0 ? report : { ...report, refused };
-}
-
-/** Initial state for a new or changed pod. */
-function stateNow(pod: PolledPod, before: AskedPod | undefined): AskedPod {
-  if (before === undefined) return { pod, dueMs: 0, etag: undefined, status: undefined, failures: 0 };
-  // Failures from before the pod was ready do not count, because the program may not have been running yet.
-  if (pod.ready && !before.pod.ready) return { ...before, pod, dueMs: 0, failures: 0 };
-  const isDue = pod.nodeID !== before.pod.nodeID || isNewer(pod.documents, before.pod.documents);
-  return { ...before, pod, dueMs: isDue ? 0 : before.dueMs };
+  #delayMs(state: PollState): number {
+    const { clock, random } = this.#deps;
+    if (lags(state.pod, state.status)) return retryPollMs(state.failures, random);
+    const nowMs = clock.monotonicMs();
+    // A pod that was polled early keeps its slot, so that no slot is wasted.
+    if (state.slotMs <= nowMs) state.slotMs = (state.hasReports ? this.#reportSlots : this.#statusSlots).reserve(nowMs);
+    return state.slotMs - nowMs;
+  }
 }
 
 /** Whether there is a newer document than when the pod was last polled. */

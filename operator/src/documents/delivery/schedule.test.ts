@@ -1,23 +1,23 @@
-/** When a pod is asked again. */
+/** When a pod is polled again. */
 import { expect, test } from "vitest";
-import { nextPollMs } from "./schedule.ts";
-
-const middle = { random: () => 0.5, podCount: 1, failures: 0, lagging: false };
+import { PollSlots, retryPollMs } from "./schedule.ts";
 
 test.each([
-  ["a minute while all is well", {}, 60_000],
-  ["five seconds while something lags", { lagging: true }, 5_000],
-  ["five seconds after a failure", { failures: 1 }, 5_000],
-  ["five seconds still after the third", { failures: 3 }, 5_000],
-  ["twice as long after the fourth", { failures: 4 }, 10_000],
-  ["a minute at most, however often it failed", { failures: 50 }, 60_000],
-  ["later when there are many pods: 10 calls a second in all", { podCount: 4_000 }, 400_000],
-  ["quickly for one that lags among many", { podCount: 4_000, lagging: true }, 5_000],
-])("%s", (_what, given, expected) => {
-  expect(nextPollMs({ ...middle, ...given })).toBe(expected);
+  ["five seconds while something lags", 0, 5_000],
+  ["five seconds after the third failure", 3, 5_000],
+  ["twice as long after the fourth", 4, 10_000],
+  ["a minute at most, however often it failed", 50, 60_000],
+])("%s", (_what, failures, expected) => {
+  expect(retryPollMs(failures, () => 0.5)).toBe(expected);
 });
 
-test("spreads by a fifth to either side", () => {
-  expect(nextPollMs({ ...middle, random: () => 0 })).toBe(48_000);
-  expect(nextPollMs({ ...middle, random: () => 1 })).toBe(72_000);
+test("retries are spread by a fifth to either side", () => {
+  expect([retryPollMs(0, () => 0), retryPollMs(0, () => 1)]).toEqual([4_000, 6_000]);
+});
+
+test("routine polls come after one period, and at most five a second", () => {
+  const slots = new PollSlots(60_000);
+  expect([slots.reserve(0), slots.reserve(0), slots.reserve(10_000)]).toEqual([60_000, 60_200, 70_000]);
+  const many = Array.from({ length: 5_000 }, () => slots.reserve(10_000));
+  expect(many.at(-1)).toBe(70_000 + 1_000_000);
 });

@@ -1,30 +1,35 @@
-/**
- * When to poll a pod next: soon while something lags, otherwise rarely. The numbers are those of the API reference.
- * Pure.
- */
-
-export interface ScheduleInput {
-  /** A document has not arrived, or the pod has not responded yet. */
-  readonly lagging: boolean;
-  /** Failed calls in a row. */
-  readonly failures: number;
-  /** Number of pods that this operator polls. */
-  readonly podCount: number;
-  /** Draws from [0, 1). */
-  readonly random: () => number;
-}
+/** When to poll a pod next: soon while something lags, otherwise rarely. */
 
 const LAGGING_MS = 5_000;
-const STEADY_MS = 60_000;
-/** Maximum polls per second across all pods while nothing lags. */
-const STEADY_CALLS_PER_SECOND = 10;
-const SPREAD = 0.2;
 const LONGEST_FAILURE_MS = 60_000;
+const SPREAD = 0.2;
+/** Each poll needs a TLS handshake, and these are most of the work of an idle operator. */
+const ROUTINE_POLLS_PER_SECOND = 5;
 
-/** @returns milliseconds */
-export function nextPollMs({ lagging, failures, podCount, random }: ScheduleInput): number {
-  const steady = Math.max(STEADY_MS, (podCount / STEADY_CALLS_PER_SECOND) * 1_000);
-  const base =
-    lagging || failures > 0 ? Math.min(LONGEST_FAILURE_MS, LAGGING_MS * 2 ** Math.max(0, failures - 3)) : steady;
-  return Math.round(base * (1 - SPREAD + 2 * SPREAD * random()));
+/**
+ * For a pod that lags or has failed.
+ *
+ * @param failures - failed polls in a row
+ * @param random - draws from [0, 1)
+ */
+export function retryPollMs(failures: number, random: () => number): number {
+  const delayMs = Math.min(LONGEST_FAILURE_MS, LAGGING_MS * 2 ** Math.max(0, failures - 3));
+  return Math.round(delayMs * (1 - SPREAD + 2 * SPREAD * random()));
+}
+
+/** Assigns evenly spaced times to routine polls. With many pods the period grows, and the rate stays constant. */
+export class PollSlots {
+  readonly #periodMs: number;
+  #lastMs = Number.NEGATIVE_INFINITY;
+
+  /** @param periodMs - the shortest time between two routine polls of one pod */
+  constructor(periodMs: number) {
+    this.#periodMs = periodMs;
+  }
+
+  /** @returns the time of the next free slot */
+  reserve(nowMs: number): number {
+    this.#lastMs = Math.max(nowMs + this.#periodMs, this.#lastMs + 1_000 / ROUTINE_POLLS_PER_SECOND);
+    return this.#lastMs;
+  }
 }

@@ -62,7 +62,7 @@ test("lists add up, and are read again only when they changed", async () => {
   expect(reads).toEqual(["one", "two", "two", "one"]);
 });
 
-test("a list that is lost keeps what it said, and says so, until it is back", async () => {
+test("a missing list is reported, and keeps its last content until it is back", async () => {
   const { lists, list, lose } = setUp();
   list("one", A);
   await lists.of(node("alpha", "one"), SIGNAL);

@@ -1,6 +1,6 @@
 /**
  * Reads the allow-list Secrets that ArchiveNodes reference. The last content of a lost list still applies: see
- * `last-said.ts`.
+ * `referenced-lists.ts`.
  */
 import { type ArchiveNode, SECRET_TYPES } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -8,7 +8,7 @@ import type { SecretObject } from "@archivestream/kube-runtime/client/secret-obj
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
 import { ALLOW_LIST_KEY, parseAllowList } from "./allow-list.ts";
-import { LastSaid, type NamedList, type ReadList } from "./last-said.ts";
+import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
 import { type ReadSecret, storedTrust } from "./stored-document.ts";
 
 export interface AllowListsDeps {
@@ -18,11 +18,11 @@ export interface AllowListsDeps {
 
 export class AllowLists {
   readonly #deps: AllowListsDeps;
-  readonly #said: LastSaid;
+  readonly #lists: ReferencedLists;
 
   constructor(deps: AllowListsDeps) {
     this.#deps = deps;
-    this.#said = new LastSaid(async (node, signal) => {
+    this.#lists = new ReferencedLists(async (node, signal) => {
       const { entries = [] } = (await storedTrust(deps.read, node, signal)) ?? {};
       // Entries that come from no FederationPeer are from allow lists.
       return entries.filter(({ peerUID }) => peerUID === undefined).map(({ nodeID }) => nodeID);
@@ -35,16 +35,16 @@ export class AllowLists {
     const names = (spec.trust?.allowListRefs ?? []).map(({ name }) => name);
     this.#deps.watch.want(metadata, ...names);
     const named = names.map((name) => this.#listAt({ namespace: metadata.namespace, name }));
-    const lists = await this.#said.read(node, named, signal);
+    const lists = await this.#lists.read(node, named, signal);
     return {
-      nodeIDs: await this.#said.join(node, lists, signal),
+      nodeIDs: await this.#lists.join(node, lists, signal),
       problem: lists.find(({ problem }) => problem !== undefined)?.problem,
     };
   }
 
   /** Drops the state of a deleted node. */
   forget(node: ObjectKey): void {
-    this.#said.forget(node);
+    this.#lists.forget(node);
     this.#deps.watch.forget(node);
   }
 
@@ -55,7 +55,7 @@ export class AllowLists {
 }
 
 function listOf(name: string, secret: SecretObject | undefined): ReadList {
-  const kept = "until then what it said last holds";
+  const kept = "until then its last valid content applies";
   if (secret === undefined) {
     const message = `allow list Secret ${name} is not there; create it, ${kept}`;
     return { version: "", problem: { reason: "SecretNotFound", message } };
@@ -66,7 +66,7 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
     return { version, problem: { reason: "SecretInvalid", message } };
   };
   if (secret.type !== SECRET_TYPES.allowList)
-    return invalid(`its type is ${secret.type ?? "Opaque"}; make it anew with type ${SECRET_TYPES.allowList}`);
+    return invalid(`its type is ${secret.type ?? "Opaque"}; recreate it with type ${SECRET_TYPES.allowList}`);
   const encoded = secret.data?.[ALLOW_LIST_KEY];
   if (encoded === undefined) return invalid(`it has no key ${ALLOW_LIST_KEY}`);
   const list = parseAllowList(Buffer.from(encoded, "base64").toString());

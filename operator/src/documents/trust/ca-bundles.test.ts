@@ -105,7 +105,7 @@ test("a SPIFFE bundle is read in both forms that SPIRE writes, and an older or b
   expect((await of()).general).toEqual([authority(3)]);
 });
 
-test("authorities of a peer that find no room are told", async () => {
+test("authorities of a peer that do not fit are reported", async () => {
   const { bundles, bundle } = setUp();
   bundle("partner", ...authorities.slice(1));
   expect((await bundles.of(node(), ["partner"], SIGNAL)).problem).toBeUndefined();

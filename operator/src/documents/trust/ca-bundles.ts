@@ -1,13 +1,13 @@
 /**
  * Reads the CA bundles that an ArchiveNode and its peers reference. The last content of a lost bundle still applies:
- * see `last-said.ts`.
+ * see `referenced-lists.ts`.
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { Authorities } from "../../model/authorities.ts";
 import { parseCaBundle } from "./ca-bundle.ts";
-import { LastSaid, type NamedList, type ReadList } from "./last-said.ts";
+import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
 import { parseTrust, trustKey, trustTextIn } from "./stored-document.ts";
 import { MAX_AUTHORITIES, MAX_CERTIFICATES } from "./trust-content.ts";
 
@@ -34,11 +34,11 @@ const DEFAULT_KEY = "ca.crt";
 
 export class CaBundles {
   readonly #deps: CaBundlesDeps;
-  readonly #said: LastSaid;
+  readonly #lists: ReferencedLists;
 
   constructor(deps: CaBundlesDeps) {
     this.#deps = deps;
-    this.#said = new LastSaid(async (node, signal) => {
+    this.#lists = new ReferencedLists(async (node, signal) => {
       const stored = await deps.read("Secret", trustKey(node), signal);
       return parseTrust(trustTextIn(stored?.texts ?? {}))?.authorities ?? [];
     });
@@ -56,16 +56,16 @@ export class CaBundles {
       this.#deps.watches[kind].want(node.metadata, ...new Set(names));
     }
     const named = all.map((reference) => this.#listAt(node.metadata.namespace, reference));
-    const bundles = await this.#said.read(node, named, signal);
+    const bundles = await this.#lists.read(node, named, signal);
     const byPeerRef = new Map(ofPeers.map(({ name }, index) => [name, bundles[own.length + index]?.items ?? []]));
-    const general = (await this.#said.join(node, bundles.slice(0, own.length), signal)).toSorted();
+    const general = (await this.#lists.join(node, bundles.slice(0, own.length), signal)).toSorted();
     const problem = bundles.find((bundle) => bundle.problem !== undefined)?.problem;
     return { general, byPeerRef, problem: problem ?? tooMany(node, general, byPeerRef) };
   }
 
   /** Drops the state of a deleted node. */
   forget(node: ObjectKey): void {
-    this.#said.forget(node);
+    this.#lists.forget(node);
     for (const watch of Object.values(this.#deps.watches)) watch.forget(node);
   }
 
@@ -118,7 +118,7 @@ function bundleOf(
   found: BundleObject | undefined,
   newest = 0,
 ): ReadList {
-  const kept = "until then what it said last holds";
+  const kept = "until then its last valid content applies";
   const version = found?.version ?? "";
   const lost = (reason: "SecretNotFound" | "SecretInvalid", message: string): ReadList => ({
     version,
@@ -133,6 +133,6 @@ function bundleOf(
   const { certificates, sequence } = bundle;
   if (sequence === undefined || sequence >= newest) return { version, items: certificates, sequence };
   const older = `its spiffe_sequence went back from ${newest} to ${sequence}`;
-  const remedy = "put the newest bundle there, or delete and create it anew if its trust domain began anew";
+  const remedy = "put the newest bundle there, or delete and recreate it if its trust domain was reset";
   return lost("SecretInvalid", `${what}: ${older}; ${remedy}, ${kept}`);
 }

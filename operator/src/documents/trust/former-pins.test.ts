@@ -21,7 +21,7 @@ test("a replaced pin counts beside the new one until the time is over, and the e
   expect(withFormerPins([peer(NEW)], replaced, grace(24))).toEqual([peer(NEW)]);
 });
 
-test("a second change keeps both former pins, and begins the time anew", () => {
+test("a second change keeps both former pins, and restarts the grace period", () => {
   const replaced = withFormerPins([peer(NEW)], [peer(OLD)], grace(0));
   const again = withFormerPins([peer(NEWER)], replaced, grace(1));
   expect(again).toEqual([{ ...peer(OLD, NEW, NEWER), notAfter: after(25) }, peer(NEWER)]);

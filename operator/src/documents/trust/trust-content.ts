@@ -3,7 +3,7 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { ConditionalEntry, TrustDocument, TrustEntry } from "@archivestream/node/contract";
 import { isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { Authorities } from "../../model/authorities.ts";
-import { isApproved, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
+import { isApproved, peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { authorityDigest } from "./ca-bundle.ts";
 
 export interface TrustContent {
@@ -88,7 +88,7 @@ function candidates(
 
 /** Secrets with authorities that the peers of a node name. */
 export function peerAuthorityRefs(node: ArchiveNode, peers: readonly ResolvedPeer[]): readonly string[] {
-  const approved = peers.filter(isApproved).filter((peer) => peersWith(node, peer));
+  const approved = peersOf(node, peers).filter(isApproved);
   return [...new Set(approved.flatMap(({ object }) => object.spec.trust?.caRef?.name ?? []))].sort();
 }
 

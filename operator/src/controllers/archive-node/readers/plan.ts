@@ -25,7 +25,7 @@ export interface CacheResize {
   readonly replaced: ObservedStatefulSet | undefined;
 }
 
-export function withReaders(planned: Plan, archive: Archive, digestOf: (document: unknown) => string): Plan {
+export function withReaders(planned: Plan, archive: Archive): Plan {
   const { node, observed } = archive;
   const { pods: primary } = planned;
   if (readersOf(node.spec) === 0) {
@@ -35,7 +35,7 @@ export function withReaders(planned: Plan, archive: Archive, digestOf: (document
   }
   if (primary === undefined) return planned;
   const set = observed.readers?.statefulSet;
-  const readers = readersStatefulSet({ node, primary, claim: set?.claim ?? cacheTemplate(node), digestOf });
+  const readers = readersStatefulSet({ node, primary, claim: set?.claim ?? cacheTemplate(node) });
   // Without a snapshot of a primary that uses the bucket, a new reader would copy every file.
   const mayExist = observed.readers !== undefined || primaryStatus(observed)?.objectStore !== undefined;
   const isReplaced = set?.terminating === true || planCacheResize(archive).replaced !== undefined;
@@ -80,10 +80,10 @@ function untilReadersServe(primary: Child, { node, observed }: Archive): Child |
   const replicas = Math.min(set?.specReplicas ?? pods.length, node.replicas + readersOf(node.spec));
   if (replicas > node.replicas) return { ...primary, spec: { ...(primary["spec"] as object), replicas } };
   // The primary is updated last, unless it is failing: readers may be waiting for it, and the update may be the repair.
-  const isSound =
+  const isHealthy =
     pods.length > 0 && pods.every(({ ready }) => ready) && primaryStatus(observed)?.objectStore?.isWell !== false;
   const wouldRestart = set !== undefined && set.podsHash !== podsHashOf(primary) && node.updateStrategy !== "OnDelete";
-  return readers !== undefined && wouldRestart && isSound ? undefined : primary;
+  return readers !== undefined && wouldRestart && isHealthy ? undefined : primary;
 }
 
 function primaryStatus(observed: ObservedState) {

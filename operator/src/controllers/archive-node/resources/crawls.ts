@@ -5,33 +5,11 @@ import { DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS, type NodeConfig, type PageSte
 import { durationMs } from "../../../cluster/duration.ts";
 import { scheduleForNode } from "../../../cluster/schedule.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { MOUNTS } from "./mounts.ts";
+import { MOUNTS, SEEDS_FILE } from "./mounts.ts";
 
 type CrawlSpec = NonNullable<EffectiveNode["spec"]["crawl"]>[number];
 type Step = NonNullable<CrawlSpec["steps"]>[number]["do"][number];
 type CrawlConfig = NonNullable<NodeConfig["crawls"]>[number];
-
-const SEEDS_KEY = "seeds";
-
-/** Optional, so that a missing ConfigMap does not stop the archive. The report of the crawl names the missing file. */
-export function seedVolumes(node: EffectiveNode): readonly object[] {
-  return seedLists(node).map(({ volume, configMap }) => ({
-    name: volume,
-    configMap: { name: configMap, items: [{ key: SEEDS_KEY, path: SEEDS_KEY }], optional: true },
-  }));
-}
-
-export function seedMounts(node: EffectiveNode): readonly object[] {
-  return seedLists(node).map(({ volume, folder }) => ({ name: volume, mountPath: folder, readOnly: true }));
-}
-
-function seedLists({ spec }: EffectiveNode) {
-  return (spec.crawl ?? []).flatMap(({ name, seedsRef }, index) =>
-    seedsRef === undefined
-      ? []
-      : [{ volume: `seeds-${index}`, configMap: seedsRef.name, folder: `${MOUNTS.seeds}/${name}` }],
-  );
-}
 
 export function crawlsOf({ spec, collections }: EffectiveNode): Pick<NodeConfig, "crawls"> {
   const first = collections[0]?.name ?? "";
@@ -78,7 +56,7 @@ function stepOf({ click, type, into = "", wait = "" }: Step): PageStep {
 }
 
 function seedsFileOf({ name, seedsRef }: CrawlSpec): Pick<CrawlConfig, "seedsFile"> {
-  return seedsRef === undefined ? {} : { seedsFile: `${MOUNTS.seeds}/${name}/${SEEDS_KEY}` };
+  return seedsRef === undefined ? {} : { seedsFile: `${MOUNTS.seeds}/${name}/${SEEDS_FILE}` };
 }
 
 function hostLimitsOf({ hostLimits }: CrawlSpec): Pick<CrawlConfig, "hostLimits"> {

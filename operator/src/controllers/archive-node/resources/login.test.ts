@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
-import type { EffectiveNode } from "../effective.ts";
-import { loginMounts, loginOf, loginVolumes } from "./login.ts";
+import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
+import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { type EffectiveNode, effectiveNode } from "../effective.ts";
+import { nodeConfig } from "./node-config.ts";
+import { podVolumes } from "./volumes.ts";
 
 const LOGIN = {
   issuer: "https://login.example.org",
@@ -8,20 +11,24 @@ const LOGIN = {
   roles: [{ group: "staff", role: "contributor", collection: "web" }],
 } as const;
 
-const nodeWith = (login: EffectiveNode["spec"]["login"]) => ({ spec: { login } }) as EffectiveNode;
+const nodeWith = (login: EffectiveNode["spec"]["login"]) =>
+  effectiveNode(archiveNode({ spec: login === undefined ? {} : { login } }), SETTINGS);
+const loginVolumes = (node: EffectiveNode) => podVolumes(node).filter(({ volume }) => volume.name === "login");
 
-test("pods get the provider, and the Secret that it knows as a folder", () => {
+test("pods get the provider, and its Secret as a folder", () => {
   const node = nodeWith({ ...LOGIN, secretRef: { name: "library-login" } });
   const { clientID: clientId, ...others } = LOGIN;
-  expect(loginOf(node)).toEqual({ login: { ...others, clientId, credentials: "/etc/archive-node/login" } });
+  expect(nodeConfig(node).login).toEqual({ ...others, clientId, credentials: "/etc/archive-node/login" });
   expect(loginVolumes(node)).toMatchObject([
-    { name: "login", secret: { secretName: "library-login", optional: true } },
+    {
+      volume: { secret: { secretName: "library-login", optional: true } },
+      mount: { mountPath: "/etc/archive-node/login" },
+    },
   ]);
-  expect(loginMounts(node)).toMatchObject([{ name: "login", mountPath: "/etc/archive-node/login" }]);
 });
 
 test("without a Secret the archive is a public client, and without a provider there is nothing", () => {
-  expect(loginOf(nodeWith(LOGIN)).login).not.toHaveProperty("credentials");
-  expect([...loginVolumes(nodeWith(LOGIN)), ...loginMounts(nodeWith(LOGIN))]).toEqual([]);
-  expect(loginOf(nodeWith(undefined))).toEqual({});
+  expect(nodeConfig(nodeWith(LOGIN)).login).not.toHaveProperty("credentials");
+  expect(loginVolumes(nodeWith(LOGIN))).toEqual([]);
+  expect(nodeConfig(nodeWith(undefined))).not.toHaveProperty("login");
 });

@@ -3,10 +3,10 @@ import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
 import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { nodeConfig } from "./config-maps.ts";
-import { podDisruptionBudget } from "./pod-disruption-budget.ts";
+import { nodeConfig } from "./node-config.ts";
 import { podTemplate } from "./pod-template.ts";
 import { clientService, readService } from "./services.ts";
+import { podDisruptionBudget } from "./stateful-set.ts";
 
 const nodeOf = (spec: NonNullable<ArchiveNodeParts["spec"]>) => effectiveNode(archiveNode({ spec }), SETTINGS);
 

@@ -39,3 +39,15 @@ export const CONFIG_FILE = "config.json";
 
 /** Names of the files below `MOUNTS.redis`. */
 export const REDIS_FILES = { url: "url", ca: "ca.crt" } as const;
+
+/** Name of the file below `MOUNTS.openSearch`. */
+export const OPENSEARCH_CA_FILE = "ca.crt";
+
+/** Name of the file below `MOUNTS.webIdentity`. */
+export const WEB_IDENTITY_TOKEN_FILE = "token";
+
+/** Name of the file in each folder below `MOUNTS.seeds`, and its key in the ConfigMap. */
+export const SEEDS_FILE = "seeds";
+
+/** Name of the file in each folder below `MOUNTS.notifications`, and its key in the Secret. */
+export const NOTIFICATION_FILE = "url";

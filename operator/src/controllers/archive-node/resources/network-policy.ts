@@ -8,8 +8,7 @@ import { childNames } from "../../../cluster/names.ts";
 import { browserPodSelector, type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode, OperatorSettings } from "../effective.ts";
 import { hasBrowser } from "./browser.ts";
-import { mailServers } from "./notifications.ts";
-import { enabledOpenSearch } from "./opensearch.ts";
+import { enabledOpenSearch } from "./node-config.ts";
 import { openPorts } from "./ports.ts";
 
 const OPEN_PORTS: readonly PortName[] = ["federation", "mtls", "web", "replay", "metrics"];
@@ -92,4 +91,12 @@ function operatorPods(settings: OperatorSettings) {
 
 function tcp(port: number) {
   return { protocol: "TCP", port };
+}
+
+/** Mail submission with TLS and with STARTTLS (RFC 8314). */
+const MAIL_PORTS = [465, 587];
+
+/** The operator does not read the Secrets, so it knows only the standard ports. Those of webhooks are always open. */
+function mailServers({ spec }: EffectiveNode): readonly CalledServer[] {
+  return spec.notifications?.email === undefined ? [] : MAIL_PORTS.map((port) => ({ host: "", port }));
 }

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
 import { SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { nodeConfig } from "./config-maps.ts";
 import { networkPolicy } from "./network-policy.ts";
+import { nodeConfig } from "./node-config.ts";
 import { podTemplate } from "./pod-template.ts";
 
 test("the pod reaches the bucket that holds its files, with the credentials of the Secret", () => {

@@ -4,19 +4,10 @@ import type { PortName } from "@archivestream/node/contract";
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
 import { childLabels, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { redisKeys } from "../redis-secrets.ts";
-import { backupMounts, backupVolumes } from "./backup.ts";
 import { browserEnvironment } from "./browser.ts";
-import { seedMounts, seedVolumes } from "./crawls.ts";
-import { loginMounts, loginVolumes } from "./login.ts";
-import { CONFIG_FILE, MOUNTS, PROGRAM, REDIS_FILES } from "./mounts.ts";
-import { notificationMounts, notificationVolumes } from "./notifications.ts";
-import { objectStoreMounts, objectStoreVolumes } from "./object-store.ts";
-import { openSearchMounts, openSearchVolumes } from "./opensearch.ts";
+import { CONFIG_FILE, MOUNTS, PROGRAM, WEB_IDENTITY_TOKEN_FILE } from "./mounts.ts";
 import { openPorts } from "./ports.ts";
-import { sourceMounts, sourceVolumes } from "./sources.ts";
-import { SECRET_MODE } from "./user-secrets.ts";
-import { webIdentityEnvironment, webIdentityMounts, webIdentityVolumes } from "./web-identity.ts";
+import { type PodVolume, podVolumes } from "./volumes.ts";
 
 /** User and group of the node image; the volume's files get this group. */
 const NODE_USER = 65_532;
@@ -33,6 +24,7 @@ const POD_PORTS: readonly PortName[] = ["federation", "mtls", "web", "replay", "
 
 export function podTemplate(node: EffectiveNode, configDigest: string) {
   const { podTemplate: wanted } = node.spec;
+  const volumes = podVolumes(node);
   return {
     metadata: {
       labels: { ...wanted?.metadata?.labels, ...childLabels(node.name), [LABELS.appInstance]: node.name },
@@ -49,20 +41,20 @@ export function podTemplate(node: EffectiveNode, configDigest: string) {
         fsGroupChangePolicy: "OnRootMismatch",
         seccompProfile: { type: "RuntimeDefault" },
       },
-      containers: [container(node)],
-      volumes: volumes(node),
+      containers: [container(node, volumes)],
+      volumes: volumes.map(({ volume }) => volume),
       ...placement(node),
       ...(node.pullSecrets.length ? { imagePullSecrets: node.pullSecrets.map((name) => ({ name })) } : {}),
     },
   };
 }
 
-/** Tells the process its pod name, and thereby whether it is the primary or a replica. */
+/** The pod name, from which the process derives whether it is the primary or a replica. */
 const MEMBER = { name: "ARCHIVE_MEMBER", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } } as const;
-/** Tells the process whether the cluster reaches it by IPv4 or by IPv6. */
+/** The pod address, which shows whether the cluster reaches it by IPv4 or by IPv6. */
 const ADDRESS = { name: "ARCHIVE_POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } } as const;
 
-function container(node: EffectiveNode) {
+function container(node: EffectiveNode, volumes: readonly PodVolume[]) {
   const probe = (path: string) => ({ httpGet: { path, port: "metrics" } });
   return {
     name: "archive-node",
@@ -81,22 +73,7 @@ function container(node: EffectiveNode) {
     lifecycle: { preStop: { sleep: { seconds: LEAVING_SECONDS } } },
     // Makes the pod status show why the archive did not start.
     terminationMessagePolicy: "FallbackToLogsOnError",
-    volumeMounts: [
-      { name: DATA_VOLUME, mountPath: MOUNTS.data },
-      ...FOLDERS.map((name) => ({ name: VOLUME_NAMES[name], mountPath: MOUNTS[name], readOnly: true })),
-      ...(node.spec.coordination?.redis === undefined
-        ? []
-        : [{ name: REDIS_VOLUME, mountPath: MOUNTS.redis, readOnly: true }]),
-      ...sourceMounts(node),
-      ...objectStoreMounts(node),
-      ...backupMounts(node),
-      ...loginMounts(node),
-      ...notificationMounts(node),
-      ...seedMounts(node),
-      ...openSearchMounts(node),
-      ...webIdentityMounts(node),
-      { name: "temporary", mountPath: MOUNTS.temporary },
-    ],
+    volumeMounts: [{ name: DATA_VOLUME, mountPath: MOUNTS.data }, ...volumes.map(({ mount }) => mount)],
     resources: node.resources,
     env: environment(node),
   };
@@ -109,52 +86,16 @@ function environment(node: EffectiveNode) {
   return [...(node.spec.podTemplate?.env ?? []).filter(({ name }) => !names.has(name)), ...own];
 }
 
-const FOLDERS = ["config", "keys", "access", "trust", "federation", "adminTls"] as const;
-const VOLUME_NAMES = {
-  config: "config",
-  keys: "keys",
-  access: "access",
-  trust: "trust",
-  federation: "federation",
-  adminTls: "admin-tls",
-} as const;
-
-function volumes(node: EffectiveNode) {
-  const names = childNames(node.name);
-  const configMap = (name: string) => ({ configMap: { name, defaultMode: SECRET_MODE } });
-  const secret = (secretName: string) => ({ secret: { secretName, defaultMode: SECRET_MODE } });
+/** The variables that AWS defines for `spec.podTemplate.webIdentity`. */
+function webIdentityEnvironment({ spec }: EffectiveNode) {
+  const { webIdentity } = spec.podTemplate ?? {};
+  if (webIdentity === undefined) return [];
+  const { roleARN, endpoint } = webIdentity;
   return [
-    { name: VOLUME_NAMES.config, ...configMap(names.config) },
-    { name: VOLUME_NAMES.keys, ...secret(names.keys) },
-    { name: VOLUME_NAMES.access, ...secret(names.access) },
-    { name: VOLUME_NAMES.trust, ...secret(names.trust) },
-    { name: VOLUME_NAMES.federation, ...configMap(names.federation) },
-    { name: VOLUME_NAMES.adminTls, ...secret(names.adminTls) },
-    ...redisVolume(node),
-    ...sourceVolumes(node),
-    ...objectStoreVolumes(node),
-    ...backupVolumes(node),
-    ...loginVolumes(node),
-    ...notificationVolumes(node),
-    ...seedVolumes(node),
-    ...openSearchVolumes(node),
-    ...webIdentityVolumes(node),
-    { name: "temporary", emptyDir: {} },
+    { name: "AWS_ROLE_ARN", value: roleARN },
+    { name: "AWS_WEB_IDENTITY_TOKEN_FILE", value: `${MOUNTS.webIdentity}/${WEB_IDENTITY_TOKEN_FILE}` },
+    ...(endpoint === undefined ? [] : [{ name: "AWS_ENDPOINT_URL_STS", value: endpoint }]),
   ];
-}
-
-const REDIS_VOLUME = "redis";
-
-/** A missing Secret does not prevent pods from starting: the archive works without Redis, and the status reports it. */
-function redisVolume({ spec }: EffectiveNode) {
-  const { redis } = spec.coordination ?? {};
-  if (redis === undefined) return [];
-  const { url, ca } = redisKeys(redis);
-  const source = ({ name, key }: { name: string; key: string }, path: string) => ({
-    secret: { name, items: [{ key, path }], optional: true },
-  });
-  const sources = [source(url, REDIS_FILES.url), ...(ca === undefined ? [] : [source(ca, REDIS_FILES.ca)])];
-  return [{ name: REDIS_VOLUME, projected: { defaultMode: SECRET_MODE, sources } }];
 }
 
 /** Where the pods may run: the allow-listed part of spec.podTemplate, and how they spread. */

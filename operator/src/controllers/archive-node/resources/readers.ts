@@ -2,6 +2,7 @@
  * The StatefulSet of the readers: the pods of the primary's StatefulSet, with a cache in the place of the data volume.
  */
 import { ANNOTATIONS, LABELS } from "@archivestream/crds";
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { DATA_VOLUME } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
@@ -21,16 +22,15 @@ interface ReadersInput {
   /** The primary's StatefulSet. */
   readonly primary: Child;
   readonly claim: ClaimTemplate;
-  readonly digestOf: (document: unknown) => string;
 }
 
-export function readersStatefulSet({ node, primary, claim, digestOf }: ReadersInput): Child {
+export function readersStatefulSet({ node, primary, claim }: ReadersInput): Child {
   const spec = primary["spec"] as { readonly template: ReturnType<typeof podTemplate> };
   const { metadata, spec: pod } = spec.template;
   const containers = pod.containers.map((container) => ({
     ...container,
     volumeMounts: container.volumeMounts.map((mount) =>
-      "name" in mount && mount.name === DATA_VOLUME ? { ...mount, name: CACHE_VOLUME } : mount,
+      mount.name === DATA_VOLUME ? { ...mount, name: CACHE_VOLUME } : mount,
     ),
   }));
   const template = {
@@ -42,7 +42,7 @@ export function readersStatefulSet({ node, primary, claim, digestOf }: ReadersIn
     ...primary,
     metadata: {
       ...childMetadata(node, readersName(node.name)),
-      annotations: { [ANNOTATIONS.podsHash]: digestOf(template) },
+      annotations: { [ANNOTATIONS.podsHash]: documentDigest(template) },
     },
     spec: {
       ...spec,

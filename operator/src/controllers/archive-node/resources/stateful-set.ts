@@ -1,10 +1,15 @@
-/** The StatefulSet of a node. Selector, service name and claim templates never change once it exists. */
+/**
+ * The StatefulSet of a node, with the ServiceAccount and the disruption budget of its pods. Selector, service name and
+ * claim templates never change once the StatefulSet exists.
+ */
 import { childNames, DATA_VOLUME } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ClaimTemplate } from "../observed.ts";
-import { RESTARTED_AT } from "./annotations.ts";
 import { podTemplate } from "./pod-template.ts";
+
+/** `kubectl rollout restart` writes the time here, which replaces the pods. */
+export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
 /** Old revisions kept for `kubectl rollout undo`. */
 const REVISION_HISTORY = 5;
@@ -68,6 +73,31 @@ export function claimTemplate(node: EffectiveNode, { size, className, accessMode
       accessModes: [accessMode],
       resources: { requests: { storage: size } },
       ...(className === undefined ? {} : { storageClassName: className }),
+    },
+  };
+}
+
+/** The pods' ServiceAccount: no permissions, and no token mounted. */
+export function serviceAccount(node: EffectiveNode): Child {
+  return {
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: childMetadata(node, childNames(node.name).serviceAccount),
+    automountServiceAccountToken: false,
+  };
+}
+
+/** Lets a drain evict one pod at a time. With a single replica it could only block the drain, so none is created. */
+export function podDisruptionBudget(node: EffectiveNode): Child {
+  return {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: childMetadata(node, childNames(node.name).statefulSet),
+    spec: {
+      maxUnavailable: 1,
+      // A pod that is not ready serves no requests, and must not block the drain of its machine.
+      unhealthyPodEvictionPolicy: "AlwaysAllow",
+      selector: { matchLabels: podSelector(node.name) },
     },
   };
 }

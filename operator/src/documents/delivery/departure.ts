@@ -1,17 +1,17 @@
 /** Asks a pod of an ArchiveNode to announce the node's departure to its peers. */
 
-import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminDeparture } from "@archivestream/node/contract";
-import type { AdminClient } from "../documents/delivery/client.ts";
-import { AdminError } from "../documents/delivery/errors.ts";
-import type { PolledPod } from "../documents/delivery/polled-pod.ts";
+import type { AdminClient } from "./client.ts";
+import { AdminError } from "./errors.ts";
+import type { PolledPod } from "./polled-pod.ts";
 
 const NOT_FOUND = 404;
 
 /** @returns `"no-pod"` if no running pod can do it; undefined if none gives a valid response */
-export function departBy(client: Pick<AdminClient, "depart">, pods: () => readonly PolledPod[]) {
+export function departBy(client: Pick<AdminClient, "depart">, podsOf: (node: ObjectKey) => readonly PolledPod[]) {
   return async (node: ObjectKey, signal: AbortSignal): Promise<AdminDeparture | "no-pod" | undefined> => {
-    const running = pods().filter((pod) => pod.node === keyText(node));
+    const running = podsOf(node);
     if (running.length === 0) return "no-pod";
     const pod = running.find(({ ready, isPrimary }) => ready && isPrimary);
     if (pod === undefined) return undefined;

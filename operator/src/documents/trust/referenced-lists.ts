@@ -18,7 +18,7 @@ export interface NamedList {
   readonly key: ObjectKey;
   readonly watch: Pick<NamedWatch, "version" | "isLive">;
   /** @param before - what this process read there last */
-  readonly read: (signal: AbortSignal, before: Said | undefined) => Promise<ReadList>;
+  readonly read: (signal: AbortSignal, before: ListState | undefined) => Promise<ReadList>;
 }
 
 /** The content of a list, or why it has none. `version` is that of the object; empty if it does not exist. */
@@ -27,7 +27,7 @@ export type ReadList = { readonly version: string } & (
   | { readonly problem: SourceProblem }
 );
 
-export interface Said {
+export interface ListState {
   readonly version: string;
   /** The current or last valid content; undefined if this process never read a valid one. */
   readonly items: readonly string[] | undefined;
@@ -39,10 +39,10 @@ export interface Said {
 /** The entries that the lists of one kind contributed to the node's stored trust document. */
 export type Enforced = (node: ArchiveNode, signal: AbortSignal) => Promise<readonly string[]>;
 
-export class LastSaid {
+export class ReferencedLists {
   readonly #enforced: Enforced;
   /** By id of the list. */
-  readonly #said = new Map<string, Said>();
+  readonly #states = new Map<string, ListState>();
   /** Ids of the lists that a node named last, by its `namespace/name`. */
   readonly #namedBy = new Map<string, readonly string[]>();
   /**
@@ -56,43 +56,47 @@ export class LastSaid {
   }
 
   /** @returns the content of each list, in order */
-  async read({ metadata }: ArchiveNode, lists: readonly NamedList[], signal: AbortSignal): Promise<readonly Said[]> {
+  async read(
+    { metadata }: ArchiveNode,
+    lists: readonly NamedList[],
+    signal: AbortSignal,
+  ): Promise<readonly ListState[]> {
     this.#namedBy.set(
       keyText(metadata),
       lists.map(({ id }) => id),
     );
-    const said: Said[] = [];
-    for (const list of lists) said.push(await this.#look(list, signal));
-    return said;
+    const contents: ListState[] = [];
+    for (const list of lists) contents.push(await this.#read(list, signal));
+    return contents;
   }
 
   /** The union of the node's lists, including what the node keeps for lists that were never read. */
-  async join(node: ArchiveNode, lists: readonly Said[], signal: AbortSignal): Promise<readonly string[]> {
+  async join(node: ArchiveNode, lists: readonly ListState[], signal: AbortSignal): Promise<readonly string[]> {
     const key = keyText(node.metadata);
-    const said = new Set(lists.flatMap(({ items }) => items ?? []));
+    const contents = new Set(lists.flatMap(({ items }) => items ?? []));
     if (lists.every(({ items }) => items !== undefined)) {
       this.#kept.delete(key);
-      return [...said];
+      return [...contents];
     }
-    const kept = this.#kept.get(key) ?? (await this.#enforced(node, signal)).filter((item) => !said.has(item));
+    const kept = this.#kept.get(key) ?? (await this.#enforced(node, signal)).filter((item) => !contents.has(item));
     this.#kept.set(key, kept);
-    return [...new Set([...said, ...kept])];
+    return [...new Set([...contents, ...kept])];
   }
 
   /** Drops the state of a deleted node. */
   forget(node: ObjectKey): void {
-    for (const id of this.#namedBy.get(keyText(node)) ?? []) this.#said.delete(id);
+    for (const id of this.#namedBy.get(keyText(node)) ?? []) this.#states.delete(id);
     this.#namedBy.delete(keyText(node));
     this.#kept.delete(keyText(node));
   }
 
-  async #look({ id, key, watch, read }: NamedList, signal: AbortSignal): Promise<Said> {
-    const before = this.#said.get(id);
+  async #read({ id, key, watch, read }: NamedList, signal: AbortSignal): Promise<ListState> {
+    const before = this.#states.get(id);
     if (before !== undefined && watch.isLive(key.namespace) && before.version === watch.version(key)) return before;
     const found = await read(signal, before);
     const kept = { items: before?.items, sequence: found.version === "" ? undefined : before?.sequence };
-    const said = "items" in found ? { sequence: undefined, ...found, problem: undefined } : { ...found, ...kept };
-    this.#said.set(id, said);
-    return said;
+    const contents = "items" in found ? { sequence: undefined, ...found, problem: undefined } : { ...found, ...kept };
+    this.#states.set(id, contents);
+    return contents;
   }
 }

@@ -1,7 +1,7 @@
 /** A reconcile counts as self-triggered only if nothing else triggered it too. */
 import { expect, test } from "vitest";
 import { OwnWrites } from "../client/own-writes.ts";
-import { WakeCauses } from "./wake-causes.ts";
+import { WakeCauses } from "./hot-loop.ts";
 
 const object = (resourceVersion: string, uid = "u") => ({
   apiVersion: "v1",
@@ -22,7 +22,7 @@ test("versions that our writes returned are our own doing", () => {
   expect(causes.take("k")).toBe("own-writes");
 });
 
-test("an event that overtook the answer to its write still counts as our own", () => {
+test("an event that overtook the response to its write still counts as our own", () => {
   const { writes, causes } = setUp();
   causes.woken("k", object("1"), false);
   writes.note(object("1"));

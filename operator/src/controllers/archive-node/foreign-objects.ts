@@ -22,26 +22,26 @@ const KINDS = [
   "PodDisruptionBudget",
 ] as const satisfies readonly KnownKind[];
 
-export interface Strangers {
+export interface ForeignObjects {
   /** Sets the blocking object, if any, whose changes trigger a reconcile of the node. */
   follow(node: ObjectKey, blocked: Blocked | undefined): void;
   readonly sources: readonly BoundSource[];
   readonly backgrounds: readonly Background[];
 }
 
-export function watchStrangers(context: ControllerContext): Strangers {
-  const named = KINDS.map((kind) => ({ kind, ...watchNamed(context, `stranger-watch-${kind}`, kind) }));
+export function watchForeignObjects(context: ControllerContext): ForeignObjects {
+  const named = KINDS.map((kind) => ({ kind, ...watchNamed(context, `foreign-object-watch-${kind}`, kind) }));
   return {
     follow: (node, blocked) => {
-      const stranger = strangerIn(blocked);
-      for (const { kind, watch } of named) watch.want(node, ...(stranger?.kind === kind ? [stranger.name] : []));
+      const foreign = foreignObjectIn(blocked);
+      for (const { kind, watch } of named) watch.want(node, ...(foreign?.kind === kind ? [foreign.name] : []));
     },
     sources: named.map(({ source }) => source),
     backgrounds: named.map(({ background }) => background),
   };
 }
 
-function strangerIn(blocked: Blocked | undefined): { readonly kind: string; readonly name: string } | undefined {
+function foreignObjectIn(blocked: Blocked | undefined): { readonly kind: string; readonly name: string } | undefined {
   const { cause } = blocked ?? {};
   return cause instanceof ArchiveNodeError && cause.code === "CHILD_NOT_OWNED" ? cause.details : undefined;
 }

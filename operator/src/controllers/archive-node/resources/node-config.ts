@@ -1,0 +1,193 @@
+/** Converts the spec to the configuration file that a node reads at start. Crawls are in `crawls.ts`. */
+import { DEFAULT_LIMITS, type FederationDocument, type NodeConfig, PORTS } from "@archivestream/node/contract";
+import { durationMs } from "../../../cluster/duration.ts";
+import { podHost, podName } from "../../../cluster/names.ts";
+import { scheduleForNode } from "../../../cluster/schedule.ts";
+import type { EffectiveNode } from "../effective.ts";
+import { crawlsOf } from "./crawls.ts";
+import { MOUNTS, NOTIFICATION_FILE, OPENSEARCH_CA_FILE, REDIS_FILES } from "./mounts.ts";
+import { hasMtls } from "./ports.ts";
+
+type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
+type SourceConfig = NonNullable<NodeConfig["sources"]>[number];
+
+/** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
+export function nodeConfig(node: EffectiveNode): NodeConfig {
+  return {
+    schemaVersion: 1,
+    name: node.name,
+    dataDir: MOUNTS.data,
+    capabilities: [...node.capabilities],
+    collections: node.collections.map((collection) => ({
+      name: collection.name,
+      access: collection.access ?? "Public",
+      embargoSeconds: Math.ceil(durationMs(collection.embargo ?? "0s") / 1_000),
+      exclude: [...(collection.exclude ?? [])],
+      ...(collection.networks === undefined ? {} : { networks: [...collection.networks] }),
+    })),
+    ...sourcesOf(node),
+    ...crawlsOf(node),
+    ...objectStoreOf(node),
+    ...backupOf(node),
+    ...loginOf(node),
+    ...notificationsOf(node),
+    ...openSearchOf(node),
+    listen: {
+      federation: everyAddress(PORTS.federation),
+      ...(hasMtls(node) ? { mtls: everyAddress(PORTS.mtls) } : {}),
+      web: everyAddress(PORTS.web),
+      replay: everyAddress(PORTS.replay),
+      admin: everyAddress(PORTS.admin),
+      metrics: everyAddress(PORTS.metrics),
+    },
+    // With other types of Service, clients can reach the pods without the Ingress, and could spoof any address in
+    // `X-Forwarded-For`.
+    ...((node.spec.endpoint?.service?.type ?? "ClusterIP") === "ClusterIP" ? {} : { behindProxy: false }),
+    ...(node.spec.endpoint?.archivedSites === undefined ? {} : { archivedSites: node.spec.endpoint.archivedSites }),
+    ...(node.spec.endpoint?.termination === "Proxy" ? { tlsEndsAt: "proxy" as const } : {}),
+    files: {
+      keys: MOUNTS.keys,
+      access: MOUNTS.access,
+      trust: MOUNTS.trust,
+      federation: MOUNTS.federation,
+      adminTls: MOUNTS.adminTls,
+    },
+    primary: memberAt(node, 0),
+    ...coordination(node),
+    limits: DEFAULT_LIMITS,
+    logLevel: node.spec.logLevel ?? "info",
+  };
+}
+
+/**
+ * The configuration always names the first pod, so that neither scaling nor a promotion restarts any. The document
+ * overrides it.
+ */
+export function assignmentOf(node: EffectiveNode): Pick<FederationDocument, "primary"> {
+  const { term, state, ordinal } = node.primary;
+  return term === 0 && state === "Active" ? {} : { primary: { term, state, ...memberAt(node, ordinal) } };
+}
+
+function memberAt({ name, namespace }: EffectiveNode, ordinal: number): { name: string; url: string } {
+  const pod = podName(name, ordinal);
+  return { name: pod, url: `https://${podHost(name, pod, namespace)}:${PORTS.federation}` };
+}
+
+function coordination({ spec }: EffectiveNode): Pick<NodeConfig, "coordination"> {
+  const { redis } = spec.coordination ?? {};
+  if (redis === undefined) return {};
+  const caFile = redis.caRef === undefined ? {} : { caFile: `${MOUNTS.redis}/${REDIS_FILES.ca}` };
+  return { coordination: { redis: { urlFile: `${MOUNTS.redis}/${REDIS_FILES.url}`, ...caFile } } };
+}
+
+function everyAddress(port: number): string {
+  return `0.0.0.0:${port}`;
+}
+
+function sourcesOf({ spec, collections }: EffectiveNode): Pick<NodeConfig, "sources"> {
+  const sources = (spec.ingest ?? []).flatMap((source, index): readonly SourceConfig[] => {
+    const from = placeOf(source, index);
+    const { name, collection = collections[0]?.name ?? "", schedule } = source;
+    if (from === undefined) return [];
+    return [{ name, collection, ...(schedule === undefined ? {} : { schedule: scheduleForNode(schedule) }), from }];
+  });
+  return sources.length === 0 ? {} : { sources };
+}
+
+/** `undefined` for a kind of source that only a newer API has. */
+function placeOf({ volume, http, wasapi, s3 }: SourceSpec, index: number): SourceConfig["from"] | undefined {
+  if (http !== undefined) return { urls: [...http.urls] };
+  if (volume !== undefined) return { folder: `${folderOf(index)}${insideOf(volume.path)}` };
+  if (s3 !== undefined) {
+    const { endpoint, credentialsRef, ...place } = s3;
+    return { s3: endpoint, ...place, ...(credentialsRef === undefined ? {} : { credentials: folderOf(index) }) };
+  }
+  if (wasapi === undefined) return undefined;
+  const { url, sourceCollection, credentialsRef } = wasapi;
+  return {
+    wasapi: url,
+    ...(sourceCollection === undefined ? {} : { sourceCollection }),
+    ...(credentialsRef === undefined ? {} : { credentials: folderOf(index) }),
+  };
+}
+
+const folderOf = (index: number): string => `${MOUNTS.sources}/${index}`;
+
+/**
+ * The normalised path inside the volume, with a slash before each segment. A path that escapes the volume stops at its
+ * root.
+ */
+function insideOf(path = ""): string {
+  const inside: string[] = [];
+  for (const part of path.split("/")) {
+    if (part === "..") inside.pop();
+    else if (part !== "" && part !== ".") inside.push(`/${part}`);
+  }
+  return inside.join("");
+}
+
+function objectStoreOf({ spec }: EffectiveNode): Pick<NodeConfig, "objectStore"> {
+  const { objectStore } = spec.storage ?? {};
+  if (objectStore === undefined) return {};
+  const { credentialsRef, ...place } = objectStore;
+  return { objectStore: { ...place, ...(credentialsRef === undefined ? {} : { credentials: MOUNTS.objectStore }) } };
+}
+
+function backupOf({ spec }: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup"> {
+  const { schedule, destinationRef, retention: { copies, age } = {} } = spec.backup ?? {};
+  const backup = {
+    destination: MOUNTS.backup,
+    ...(schedule === undefined ? {} : { schedule: scheduleForNode(schedule) }),
+    ...(copies === undefined ? {} : { copies }),
+    ...(age === undefined ? {} : { ageSeconds: Math.ceil(durationMs(age) / 1_000) }),
+  };
+  return {
+    ...(destinationRef === undefined ? {} : { backup }),
+    ...(spec.restoreFrom?.backupRef === undefined ? {} : { restoreFrom: MOUNTS.restore }),
+    ...(spec.restoreFrom?.backup === undefined ? {} : { restoreBackup: spec.restoreFrom.backup }),
+  };
+}
+
+function loginOf({ spec }: EffectiveNode): Pick<NodeConfig, "login"> {
+  if (spec.login === undefined) return {};
+  const { clientID, secretRef, roles, ...others } = spec.login;
+  const credentials = secretRef === undefined ? {} : { credentials: MOUNTS.login };
+  return { login: { ...others, clientId: clientID, ...credentials, roles: roles.map((rule) => ({ ...rule })) } };
+}
+
+function notificationsOf({ spec }: EffectiveNode): Pick<NodeConfig, "notifications"> {
+  const { webhook, email } = spec.notifications ?? {};
+  if (webhook === undefined && email === undefined) return {};
+  const fileOf = (channel: string) => `${MOUNTS.notifications}/${channel}/${NOTIFICATION_FILE}`;
+  return {
+    notifications: {
+      ...(webhook && { webhookFile: fileOf("webhook") }),
+      ...(email && { email: { serverFile: fileOf("email"), from: email.from, to: [...email.to] } }),
+    },
+  };
+}
+
+/**
+ * Earlier releases accepted the field and ignored it, so it has no effect until the user confirms it with `enabled`.
+ */
+export function enabledOpenSearch({ spec }: Pick<EffectiveNode, "spec">) {
+  const openSearch = spec.index?.openSearch;
+  return openSearch?.enabled === true ? openSearch : undefined;
+}
+
+function openSearchOf(node: EffectiveNode): Pick<NodeConfig, "openSearch"> {
+  const wanted = enabledOpenSearch(node);
+  if (wanted === undefined) return {};
+  const { endpoints, indexName, shards, embeddedIndex, credentialsRef, caRef } = wanted;
+  return {
+    openSearch: {
+      endpoints: [...endpoints],
+      // Kubernetes names have no underscore, so two archives of a cluster never get the same index.
+      index: indexName ?? `archive_${node.namespace}_${node.name}`,
+      ...(credentialsRef && { credentials: MOUNTS.openSearch }),
+      ...(caRef && { caFile: `${MOUNTS.openSearch}/${OPENSEARCH_CA_FILE}` }),
+      ...(shards !== undefined && { shards }),
+      ...(embeddedIndex && { embeddedIndex }),
+    },
+  };
+}

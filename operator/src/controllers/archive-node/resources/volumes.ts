@@ -1,0 +1,149 @@
+/**
+ * The volumes of a node's pods other than the data volume, each with its mount. Secrets and ConfigMaps that users write
+ * are optional: pods start without them, the status reports what is missing, and the node finds the files once they
+ * exist.
+ */
+import { childNames } from "../../../cluster/names.ts";
+import type { EffectiveNode } from "../effective.ts";
+import { redisKeys } from "../redis-secrets.ts";
+import {
+  MOUNTS,
+  NOTIFICATION_FILE,
+  OPENSEARCH_CA_FILE,
+  REDIS_FILES,
+  SEEDS_FILE,
+  WEB_IDENTITY_TOKEN_FILE,
+} from "./mounts.ts";
+import { enabledOpenSearch } from "./node-config.ts";
+
+export interface PodVolume {
+  readonly volume: { readonly name: string };
+  readonly mount: { readonly name: string; readonly mountPath: string; readonly readOnly?: true };
+}
+
+type Spec = EffectiveNode["spec"];
+
+/** Read by owner and group only. */
+const SECRET_MODE = 0o440;
+
+/** Only these keys of the users' Secrets are mounted. */
+const BUCKET_KEYS = ["access-key-id", "secret-access-key", "session-token", "ca.crt"] as const;
+const BACKUP_KEYS = ["endpoint", "bucket", "prefix", "region", "addressing", "archive", ...BUCKET_KEYS] as const;
+const WASAPI_KEYS = ["host", "username", "password", "token"] as const;
+const LOGIN_KEYS = ["client-secret", "ca.crt"] as const;
+
+const WEB_IDENTITY_AUDIENCE = "sts.amazonaws.com";
+/** The kubelet replaces the token when a fifth of its time is left. */
+const WEB_IDENTITY_TOKEN_SECONDS = 3_600;
+
+/** The order is part of the pod template: changing it restarts every archive. */
+export function podVolumes({ name, spec }: Pick<EffectiveNode, "name" | "spec">): readonly PodVolume[] {
+  const names = childNames(name);
+  const configMap = (name: string) => ({ configMap: { name, defaultMode: SECRET_MODE } });
+  const secret = (secretName: string) => ({ secret: { secretName, defaultMode: SECRET_MODE } });
+  return [
+    readOnly("config", MOUNTS.config, configMap(names.config)),
+    readOnly("keys", MOUNTS.keys, secret(names.keys)),
+    readOnly("access", MOUNTS.access, secret(names.access)),
+    readOnly("trust", MOUNTS.trust, secret(names.trust)),
+    readOnly("federation", MOUNTS.federation, configMap(names.federation)),
+    readOnly("admin-tls", MOUNTS.adminTls, secret(names.adminTls)),
+    ...redisVolume(spec),
+    ...sourceVolumes(spec),
+    ...userSecret("object-store", MOUNTS.objectStore, spec.storage?.objectStore?.credentialsRef, BUCKET_KEYS),
+    ...userSecret("backup", MOUNTS.backup, spec.backup?.destinationRef, BACKUP_KEYS),
+    ...userSecret("restore", MOUNTS.restore, spec.restoreFrom?.backupRef, BACKUP_KEYS),
+    ...userSecret("login", MOUNTS.login, spec.login?.secretRef, LOGIN_KEYS),
+    ...notificationVolumes(spec),
+    ...seedVolumes(spec),
+    ...openSearchVolume(spec),
+    ...webIdentityVolume(spec),
+    volumeAt({ name: "temporary", mountPath: MOUNTS.temporary }, { emptyDir: {} }),
+  ];
+}
+
+function volumeAt(mount: PodVolume["mount"], source: object): PodVolume {
+  return { volume: { name: mount.name, ...source }, mount };
+}
+
+function readOnly(name: string, mountPath: string, source: object): PodVolume {
+  return volumeAt({ name, mountPath, readOnly: true }, source);
+}
+
+/** @returns no volume if the spec names no Secret */
+function userSecret(
+  name: string,
+  mountPath: string,
+  reference: { readonly name: string } | undefined,
+  keys: readonly string[],
+): readonly PodVolume[] {
+  if (reference === undefined) return [];
+  const secret = { secretName: reference.name, items: itemsOf(keys), defaultMode: SECRET_MODE, optional: true };
+  return [readOnly(name, mountPath, { secret })];
+}
+
+function itemsOf(keys: readonly string[]): readonly object[] {
+  return keys.map((key) => ({ key, path: key }));
+}
+
+function projected(sources: readonly object[]): object {
+  return { projected: { defaultMode: SECRET_MODE, sources } };
+}
+
+function projectedSecret(name: string, items: readonly object[]): object {
+  return { secret: { name, items, optional: true } };
+}
+
+function redisVolume({ coordination }: Spec): readonly PodVolume[] {
+  if (coordination?.redis === undefined) return [];
+  const { url, ca } = redisKeys(coordination.redis);
+  const sources = [projectedSecret(url.name, [{ key: url.key, path: REDIS_FILES.url }])];
+  if (ca !== undefined) sources.push(projectedSecret(ca.name, [{ key: ca.key, path: REDIS_FILES.ca }]));
+  return [readOnly("redis", MOUNTS.redis, projected(sources))];
+}
+
+function sourceVolumes({ ingest = [] }: Spec): readonly PodVolume[] {
+  return ingest.flatMap(({ volume, wasapi, s3 }, index) => {
+    const name = `source-${index}`;
+    const folder = `${MOUNTS.sources}/${index}`;
+    if (volume !== undefined)
+      return [readOnly(name, folder, { persistentVolumeClaim: { claimName: volume.claimName, readOnly: true } })];
+    return userSecret(name, folder, (wasapi ?? s3)?.credentialsRef, s3 === undefined ? WASAPI_KEYS : BUCKET_KEYS);
+  });
+}
+
+function notificationVolumes({ notifications }: Spec): readonly PodVolume[] {
+  return (["webhook", "email"] as const).flatMap((channel) => {
+    const folder = `${MOUNTS.notifications}/${channel}`;
+    return userSecret(`notifications-${channel}`, folder, notifications?.[channel]?.secretRef, [NOTIFICATION_FILE]);
+  });
+}
+
+function seedVolumes({ crawl = [] }: Spec): readonly PodVolume[] {
+  return crawl.flatMap(({ name, seedsRef }, index) => {
+    if (seedsRef === undefined) return [];
+    const configMap = { name: seedsRef.name, items: itemsOf([SEEDS_FILE]), optional: true };
+    return [readOnly(`seeds-${index}`, `${MOUNTS.seeds}/${name}`, { configMap })];
+  });
+}
+
+function openSearchVolume(spec: Spec): readonly PodVolume[] {
+  const { credentialsRef, caRef } = enabledOpenSearch({ spec }) ?? {};
+  const sources: object[] = [];
+  if (credentialsRef !== undefined)
+    sources.push(projectedSecret(credentialsRef.name, itemsOf(["username", "password"])));
+  if (caRef !== undefined)
+    sources.push(projectedSecret(caRef.name, [{ key: caRef.key ?? OPENSEARCH_CA_FILE, path: OPENSEARCH_CA_FILE }]));
+  return sources.length === 0 ? [] : [readOnly("opensearch", MOUNTS.openSearch, projected(sources))];
+}
+
+function webIdentityVolume({ podTemplate }: Spec): readonly PodVolume[] {
+  if (podTemplate?.webIdentity === undefined) return [];
+  const { audience = WEB_IDENTITY_AUDIENCE } = podTemplate.webIdentity;
+  const serviceAccountToken = {
+    audience,
+    expirationSeconds: WEB_IDENTITY_TOKEN_SECONDS,
+    path: WEB_IDENTITY_TOKEN_FILE,
+  };
+  return [readOnly("web-identity", MOUNTS.webIdentity, projected([{ serviceAccountToken }]))];
+}
