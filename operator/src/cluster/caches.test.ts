@@ -19,8 +19,8 @@ import { type Caches, createCaches } from "./caches.ts";
 import type { Child } from "./ownership.ts";
 
 const NODES = 1_000;
-/** Measured: 20 KB; without what is dropped and shared at the door 29 KB. */
-const BYTES_PER_NODE = 24_000;
+/** Measured: 10.4 kB. Sharing only labels and owner references takes 20 kB. */
+const BYTES_PER_NODE = 14_000;
 const CREATED = "2026-11-24T00:00:00Z";
 const NOW = new Date(CREATED);
 const stop = new AbortController();
@@ -47,7 +47,7 @@ function podOf({ metadata, spec }: Child): string {
   }));
   const status = { phase: "Running", podIP: "198.18.0.1", conditions };
   const named = { ...metadata, name: `${metadata.name}-0` };
-  return stored({ apiVersion: "v1", kind: "Pod", metadata: named, spec: template.spec, status });
+  return stored({ apiVersion: "v1", kind: "Pod", metadata: named, spec: { ...template.spec, nodeName: "m1" }, status });
 }
 
 /** One ArchiveNode with all its children, by kind. */
@@ -122,10 +122,10 @@ test("every object is there", () => {
   expect(caches.pods.list()).toHaveLength(NODES);
 });
 
-test("pods keep their state and lose what they were made from", () => {
+test("pods keep their status, and of their spec only the machine", () => {
   const pod = caches.pods.get({ namespace: "archives", name: "node-7-0" });
   expect(pod?.status?.podIP).toBe("198.18.0.1");
-  expect(pod).not.toHaveProperty("spec");
+  expect(pod?.spec).toEqual({ nodeName: "m1" });
 });
 
 test("StatefulSets keep their spec, in which drift is looked for", () => {

@@ -82,7 +82,7 @@ export function createCaches(options: CacheOptions): Caches {
     syncPolicies: cacheOf("SyncPolicy", {}),
     statefulSets: cacheOf("StatefulSet", CHILDREN),
     claims: cacheOf("PersistentVolumeClaim", CHILDREN),
-    pods: cacheOf("Pod", { ...PODS, transform: (pod) => transform(withoutSpec(pod)) }),
+    pods: cacheOf("Pod", { ...PODS, transform: (pod) => transform(withMachineOnly(pod)) }),
     services: cacheOf("Service", CHILDREN),
     secrets: cacheOf("Secret", METADATA),
     configMaps: cacheOf("ConfigMap", METADATA),
@@ -92,10 +92,10 @@ export function createCaches(options: CacheOptions): Caches {
   };
 }
 
-/** Only a pod's status is needed; its spec is in the StatefulSet. */
-function withoutSpec<T extends KubeObject>(pod: T): T {
-  const { spec: _dropped, ...rest } = pod as T & { readonly spec?: unknown };
-  return rest as T; // the pod type has no spec
+/** The rest of a pod's spec is in the StatefulSet. */
+function withMachineOnly<T extends KubeObject>(pod: T): T {
+  const nodeName = (pod as PodObject).spec?.nodeName;
+  return { ...pod, spec: nodeName === undefined ? {} : { nodeName } };
 }
 
 function unite<T extends KubeObject>(resource: ResourceType, parts: readonly Reflector<T>[]): KindCache<T> {

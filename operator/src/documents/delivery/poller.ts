@@ -55,6 +55,12 @@ const CONCURRENCY = 16;
 const FAILURES_BEFORE_REPORT = 3;
 const STATUS_PERIOD_MS = 60_000;
 const REPORT_PERIOD_MS = 10_000;
+/**
+ * Routine polls per period, for pods without and with reports: three a second. Each needs a TLS handshake, and these are
+ * most of the work of an idle operator.
+ */
+const STATUS_POLLS = 180;
+const REPORT_POLLS = 30;
 /** Delay before polling a pod that accepted a document, or that could not be polled for lack of a client certificate. */
 const SOON_MS = 500;
 /** A pod that has a new federation document will soon have new reports. */
@@ -72,14 +78,14 @@ export class AdminPoller {
   readonly #states = new Map<string, PollState>();
   /** By `namespace/name` of the ArchiveNode. */
   readonly #podsOfNodes = new Map<string, readonly PolledPod[]>();
-  readonly #statusSlots = new PollSlots(STATUS_PERIOD_MS);
+  readonly #statusSlots = new PollSlots(STATUS_PERIOD_MS, STATUS_POLLS);
   readonly #reportSlots: PollSlots;
 
   constructor(deps: PollerDeps) {
     this.#deps = deps;
     this.#queue = new WorkQueue(deps.clock, NO_QUEUE_METRICS);
     this.#pace = new Pace(deps.clock, ADMIN_PACE);
-    this.#reportSlots = new PollSlots(deps.reportPeriodMs ?? REPORT_PERIOD_MS);
+    this.#reportSlots = new PollSlots(deps.reportPeriodMs ?? REPORT_PERIOD_MS, REPORT_POLLS);
   }
 
   /** Replaces the pods of a node. New pods, and those with new documents, are polled immediately. */

@@ -3,8 +3,6 @@
 const LAGGING_MS = 5_000;
 const LONGEST_FAILURE_MS = 60_000;
 const SPREAD = 0.2;
-/** Each poll needs a TLS handshake, and these are most of the work of an idle operator. */
-const ROUTINE_POLLS_PER_SECOND = 5;
 
 /**
  * For a pod that lags or has failed.
@@ -20,16 +18,21 @@ export function retryPollMs(failures: number, random: () => number): number {
 /** Assigns evenly spaced times to routine polls. With many pods the period grows, and the rate stays constant. */
 export class PollSlots {
   readonly #periodMs: number;
+  readonly #spacingMs: number;
   #lastMs = Number.NEGATIVE_INFINITY;
 
-  /** @param periodMs - the shortest time between two routine polls of one pod */
-  constructor(periodMs: number) {
+  /**
+   * @param periodMs - the shortest time between two routine polls of one pod
+   * @param polls - the maximum number of polls in that time
+   */
+  constructor(periodMs: number, polls: number) {
     this.#periodMs = periodMs;
+    this.#spacingMs = periodMs / polls;
   }
 
   /** @returns the time of the next free slot */
   reserve(nowMs: number): number {
-    this.#lastMs = Math.max(nowMs + this.#periodMs, this.#lastMs + 1_000 / ROUTINE_POLLS_PER_SECOND);
+    this.#lastMs = Math.max(nowMs + this.#periodMs, this.#lastMs + this.#spacingMs);
     return this.#lastMs;
   }
 }
