@@ -14,6 +14,7 @@ import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import { createTransport } from "@archivestream/kube-runtime/client/transport.ts";
 import { OPEN_FENCE } from "@archivestream/kube-runtime/client/write-fence.ts";
 import { type ApiServer, startApiServer } from "../../cluster/api-server.ts";
+import { reportCalm } from "../../testkit/calm-federation.ts";
 import { CONFIG_MAPS } from "../../testkit/kube-connection.ts";
 import { grantRights, OPERATOR_USER, put, putKinds, shippedRules } from "../../testkit/operator-installation.ts";
 import { startPodCaches } from "../../testkit/pod-caches.ts";
@@ -23,6 +24,8 @@ import { AuditTail } from "./audit.ts";
 
 export const NAMESPACE = "bench";
 export const RAW_NAMESPACE = "raw";
+/** Reserved for tests (RFC 2544), and large enough for two addresses per archive. */
+export const SERVICE_NETWORK = "198.19";
 /** As many as the operator has workers. */
 const WRITERS = 8;
 const STAND_IN_PERIOD_MS = 250;
@@ -44,7 +47,7 @@ export async function startBench(signal: AbortSignal, cleanUp: AsyncDisposableSt
   const server = await startApiServer({
     controllerManager: true,
     auditLog: true,
-    apiServerFlags: [`--token-auth-file=${tokens}`],
+    apiServerFlags: [`--token-auth-file=${tokens}`, `--service-cluster-ip-range=${SERVICE_NETWORK}.0.0/16`],
     // The default of 20 requests a second for the StatefulSet controller would be all that is measured.
     controllerManagerFlags: ["--kube-api-qps=1000", "--kube-api-burst=2000", "--concurrent-statefulset-syncs=16"],
     signal,
@@ -68,7 +71,7 @@ export async function startBench(signal: AbortSignal, cleanUp: AsyncDisposableSt
   return { server, serviceAccountFolder: folder, admin, audit: new AuditTail(server.auditLogPath), signal };
 }
 
-/** What the API server takes from one client that only creates small objects, with nothing else to do. */
+/** The rate at which the API server accepts small objects from one client, with no other load. */
 export async function rawWritesPerSecond({ admin, signal }: Bench, count: number): Promise<number> {
   const start = performance.now();
   await inParallel(count, async (index) => {
@@ -78,21 +81,25 @@ export async function rawWritesPerSecond({ admin, signal }: Bench, count: number
   return count / secondsSince(start);
 }
 
-/** Plays the pods of a namespace until the signal ends it. */
-export async function playPods({ admin, signal }: Bench, namespace: string) {
+/** Simulates the pods of a namespace until the result is disposed. */
+export async function playPods({ admin, signal: ofBench }: Bench, namespace: string) {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([stop.signal, ofBench]);
   const caches = startPodCaches({ client: admin, namespaces: [namespace], labelSelector: LABELS.node });
   const { reader } = caches;
   const pods = new PodStandIn({ client: admin, signal, concurrency: WRITERS, remount: false, reader });
+  reportCalm(pods);
   const adminPort = await pods.listen();
   const playing = (async () => {
     while (!signal.aborted) {
-      await pods.step().catch(() => undefined); // objects change while it looks; the next look is soon
+      await pods.step().catch(() => undefined); // objects may change meanwhile; the next step retries
       await sleep(STAND_IN_PERIOD_MS, undefined, { signal }).catch(() => undefined);
     }
   })();
   return {
     adminPort,
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
+      stop.abort();
       await playing;
       await caches[Symbol.asyncDispose]();
       await pods.close();

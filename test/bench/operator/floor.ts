@@ -1,44 +1,76 @@
 /**
- * What the same objects cost without an operator: a client that has the children of every node ready writes them, in the
- * same cluster, until as many pods are ready. Nobody can be faster against this API server on this machine.
+ * What the same writes cost without an operator: a client that has all objects prepared writes them to the same
+ * cluster. No operator can be faster against this API server on this machine.
  */
-import { LABELS } from "@archivestream/crds";
-import { type KubeObject, keyOf } from "@archivestream/kube-runtime/client/objects.ts";
+import { API_VERSION, type ArchiveNode, LABELS } from "@archivestream/crds";
+import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
+import { apiVersionOf, type KubeObject, keyOf } from "@archivestream/kube-runtime/client/objects.ts";
+import { createEventRecorder } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
+import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { type KnownKind, RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
 import { put } from "../../testkit/operator-installation.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { type Bench, inParallel, NAMESPACE, playPods, secondsSince } from "./cluster.ts";
+import { DEADLINE_MS, watchUntil } from "./measure.ts";
 import { nodeName } from "./objects.ts";
 
 const FLOOR_NAMESPACE = "floor";
 /** In the order in which an operator writes them: pods wait for what they mount. */
 const KINDS = ["Secret", "ConfigMap", "ServiceAccount", "Service", "NetworkPolicy", "StatefulSet"] as const;
-const DEADLINE_MS = 30 * 60_000;
 
 type Child = KubeObject & { readonly spec?: Readonly<Record<string, unknown>>; readonly data?: object };
 type ReadyCount = KubeObject & { readonly status?: { readonly readyReplicas?: number } };
 
-/** @returns seconds until the pods of `count` nodes are ready */
-export async function floorSeconds(bench: Bench, count: number): Promise<number> {
-  const { admin } = bench;
-  const stop = new AbortController();
-  const signal = AbortSignal.any([stop.signal, bench.signal]);
+/** @returns seconds from the first child until the pods of `count` nodes are ready */
+export async function childrenFloorSeconds(bench: Bench, count: number): Promise<number> {
+  const { admin, signal } = bench;
   await put(admin, { apiVersion: "v1", kind: "Namespace", metadata: { name: FLOOR_NAMESPACE } }, signal);
   const children = await childrenOf(bench, nodeName(0));
-  const pods = await playPods({ ...bench, signal }, FLOOR_NAMESPACE);
+  await using _pods = await playPods(bench, FLOOR_NAMESPACE);
+  const ready = watchUntil<ReadyCount>(
+    bench,
+    { kind: "StatefulSet", namespace: FLOOR_NAMESPACE },
+    ({ status }) => status?.readyReplicas === 1,
+  );
   const start = performance.now();
   await inParallel(count, async (index) => {
-    for (const child of children) await write({ ...bench, signal }, child, nodeName(index));
+    for (const child of children) await write(bench, child, nodeName(index));
   });
-  const isReady = async () => {
-    const { items } = await admin.list<ReadyCount>(RESOURCES.StatefulSet, { namespace: FLOOR_NAMESPACE }, signal);
-    return items.filter(({ status }) => status?.readyReplicas === 1).length === count;
-  };
-  await waitUntil("all pods of the floor to be ready", isReady, { deadlineMs: DEADLINE_MS, signal, everyMs: 500 });
-  const seconds = secondsSince(start);
-  stop.abort();
-  await pods.stop();
-  return seconds;
+  await waitUntil("all pods of the floor to be ready", () => ready.size >= count, { deadlineMs: DEADLINE_MS, signal });
+  return secondsSince(start);
+}
+
+/** @returns seconds for the other writes that a ready archive needs: the ArchiveNode, two statuses and one Event */
+export async function archiveNodeFloorSeconds({ admin, signal }: Bench, count: number): Promise<number> {
+  const resource = RESOURCES.ArchiveNode;
+  const model = await admin.get<ArchiveNode & KubeObject>(
+    resource,
+    { namespace: NAMESPACE, name: nodeName(0) },
+    signal,
+  );
+  const recordEvent = createEventRecorder({
+    client: admin,
+    clock: systemClock,
+    log: SILENT,
+    controller: "bench.test/floor",
+    instance: "floor",
+  });
+  const options = {
+    subresource: "status",
+    contentType: "application/apply-patch+yaml",
+    fieldManager: "floor",
+  } as const;
+  const start = performance.now();
+  await inParallel(count, async (index) => {
+    const key = { namespace: FLOOR_NAMESPACE, name: nodeName(index) };
+    const head = { apiVersion: API_VERSION, kind: resource.kind, metadata: key };
+    // The class keeps the operator away from these nodes when it runs again.
+    const node = await admin.create(resource, { ...head, spec: { className: "floor" } }, signal);
+    for (const readyReplicas of [0, 1])
+      await admin.patch({ resource, key }, { ...head, status: { ...model?.status, readyReplicas } }, options, signal);
+    await recordEvent(node, { type: "Normal", reason: "Ready", action: "Reconcile", note: "Ready" }, signal);
+  });
+  return secondsSince(start);
 }
 
 /** The children of a node that the operator made, without what the API server and other controllers put there. */
@@ -47,14 +79,9 @@ async function childrenOf({ admin, signal }: Bench, node: string): Promise<reado
   const lists = KINDS.map(async (kind) => {
     const { items } = await admin.list<Child>(RESOURCES[kind], { namespace: NAMESPACE, labelSelector }, signal);
     // Items of a list carry no kind of their own.
-    return items.map((item) => bare({ ...item, kind, apiVersion: apiVersionOf(kind) }));
+    return items.map((item) => bare({ ...item, kind, apiVersion: apiVersionOf(RESOURCES[kind]) }));
   });
   return (await Promise.all(lists)).flat();
-}
-
-function apiVersionOf(kind: KnownKind): string {
-  const { group, version } = RESOURCES[kind];
-  return group === "" ? version : `${group}/${version}`;
 }
 
 function bare({ apiVersion, kind, metadata, spec, ...content }: Child & { readonly status?: unknown }): Child {

@@ -6,11 +6,13 @@ import { newNode } from "../../testkit/operator-installation.ts";
 import { NAMESPACE } from "./cluster.ts";
 
 /** Selectors match by it: each peer and each policy concerns one node. */
-const INDEX_LABEL = "bench.test/index";
+export const INDEX_LABEL = "bench.test/index";
 
 const labelsOf = (index: number) => ({ [INDEX_LABEL]: String(index) });
 
 export const nodeName = (index: number): string => `node-${index}`;
+
+export const peerUrl = (index: number): string => `https://198.18.${(index >> 8) & 0xff}.${index & 0xff}:8443`;
 
 export function archiveNode(index: number): ArchiveNode & KubeObject {
   const node = newNode(NAMESPACE, nodeName(index));
@@ -25,7 +27,7 @@ export function federationPeer(index: number): KubeObject & { readonly spec: obj
     metadata: { namespace: NAMESPACE, name: `peer-${index}`, labels },
     spec: {
       nodeID: randomBytes(32).toString("hex"),
-      endpoints: [{ name: "main", url: `https://198.18.${(index >> 8) & 0xff}.${index & 0xff}:8443` }],
+      endpoints: [{ name: "main", url: peerUrl(index) }],
       nodeSelector: { matchLabels: labels },
     },
   };

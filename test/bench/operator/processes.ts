@@ -23,14 +23,14 @@ export async function processorSeconds(): Promise<ReadonlyMap<string, number>> {
 function programName(command: string): string {
   const [program = "", first = ""] = command.split("\0");
   if (program.endsWith("/kube")) return first;
-  return command.includes("operator-process") ? "operator" : (program.split("/").at(-1) ?? "");
+  return command.includes("/dist/main.js") ? "operator" : (program.split("/").at(-1) ?? "");
 }
 
 function secondsOf({ user, system }: NodeJS.CpuUsage): number {
   return (user + system) / 1_000_000;
 }
 
-/** Processes end while they are looked at. */
+/** Processes end while they are read. */
 async function readOrEmpty(path: string): Promise<string> {
   return readFile(path, "utf8").catch(() => "");
 }
