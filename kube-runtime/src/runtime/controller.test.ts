@@ -172,3 +172,12 @@ test("draining finishes running reconciles and takes no more keys; aborting canc
   expect(world.runs.map((run) => run.name)).toEqual(["a", "b"]);
   expect(await world.metric("controller_runtime_reconcile_errors_total")).toBe(0);
 });
+
+test("a long queue of reconciles without requests does not block the event loop", async () => {
+  await using world = controllerUnderTest(async () => DONE);
+  for (let index = 0; index < 100; index++) world.controller.enqueue({ namespace: "n", name: String(index) }, 0);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(world.runs.length).toBeLessThan(5);
+  await world.settled();
+  expect(world.runs).toHaveLength(100);
+});
