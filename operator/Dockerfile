@@ -11,7 +11,7 @@ USER 65532:65532
 # Both flags trade speed that an operator has no use for against memory:
 # - megabytes for young objects, of which the collector keeps up to three times as many: filling caches of 2,000 archives
 #   ends at 290 MB with 2, 320 with 8, 420 with the default of 16;
-# - the heap may grow by half before garbage is looked for, where the default lets it double or more. Memory once taken is
-#   seldom given back: 200 archives made took 168 MB with 50, 190 and 244 MB by default, 162 MB with 25, for 5 % (50) and
-#   13 % (25) more processor time.
-ENTRYPOINT ["node", "--max-semi-space-size=4", "--heap-growing-percent=50", "/app/operator/dist/main.js"]
+# - the heap may grow by a quarter before a full collection, where the default lets it double or more. Memory is seldom
+#   returned: creating 200 archives took 162 MB with 25, 168 MB with 50, and 190 to 244 MB by default, for 13 % (25) and
+#   5 % (50) more processor time. With thousands of archives the heap is most of the memory.
+ENTRYPOINT ["node", "--max-semi-space-size=4", "--heap-growing-percent=25", "/app/operator/dist/main.js"]

@@ -8,6 +8,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   opensearch: () => import("./opensearch.ts"),
   relevance: () => import("./relevance.ts"),
   operator: () => import("./operator.ts"),
+  "operator-at-rest": () => import("./operator-at-rest.ts"),
   warc: () => import("./warc.ts"),
   ingest: () => import("./ingest.ts"),
   crawl: () => import("./crawl.ts"),

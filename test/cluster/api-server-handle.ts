@@ -9,6 +9,8 @@ export interface ApiServer {
   readonly admin: Credentials;
   /** Present when `auditLog` was asked for and the server is ours. */
   readonly auditLogPath: string | undefined;
+  /** Client address of etcd. Ours only. */
+  readonly etcdUrl?: string;
   /** Data of etcd, to be copied or replaced while it is killed. Ours only. */
   readonly etcdFolder?: string;
   /**

@@ -152,6 +152,7 @@ async function startAll(
     kubeconfigPath,
     caPem: authority.caPem,
     admin,
+    etcdUrl,
     etcdFolder: join(dir.path, "etcd"),
     auditLogPath: options.auditLog === true ? join(dir.path, "audit.log") : undefined,
     userKubeconfig: async (name, groups) => {

@@ -62,7 +62,7 @@ test("each object that is made is one line with its uid; nothing is said while n
 
 test("what somebody changed is named by its field before it is put right", async () => {
   await world.edit("Service", "alpha", { spec: { ports: [{ name: "http", port: 8080, targetPort: 9 }] } });
-  const put = () => lines.find(({ text }) => text === "somebody changed a field of ours");
+  const put = () => lines.find(({ text }) => text === "another program changed a managed field");
   const { data } = await waitUntil("the change to be named", put, WAIT);
   expect(data).toMatchObject({ kind: "Service", namespace: NAMESPACE, name: "alpha" });
   expect(data["field"]).toMatch(/^spec\.ports/);

@@ -21,6 +21,8 @@ export interface OperatorProcessOptions {
   readonly metricsPort: number;
   /** Flags of Node, such as `--cpu-prof`. */
   readonly nodeFlags?: readonly string[];
+  /** A bundle of `operator-process.worker.ts`; default the source file. */
+  readonly entry?: string;
 }
 
 export interface OperatorProcess extends AsyncDisposable {
@@ -34,10 +36,10 @@ export interface OperatorProcess extends AsyncDisposable {
 
 /** @throws {WaitTimeoutError} it was not ready in two minutes */
 export async function startOperatorProcess(options: OperatorProcessOptions): Promise<OperatorProcess> {
-  const { server, serviceAccountFolder, adminPort, metricsPort, nodeFlags = [] } = options;
+  const { server, serviceAccountFolder, adminPort, metricsPort, nodeFlags = [], entry = ENTRY } = options;
   const { hostname, port } = new URL(server);
   const start = performance.now();
-  const child = spawn(process.execPath, [...(await imageFlags()), ...nodeFlags, ENTRY], {
+  const child = spawn(process.execPath, [...(await imageFlags()), ...nodeFlags, entry], {
     stdio: ["ignore", "inherit", "inherit"],
     env: {
       PATH: process.env["PATH"],

@@ -15,8 +15,6 @@ import { waitUntil } from "./wait-until.ts";
 const STAND_IN_PERIOD_MS = 50;
 /** A tenth of what pods are given: many tests wait for what these say next. */
 const REPORT_PERIOD_MS = 1_000;
-/** Between looks at which pods are due; shorter than the stand-in's period, so that whoever waits for that one waits for both. */
-const POLL_TICK_MS = 25;
 /** A real cluster has a kubelet per machine. */
 const STAND_IN_CONCURRENCY = 8;
 const IDLE_DEADLINE_MS = 60_000;
@@ -142,7 +140,6 @@ export async function startOperator(place: OperatorPlace, options: OperatorOptio
         adminPort: pods.adminPort,
         startJitterMs: 0,
         reportPeriodMs: REPORT_PERIOD_MS,
-        pollTickMs: POLL_TICK_MS,
         clock,
       },
     );

@@ -3,7 +3,7 @@ import { type AdminOpenSearch, OPENSEARCH_FAULTS } from "@archivestream/node/con
 import type { EffectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { answers } from "./pod-reports.ts";
-import { enabledOpenSearch } from "./resources/opensearch.ts";
+import { enabledOpenSearch } from "./resources/node-config.ts";
 import { type Decision, unlessStored, verdict } from "./verdict.ts";
 
 interface OpenSearchInput {

@@ -22,7 +22,7 @@ export function discoveryController(context: ControllerContext, allotments: Allo
   const reports = (node: ObjectKey) => federationReports(context.facts, keyText(node));
   const pagesIn = (namespace: string) =>
     neighbourhoods
-      .nodes(namespace)
+      .proposingNodes(namespace)
       .flatMap(({ metadata }) => reports(metadata))
       .flatMap(({ discoveries }) => discoveries ?? []);
   const reportedIn = (namespace: string) => pagesIn(namespace).flatMap((page) => [...idsByName(page).keys()]);

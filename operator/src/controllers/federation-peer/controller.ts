@@ -11,7 +11,7 @@ import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
 import { peersOfNode } from "../../wiring/concerned-objects.ts";
 import { notesOfReport } from "../../wiring/transitions.ts";
 import { concernedSources, keysIn, nodeSources, ownSources, progressSources } from "../../wiring/watches.ts";
-import { type ControllerContext, statusWriter, viewOfNamespace, type WiredController } from "../../wiring/wiring.ts";
+import { type ControllerContext, statusWriter, viewOfPeer, type WiredController } from "../../wiring/wiring.ts";
 import { createFederationPeerReconciler } from "./reconciler.ts";
 import { viewOf } from "./view.ts";
 
@@ -33,10 +33,10 @@ export function federationPeerController(context: ControllerContext): WiredContr
     kind: "FederationPeer",
     reconcile: createFederationPeerReconciler({
       peers: caches.federationPeers,
-      view: ({ metadata }) =>
-        neighbourhoods.isLeftToOthers(metadata.namespace)
+      view: (peer) =>
+        neighbourhoods.isLeftToOthers(peer.metadata.namespace)
           ? undefined
-          : viewOf({ ...viewOfNamespace(context, metadata.namespace), peer: neighbourhoods.peer(metadata) }),
+          : viewOf({ ...viewOfPeer(context, peer), peer: neighbourhoods.peer(peer.metadata) }),
       writeStatus: createAnnouncedStatus({
         write: statusWriter(context, "FederationPeer"),
         announce: context.recordEvent,

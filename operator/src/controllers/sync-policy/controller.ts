@@ -14,7 +14,7 @@ import {
   ownSources,
   progressSources,
 } from "../../wiring/watches.ts";
-import { type ControllerContext, statusWriter, viewOfNamespace, type WiredController } from "../../wiring/wiring.ts";
+import { type ControllerContext, statusWriter, viewOfPolicy, type WiredController } from "../../wiring/wiring.ts";
 import { createSyncPolicyReconciler } from "./reconciler.ts";
 import { policyViewOf } from "./view.ts";
 
@@ -33,7 +33,7 @@ export function syncPolicyController(context: ControllerContext): WiredControlle
       view: (policy) =>
         neighbourhoods.isLeftToOthers(policy.metadata.namespace)
           ? undefined
-          : policyViewOf(policy, viewOfNamespace(context, policy.metadata.namespace)),
+          : policyViewOf(policy, viewOfPolicy(context, policy)),
       writeStatus: createAnnouncedStatus({
         write: statusWriter(context, "SyncPolicy"),
         announce: context.recordEvent,
