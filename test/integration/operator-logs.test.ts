@@ -62,7 +62,7 @@ test("each created object is logged once with its uid; nothing is logged while n
 
 test("drift is logged with its field before it is reverted", async () => {
   await world.edit("Service", "alpha", { spec: { ports: [{ name: "http", port: 8080, targetPort: 9 }] } });
-  const put = () => lines.find(({ text }) => text === "somebody changed a field of ours");
+  const put = () => lines.find(({ text }) => text === "another program changed a managed field");
   const { data } = await waitUntil("the change to be named", put, WAIT);
   expect(data).toMatchObject({ kind: "Service", namespace: NAMESPACE, name: "alpha" });
   expect(data["field"]).toMatch(/^spec\.ports/);

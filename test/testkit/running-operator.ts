@@ -15,8 +15,6 @@ import { waitUntil } from "./wait-until.ts";
 const STAND_IN_PERIOD_MS = 50;
 /** A tenth of the production values: many tests wait for the next report of a pod. */
 const REPORT_PERIOD_MS = 1_000;
-/** Interval of checks for due pods; shorter than the simulator's period, so that waiting for that period covers both. */
-const POLL_TICK_MS = 25;
 /** A real cluster has a kubelet per machine. */
 const STAND_IN_CONCURRENCY = 8;
 const IDLE_DEADLINE_MS = 60_000;
@@ -142,7 +140,6 @@ export async function startOperator(place: OperatorPlace, options: OperatorOptio
         adminPort: pods.adminPort,
         startJitterMs: 0,
         reportPeriodMs: REPORT_PERIOD_MS,
-        pollTickMs: POLL_TICK_MS,
         clock,
       },
     );

@@ -19,8 +19,8 @@ import { type Caches, createCaches } from "./caches.ts";
 import type { Child } from "./ownership.ts";
 
 const NODES = 1_000;
-/** Measured: 20 KB; without what is dropped and shared at the door 29 KB. */
-const BYTES_PER_NODE = 24_000;
+/** Measured: 10.4 kB. Sharing only labels and owner references takes 20 kB. */
+const BYTES_PER_NODE = 14_000;
 const CREATED = "2026-11-24T00:00:00Z";
 const NOW = new Date(CREATED);
 const stop = new AbortController();
@@ -29,7 +29,7 @@ let bytesPerNode: number;
 
 type Loose = Readonly<Record<string, unknown>> & { readonly metadata: Readonly<Record<string, unknown>> };
 
-/** As the server would send it: with what it adds, and field managers as ballast. */
+/** As the server would send it: with what it adds, and field managers. */
 function stored(object: object, changes: Readonly<Record<string, unknown>> = {}): string {
   const { metadata, ...rest } = object as Loose;
   const added = { uid: randomUUID(), resourceVersion: randomUUID(), generation: 1, creationTimestamp: CREATED };
@@ -47,10 +47,10 @@ function podOf({ metadata, spec }: Child): string {
   }));
   const status = { phase: "Running", podIP: "198.18.0.1", conditions };
   const named = { ...metadata, name: `${metadata.name}-0` };
-  return stored({ apiVersion: "v1", kind: "Pod", metadata: named, spec: template.spec, status });
+  return stored({ apiVersion: "v1", kind: "Pod", metadata: named, spec: { ...template.spec, nodeName: "m1" }, status });
 }
 
-/** One ArchiveNode with everything that comes of it, by kind. */
+/** One ArchiveNode with all its children, by kind. */
 function family(index: number): ReadonlyMap<string, readonly string[]> {
   const object = archiveNode({ name: `node-${index}`, uid: randomUUID() });
   const node = effectiveNode(object, SETTINGS);
@@ -122,10 +122,10 @@ test("every object is there", () => {
   expect(caches.pods.list()).toHaveLength(NODES);
 });
 
-test("pods keep their state and lose what they were made from", () => {
+test("pods keep their status, and of their spec only the machine", () => {
   const pod = caches.pods.get({ namespace: "archives", name: "node-7-0" });
   expect(pod?.status?.podIP).toBe("198.18.0.1");
-  expect(pod).not.toHaveProperty("spec");
+  expect(pod?.spec).toEqual({ nodeName: "m1" });
 });
 
 test("StatefulSets keep their spec, in which drift is looked for", () => {
