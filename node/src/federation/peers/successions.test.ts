@@ -45,7 +45,10 @@ test("a node that a document trusts, dials or revokes is followed to its new id,
     announcements: copying,
   };
   expect(successions.trust(trust)).toBe(trust);
+  const announced: (string | undefined)[] = [];
+  successions.onChange(() => announced.push(successions.federation(federation)?.peers[0]?.nodeID));
   table.learn(signed, "proven", "handshake");
+  expect(announced).toEqual([nodeId]);
   expect(admission(successions.trust(trust), nodeId, NOW_MS).kind).toBe("trusted");
   expect(admission(successions.trust(trust), old, NOW_MS)).toMatchObject({ kind: "refused" });
   const { peers, policies, dryRuns, announcements } = successions.federation(federation) ?? {};

@@ -23,6 +23,7 @@ export interface SuccessionsParts extends MovesParts {
 export class Successions {
   readonly #parts: SuccessionsParts;
   readonly #moves: Moves;
+  readonly #listeners = new Set<() => void>();
   /** The effective documents, cached by the original document. */
   #trust = new WeakMap<TrustDocument, TrustDocument>();
   #federation = new WeakMap<FederationDocument, FederationDocument>();
@@ -33,6 +34,11 @@ export class Successions {
     parts.table.onChange(({ kind, entry }) => {
       if (kind === "record" && entry.signed !== undefined) this.learn(entry.signed.record);
     });
+  }
+
+  /** Registers a listener that is called when the effective documents may have changed. */
+  onChange(listener: () => void): void {
+    this.#listeners.add(listener);
   }
 
   /** Restores the saved state. */
@@ -127,5 +133,6 @@ export class Successions {
   #invalidate(): void {
     this.#trust = new WeakMap();
     this.#federation = new WeakMap();
+    for (const listener of this.#listeners) listener();
   }
 }

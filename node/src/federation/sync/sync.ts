@@ -3,7 +3,6 @@
  * status.
  */
 
-import { rm } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import type {
   BlobContents,
@@ -14,7 +13,6 @@ import type {
 } from "../../archive/archive.ts";
 import type { EditService } from "../../archive/edits.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
-import type { FederationDocument } from "../../contract/documents.ts";
 import type { AdminPolicies, MissingReason } from "../../contract/federation-reports.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -32,7 +30,7 @@ import type { PeerPiecesDeps } from "./pieces/peer-pieces.ts";
 import type { Blamed } from "./pieces/verdict.ts";
 import { Announcements } from "./policies/announcements.ts";
 import { DryRuns } from "./policies/dry-runs.ts";
-import { PolicyFollower } from "./policies/policy-follower.ts";
+import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
 import { Puller } from "./policies/puller.ts";
 import { Inventories, type Place } from "./reconcile/inventories.ts";
 import { DamagedFiles } from "./repair/damaged-files.ts";
@@ -42,11 +40,10 @@ import type { CopyKeeping } from "./replication/copy-keeping.ts";
 import type { CopySites } from "./replication/copy-placement.ts";
 import { type Copies, createCopies } from "./replication/create-copies.ts";
 import { LATE_MS } from "./replication/placement.ts";
-import { returningOf } from "./replication/returning-copies.ts";
 import { adminPolicies, type PolicyLine, policyLines } from "./report.ts";
 import { PeerLists } from "./target/peer-lists.ts";
 
-export interface SyncParts {
+export interface SyncParts extends FederationSource {
   readonly config: NodeConfig;
   readonly archive: {
     readonly holdings: HoldingQueries;
@@ -64,8 +61,6 @@ export interface SyncParts {
   /** Peers that sent wrong files. */
   readonly bans: Pick<Bans, "note" | "of" | "peers">;
   readonly sites: CopySites;
-  /** Returns the current document; called often. */
-  readonly federation: () => FederationDocument | undefined;
   readonly metrics: SyncMetrics;
   readonly fromBucket: ScrubDeps["fromBucket"];
   /** Replaces `SCRUB_PACE`. */
@@ -110,33 +105,24 @@ const PACE = { windowMs: 20_000, windowBytes: 1_024 };
 const CLOCKS = { nowMs: () => Date.now(), monotonicMs: () => performance.now() };
 
 export function createSync(parts: SyncParts): Sync {
-  const { config, metrics, archive, signer, logger, federation } = parts;
+  const { config, metrics, archive, signer, federation } = parts;
   const lifetime = new AbortController();
-  const folder = dataFiles(config.dataDir).transfers;
   const inventories = new Inventories(archive.holdings);
   const partial = new PartialFiles();
   const lists = new OwnLists({ stored: archive.stored, signer, lifetime: lifetime.signal });
   const peerLists = new PeerLists(parts.calls, () => performance.now(), lifetime.signal);
   const announcements = createAnnouncements(parts, peerLists);
-  const collections = config.collections.map(({ name }) => name);
   const throttles = nodeThrottles(federation, CLOCKS);
-  const copies = createCopies({ ...parts, lists: peerLists, lifetime: lifetime.signal }, () => follower.puller);
+  const copies = createCopies({ ...parts, lists: peerLists, lifetime: lifetime.signal }, () => puller);
   const dryRuns = createDryRuns(parts, peerLists, copies.placement);
-  const follower: PolicyFollower = new PolicyFollower({
-    federation,
-    dryRuns,
-    announcements,
-    logger,
-    own: () => ({ nodeId: signer().nodeId, collections }),
-    createPuller: () => createPuller({ ...parts, ...copies, ...throttles, inventories, folder, partial, peerLists }),
-    clear: () => rm(folder, { recursive: true, force: true }),
-  });
+  const puller: Puller = createPuller({ ...parts, ...copies, ...throttles, inventories, partial, peerLists });
+  const follower = new PolicyFollower(parts, { policies: puller, announcements, dryRuns });
   metrics.watchBans(() => parts.bans.peers.length);
   const damaged = new DamagedFiles(dataFiles(config.dataDir).damaged);
   metrics.watchDamaged(() => damaged.hashes.length);
   let checking: Promise<unknown> | undefined;
-  metrics.watchMissing((reason) => missingOf(follower.puller, reason));
-  metrics.watchLate(() => lateCopies(follower.puller, copies.store));
+  metrics.watchMissing((reason) => missingOf(puller, reason));
+  metrics.watchLate(() => lateCopies(puller, copies.store));
   return {
     name: "sync",
     start: async () => {
@@ -147,16 +133,14 @@ export function createSync(parts: SyncParts): Sync {
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-      await Promise.all([dryRuns.stop(), announcements.stop()]);
-      await Promise.all([checking, copies.spare.ended()]);
-      await follower.stop();
+      await Promise.all([follower.stop(), checking, copies.spare.ended()]);
       await copies.store.close();
       await inventories.close();
     },
-    policies: () => allPolicies(follower.puller, announcements, dryRuns),
-    list: () => policyLines([...(follower.puller?.targets ?? []), ...(follower.puller?.suspended ?? [])]),
+    policies: () => allPolicies(puller, announcements, dryRuns),
+    list: () => policyLines([...puller.targets, ...puller.suspended]),
     offered: async (peer, { collection, hashes }, signal) =>
-      (await follower.puller?.find(peer, collection)?.offered(hashes, signal)) ?? [],
+      (await puller.find(peer, collection)?.offered(hashes, signal)) ?? [],
     compare: comparing(inventories),
     pieceList: (file) => lists.signed(file),
     partial,
@@ -186,9 +170,9 @@ function comparing(inventories: Inventories): Sync["compare"] {
 }
 
 /** A policy that both pulls and announces appears in two lists of the document, but is reported once. */
-function allPolicies(puller: Puller | undefined, announcements: Announcements, { report }: DryRuns): AdminPolicies {
-  const policies = new Map([...announcements.policies, ...(puller?.policies ?? [])].map((one) => [one.name, one]));
-  return adminPolicies([...policies.values()], [...(puller?.targets ?? []), ...announcements.targets], report);
+function allPolicies(puller: Puller, announcements: Announcements, { report }: DryRuns): AdminPolicies {
+  const policies = new Map([...announcements.policies, ...puller.policies].map((one) => [one.name, one]));
+  return adminPolicies([...policies.values()], [...puller.targets, ...announcements.targets], report);
 }
 
 function createDryRuns(parts: SyncParts, lists: PeerLists, { wouldCopy }: Copies["placement"]): DryRuns {
@@ -219,14 +203,13 @@ function createAnnouncements({ signer, archive, calls, shown, metrics, logger }:
 
 interface PullerParts extends SyncParts, Pick<Copies, "store" | "placement">, Pick<NodeThrottles, "replication"> {
   readonly inventories: Inventories;
-  /** The folder of the part files. */
-  readonly folder: string;
   readonly partial: PartialFiles;
   readonly peerLists: PeerLists;
 }
 
 function createPuller(parts: PullerParts): Puller {
-  const { config, archive, calls, metrics, logger, inventories, folder, partial } = parts;
+  const { config, archive, calls, metrics, logger, inventories, partial, store } = parts;
+  const folder = dataFiles(config.dataDir).transfers;
   const clocks = { nowMs: CLOCKS.nowMs, random: () => Math.random() };
   const { monotonicMs } = CLOCKS;
   const { holdings, intake } = archive;
@@ -239,7 +222,7 @@ function createPuller(parts: PullerParts): Puller {
     monotonicMs,
   };
   const slots = new TransferSlots();
-  const returning = returningOf(parts.store);
+  const { restorable } = store;
   const access = new Map(config.collections.map((collection) => [collection.name, collection.access]));
   const pieces = {
     calls,
@@ -260,11 +243,11 @@ function createPuller(parts: PullerParts): Puller {
     pieces,
     slots,
     holdings,
-    returning,
+    restorable,
     intake,
     stored: metrics.received.blob,
     holders: (collection, hash) => puller.holders(collection, hash),
-    sizes: (collection, hash) => parts.store.call("sizes", { collection, hash }),
+    sizes: (collection, hash) => store.call("sizes", { collection, hash }),
   });
   const puller: Puller = new Puller({
     ...clocks,
@@ -276,8 +259,8 @@ function createPuller(parts: PullerParts): Puller {
     ran: metrics.ran,
     learnt: metrics.learnt,
     monotonicMs,
-    store: parts.store,
-    returning,
+    store,
+    own: () => ({ nodeId: parts.signer().nodeId, collections: [...access.keys()] }),
     placed: parts.placement.placed,
     lists: parts.peerLists,
     replication: parts.replication,
@@ -286,7 +269,7 @@ function createPuller(parts: PullerParts): Puller {
       ...clocks,
       ...transfer,
       holdings,
-      returning,
+      restorable,
       intake,
       files: items,
       stored: metrics.received.blob,
@@ -327,11 +310,11 @@ function scrubDeps(parts: ScrubParts): ScrubDeps {
 }
 
 /** Returns 0 if the store cannot be read. That error is logged elsewhere and must not fail the scrape. */
-async function lateCopies(puller: Puller | undefined, store: Copies["store"]): Promise<number> {
-  if (puller === undefined) return 0;
+async function lateCopies(puller: Puller, store: Copies["store"]): Promise<number> {
+  if (puller.policies.length === 0) return 0;
   return store.call("standingByUntil", CLOCKS.nowMs() + LATE_MS).catch(() => 0);
 }
 
-function missingOf(puller: Puller | undefined, reason: MissingReason): number {
-  return (puller?.targets ?? []).reduce((sum, target) => sum + (target.counts.missing.get(reason) ?? 0), 0);
+function missingOf(puller: Puller, reason: MissingReason): number {
+  return puller.targets.reduce((sum, target) => sum + (target.counts.missing.get(reason) ?? 0), 0);
 }

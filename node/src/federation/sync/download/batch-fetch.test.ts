@@ -17,7 +17,7 @@ async function taken(answer: Uint8Array) {
   const none = async () => new Set<string>();
   const deps = {
     holdings: { heldOf: none, withdrawnOf: none },
-    returning: none,
+    restorable: none,
     random: () => 0,
     received: () => {},
     stored: () => {},

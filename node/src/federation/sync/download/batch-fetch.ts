@@ -8,10 +8,9 @@ import { BLOB_BATCH, readFrames } from "../../../protocol/blob-batch.ts";
 import { BatchError } from "../../../protocol/errors.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { statusError } from "../errors.ts";
-import type { ReturningOf } from "../replication/returning-copies.ts";
 import type { DueItem } from "../wanted/calls.ts";
-import type { ItemFetch, ItemRequest } from "./item-fetch.ts";
-import { type FailureClock, failureOf, type ItemOutcome } from "./item-fetch.ts";
+import type { WantedStore } from "../wanted/store.ts";
+import { type FailureClock, failureOf, type ItemFetch, type ItemOutcome, type ItemRequest } from "./item-fetch.ts";
 import { type MinimumRate, nameOf, withMinimumRate } from "./transfer.ts";
 
 export interface BatchFetchDeps extends FailureClock {
@@ -19,7 +18,7 @@ export interface BatchFetchDeps extends FailureClock {
   /** Fetches files one by one. */
   readonly files: Pick<ItemFetch, "fetch" | "claim" | "slot">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
-  readonly returning: ReturningOf;
+  readonly restorable: WantedStore["restorable"];
   readonly intake: Pick<IntakeService, "takeSmall" | "checkRoom">;
   /** Called with the number of bytes received. */
   readonly received: (bytes: number) => void;
@@ -100,7 +99,7 @@ export class BatchFetch {
     claims: DisposableStack,
     signal: AbortSignal,
   ): Promise<readonly DueItem[]> {
-    const { files, holdings, returning } = this.#deps;
+    const { files, holdings, restorable } = this.#deps;
     for (const { hash } of items) {
       const claim = files.claim(hash);
       if (claim === undefined) outcomes.set(hash, { kind: "later" });
@@ -110,11 +109,11 @@ export class BatchFetch {
     const hashes = left().map(({ hash }) => hash);
     const withdrawn = await holdings.withdrawnOf(collection, hashes, signal);
     // Freed copies are restored one by one.
-    const back = await returning(policy, collection, [...withdrawn]);
-    for (const hash of withdrawn) if (!back.has(hash)) outcomes.set(hash, { kind: "unwanted" });
+    const restored = await restorable(policy, collection, [...withdrawn]);
+    for (const hash of withdrawn) if (!restored.has(hash)) outcomes.set(hash, { kind: "unwanted" });
     for (const hash of await holdings.heldOf(collection, hashes, signal))
       outcomes.set(hash, { kind: "held", isCopy: false });
-    return left().filter(({ hash }) => !back.has(hash));
+    return left().filter(({ hash }) => !restored.has(hash));
   }
 
   async #downloadAndIngest(

@@ -18,7 +18,7 @@ test.each([
   const holdings = { heldOf: none, withdrawnOf: none, [known]: async () => new Set([HASH]) };
   const deps = {
     holdings,
-    returning: none,
+    restorable: none,
     transfer: { folder: dir.path },
     slots: new TransferSlots(),
   } as unknown as ItemFetchDeps;

@@ -13,8 +13,8 @@ import type { SlotGroup, TransferSlots } from "../limits/transfer-slots.ts";
 import { fetchPieces, hasPieces, type PieceFetchDeps } from "../pieces/fetch-pieces.ts";
 import type { Holder } from "../pieces/list-source.ts";
 import { removeParts } from "../pieces/piece-paths.ts";
-import { type ReturningOf, withReturning } from "../replication/returning-copies.ts";
 import { type DueItem, NEVER_MS } from "../wanted/calls.ts";
+import type { WantedStore } from "../wanted/store.ts";
 import { type FetchedFile, fetchFile, type TransferDeps } from "./transfer.ts";
 
 export interface ItemFetchDeps {
@@ -27,7 +27,7 @@ export interface ItemFetchDeps {
   readonly sizes: (collection: string, hash: string) => Promise<readonly number[]>;
   readonly slots: TransferSlots;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
-  readonly returning: ReturningOf;
+  readonly restorable: WantedStore["restorable"];
   readonly intake: Pick<IntakeService, "take">;
   /** Called when a file has been stored in the archive. */
   readonly stored: () => void;
@@ -100,10 +100,10 @@ export class ItemFetch {
   ): Promise<ItemOutcome> {
     const { collection, item, policy } = request;
     const { hash, filename } = item;
-    const { transfer, returning } = this.#deps;
-    const holdings = withReturning(this.#deps.holdings, returning, policy);
+    const { transfer, holdings, restorable } = this.#deps;
+    const isRestorable = async () => (await restorable(policy, collection, [hash])).has(hash);
     const isHeld = (await holdings.heldOf(collection, [hash], signal)).has(hash);
-    if (isHeld || (await holdings.withdrawnOf(collection, [hash], signal)).has(hash)) {
+    if (isHeld || ((await holdings.withdrawnOf(collection, [hash], signal)).has(hash) && !(await isRestorable()))) {
       // Remove the leftovers of an earlier attempt, which would otherwise use disk space until the next start.
       await removeParts(transfer.folder, hash);
       return isHeld ? { kind: "held", isCopy: false } : { kind: "unwanted" };
@@ -113,7 +113,7 @@ export class ItemFetch {
     phase("verifying");
     const { onlySound = false, sameName } = policy;
     // Checked as late as possible, because the file may be withdrawn permanently during the transfer.
-    const again = (await returning(policy, collection, [hash])).has(hash);
+    const again = await isRestorable();
     const options = { collection, filename: filename ?? file.filename, onlySound, sameName, again };
     const { created } = await this.#deps.intake.take(file, options);
     if (created) this.#deps.stored();

@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import { VirtualClock } from "../../../../../test/simulation/virtual-clock.ts";
 import { randomFrom } from "../../../../../test/testkit/seeded-random.ts";
-import { Throttle } from "./throttle.ts";
+import type { FederationDocument } from "../../../contract/documents.ts";
+import { nodeThrottles, Throttle } from "./throttle.ts";
 
 const LIMIT = 1_000_000;
 const CHUNK_BYTES = 65_536;
@@ -55,4 +56,24 @@ test("a transfer waiting under a low limit continues when the limit changes, wit
   await clock.pass(SPAN_MS);
   expect(passed).toEqual(["first", "second"]);
   await Promise.all([first, second]);
+});
+
+test("transfers that run follow another document at once", async () => {
+  let limits: FederationDocument["limits"] = { serve: { maxBytesPerSecond: 1_000 } };
+  const document = () => ({ limits }) as FederationDocument;
+  const { serve } = nodeThrottles(document, { nowMs: () => 0, monotonicMs: () => 0 });
+  const waits = async (bytes: number) => {
+    const soon = AbortSignal.timeout(20);
+    return serve.pass(bytes, soon).then(
+      () => false,
+      () => true,
+    );
+  };
+  expect(await waits(1_000)).toBe(true);
+  limits = { serve: { windows: [{ start: "08:00", end: "18:00", maxBytesPerSecond: 1 }] } };
+  expect(await waits(1_000)).toBe(false);
+  limits = { serve: { windows: [{ start: "00:00", end: "08:00", maxBytesPerSecond: 1 }] } };
+  expect(await waits(1_000)).toBe(true);
+  limits = undefined;
+  expect(await waits(1_000)).toBe(false);
 });

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { HoldingQueries } from "../../../archive/archive.ts";
-import type { FederationDocument, PolicyEntry } from "../../../contract/documents.ts";
+import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { SyncTarget } from "../../../contract/federation-reports.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -14,6 +14,7 @@ import { missingReasonOf, retryAfterMsOf, statusError } from "../errors.ts";
 import { peerRetryMs } from "../limits/backoff.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import { type PlannedTarget, planTargets } from "./plan.ts";
+import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
 export interface AnnouncementsParts {
   readonly nodeId: () => string;
@@ -32,11 +33,8 @@ export interface AnnouncementsParts {
 const BATCH_DELAY_MS = 500;
 const TIMEOUT_MS = 30_000;
 
-export class Announcements {
+export class Announcements implements PolicyRunner {
   readonly #parts: AnnouncementsParts;
-  #abort = new AbortController();
-  #running: Promise<unknown> = Promise.resolve();
-  #documentKey = "[]";
   #policies: readonly PolicyEntry[] = [];
   #targets: readonly Announcement[] = [];
 
@@ -52,23 +50,11 @@ export class Announcements {
     return this.#targets;
   }
 
-  follow(document: Pick<FederationDocument, "peers" | "announcements"> | undefined): void {
-    const { peers = [], announcements: policies = [] } = document ?? {};
-    const key = policies.length === 0 ? "[]" : JSON.stringify([policies, peers]);
-    if (key === this.#documentKey) return;
-    this.#documentKey = key;
-    this.#abort.abort();
-    this.#abort = new AbortController();
-    const { signal } = this.#abort;
+  async run({ policies, peers, signal }: PolicyRun): Promise<void> {
     const input = { document: { peers, policies }, nodeId: this.#parts.nodeId(), collections: this.#parts.shown };
     this.#policies = policies;
     this.#targets = planTargets(input).map((planned) => new Announcement(planned, this.#parts));
-    this.#running = Promise.all([this.#running, ...this.#targets.map((target) => target.run(signal))]);
-  }
-
-  async stop(): Promise<void> {
-    this.#abort.abort();
-    await this.#running;
+    await Promise.all(this.#targets.map((target) => target.run(signal)));
   }
 }
 

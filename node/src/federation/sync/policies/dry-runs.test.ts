@@ -1,7 +1,8 @@
-/** A count is marked incomplete while a peer cannot list its files. */
+/** How dry runs count files, and when a count is incomplete. */
+import { hash } from "node:crypto";
 import { expect, test } from "vitest";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
-import { DryRuns, type DryRunsParts } from "./dry-runs.ts";
+import { DryRunFiles, DryRuns, type DryRunsParts } from "./dry-runs.ts";
 
 test("a peer without lists is not reported as having nothing to copy", async () => {
   let warnings = 0;
@@ -16,9 +17,28 @@ test("a peer without lists is not reported as having nothing to copy", async () 
       },
     },
   } as unknown as DryRunsParts);
-  runs.follow({ peers: [{ nodeID: "a", endpoints: [] }], dryRuns: [{ name: "copies", intervalSeconds: 1 }] });
+  const stopping = new AbortController();
+  const running = runs.run({
+    peers: [{ nodeID: "a", endpoints: [] }],
+    policies: [{ name: "copies", intervalSeconds: 1 }],
+    signal: stopping.signal,
+    previous: Promise.resolve(),
+  });
   const counted = () => warnings > 0 || runs.report[0]?.isComplete;
   await waitUntil("the count", counted, { deadlineMs: 20_000 });
   expect(runs.report).toEqual([{ name: "copies", files: 0, bytes: 0, isComplete: false }]);
-  await runs.stop();
+  stopping.abort();
+  await running;
+});
+
+test("a file of two peers is one file, and of ten thousand a thousand stand for all", () => {
+  const files = new DryRunFiles(1_000);
+  const few = new DryRunFiles(2);
+  for (const peer of ["a", "b"]) few.add({ collection: "web", hash: "f".repeat(64), size: 5 }, peer);
+  expect([few.share, few.all]).toEqual([1, [{ collection: "web", hash: "f".repeat(64), size: 5, peers: ["a", "b"] }]]);
+  for (let at = 0; at < 10_000; at += 1) {
+    files.add({ collection: "web", hash: hash("sha256", `file ${at}`), size: 5 }, "a");
+  }
+  expect(files.all.length).toBeLessThanOrEqual(1_000);
+  expect(Math.abs(files.all.length / files.share - 10_000)).toBeLessThan(1_500);
 });

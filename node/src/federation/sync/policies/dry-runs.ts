@@ -13,6 +13,7 @@ import type { CopyCounts } from "../replication/placement.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import { sortHashes } from "../target/read-list.ts";
 import { isWider, type PlannedTarget, planTargets } from "./plan.ts";
+import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
 export interface DryRunsParts {
   readonly nodeId: () => string;
@@ -33,11 +34,8 @@ const RETRY_MS = 30_000;
 /** About 15 MB. */
 const MAX_SAMPLE_FILES = 50_000;
 
-export class DryRuns {
+export class DryRuns implements PolicyRunner {
   readonly #parts: DryRunsParts;
-  #abort = new AbortController();
-  #running: Promise<unknown> = Promise.resolve();
-  #documentKey = "[]";
   #report: readonly DryRun[] = [];
 
   constructor(parts: DryRunsParts) {
@@ -49,15 +47,7 @@ export class DryRuns {
     return this.#report;
   }
 
-  /** Restarts the count when the `DryRun` policies or the peers have changed. */
-  follow(document: Pick<FederationDocument, "peers" | "dryRuns"> | undefined): void {
-    const { peers = [], dryRuns: policies = [] } = document ?? {};
-    const key = policies.length === 0 ? "[]" : JSON.stringify([policies, peers]);
-    if (key === this.#documentKey) return;
-    this.#documentKey = key;
-    this.#abort.abort();
-    this.#abort = new AbortController();
-    const { signal } = this.#abort;
+  async run({ policies, peers, signal, previous }: PolicyRun): Promise<void> {
     // After the peers change, the previous counts are still a useful estimate. They are reported until new ones are
     // ready.
     const counted = new Map(this.#report.map((one) => [`${one.name} ${one.uid}`, one]));
@@ -66,16 +56,15 @@ export class DryRuns {
         counted.get(`${policy.name} ${policy.uid}`) ?? { ...nameAndUid(policy), files: 0, bytes: 0, isComplete: false },
     );
     // Counts run sequentially, because they are not urgent and put load on peers.
-    const before = this.#running;
-    this.#running = before.then(() => this.#run(policies, peers, signal)).catch(() => undefined);
+    await previous;
+    await this.#countRepeatedly(policies, peers, signal).catch(() => undefined);
   }
 
-  async stop(): Promise<void> {
-    this.#abort.abort();
-    await this.#running;
-  }
-
-  async #run(policies: readonly PolicyEntry[], peers: FederationDocument["peers"], signal: AbortSignal): Promise<void> {
+  async #countRepeatedly(
+    policies: readonly PolicyEntry[],
+    peers: FederationDocument["peers"],
+    signal: AbortSignal,
+  ): Promise<void> {
     let failures = 0;
     while (!signal.aborted && policies.length > 0) {
       let isComplete = true;
@@ -137,7 +126,7 @@ export class DryRuns {
     for await (const items of lists.pages(peer, collection, signal)) {
       const small = items.filter(({ size }) => size <= sizeLimit);
       const hashes = small.map(({ hash }) => hash);
-      const wanted = new Set((await sortHashes(holdings, collection, hashes, signal)).wanted);
+      const wanted = new Set((await sortHashes({ holdings, collection }, hashes, signal)).wanted);
       yield* small.filter(({ hash }) => wanted.has(hash));
     }
   }

@@ -1,90 +1,84 @@
-/** Watches the federation document and passes policy changes to the puller, the announcements and the dry runs. */
+/** Restarts pulls, announcements and dry runs when their policies or the peers in the federation document change. */
 import type { FederationDocument } from "../../../contract/documents.ts";
-import type { Logger } from "../../../platform/observability/logging.ts";
-import type { Announcements } from "./announcements.ts";
-import type { DryRuns } from "./dry-runs.ts";
-import { type PlanInput, planTargets, suspendedTargets } from "./plan.ts";
-import type { Puller } from "./puller.ts";
 
-export interface FollowerParts {
-  /** Returns the current document; called often. */
-  readonly federation: () => FederationDocument | undefined;
-  readonly own: () => Pick<PlanInput, "nodeId" | "collections">;
-  readonly createPuller: () => Puller;
-  /** Removes the leftovers of earlier policies. */
-  readonly clear: () => Promise<void>;
-  readonly dryRuns: Pick<DryRuns, "follow">;
-  readonly announcements: Pick<Announcements, "follow">;
-  readonly logger: Pick<Logger, "error">;
+/** The lists of policies in the federation document. */
+const SECTIONS = ["policies", "announcements", "dryRuns"] as const;
+type Section = (typeof SECTIONS)[number];
+
+export interface PolicyRun extends Pick<FederationDocument, "peers" | "policies"> {
+  /** Aborts when the policies or the peers change, and when the node stops. */
+  readonly signal: AbortSignal;
+  /** Resolves when the earlier runs of the same runner have ended. They are already aborted. */
+  readonly previous: Promise<unknown>;
 }
 
-/** How often the document is checked for changes. */
-const POLL_MS = 1_000;
-const RETRY_MS = 5_000;
+export interface PolicyRunner {
+  /** Resolves when the work has ended. Never rejects. */
+  readonly run: (run: PolicyRun) => Promise<void>;
+}
+
+export interface FederationSource {
+  /** Returns the current document; called often. */
+  readonly federation: () => FederationDocument | undefined;
+  /** Registers a listener that is called when `federation` may return a different document. */
+  readonly onFederationChange: (listener: () => void) => void;
+}
+
+/** A new peer is added to the trust document right after the federation document, and cannot be called before that. */
+const DEBOUNCE_MS = 500;
+
+interface ActiveRun {
+  /** Identifies the policies and peers of the run. */
+  readonly key: string;
+  readonly abort: AbortController;
+  readonly ended: Promise<unknown>;
+}
 
 export class PolicyFollower {
-  readonly #parts: FollowerParts;
-  #puller: Puller | undefined;
-  #documentKey = "";
-  #seen: FederationDocument | undefined;
-  #following: Promise<void> = Promise.resolve();
+  readonly #source: FederationSource;
+  readonly #runners: Readonly<Record<Section, PolicyRunner>>;
+  readonly #runs = new Map<Section, ActiveRun>();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
-  /** Earliest time of the next attempt after a failed write to the store. */
-  #retryAtMs = 0;
 
-  constructor(parts: FollowerParts) {
-    this.#parts = parts;
-  }
-
-  /** `undefined` until there is a policy. */
-  get puller(): Puller | undefined {
-    return this.#puller;
+  constructor(source: FederationSource, runners: Readonly<Record<Section, PolicyRunner>>) {
+    this.#source = source;
+    this.#runners = runners;
   }
 
   start(): void {
-    this.#poll();
-    this.#timer = setInterval(() => this.#poll(), POLL_MS);
-    this.#timer.unref();
+    this.#source.onFederationChange(() => {
+      this.#timer ??= setTimeout(() => this.#apply(), DEBOUNCE_MS).unref();
+    });
+    this.#apply();
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
     this.#isStopped = true;
-    await this.#following;
-    await this.#puller?.stop();
+    clearTimeout(this.#timer);
+    const runs = [...this.#runs.values()];
+    for (const { abort } of runs) abort.abort(new DOMException("the node is stopping", "AbortError"));
+    await Promise.all(runs.map(({ ended }) => ended));
   }
 
-  #poll(): void {
-    if (performance.now() < this.#retryAtMs) return;
-    const { federation, dryRuns, announcements, logger } = this.#parts;
-    const document = federation();
-    if (document !== undefined && document === this.#seen) return;
-    this.#seen = document;
-    dryRuns.follow(document);
-    announcements.follow(document);
-    this.#following = this.#following
-      .then(() => this.#follow())
-      .catch((error: unknown) => {
-        this.#documentKey = "";
-        this.#seen = undefined;
-        this.#retryAtMs = performance.now() + RETRY_MS;
-        logger.error({ err: error }, "could not apply the policies; will retry");
-      });
+  #apply(): void {
+    this.#timer = undefined;
+    const document = this.#source.federation();
+    if (document === undefined || this.#isStopped) return;
+    for (const section of SECTIONS) this.#restartIfChanged(section, document);
   }
 
-  async #follow(): Promise<void> {
-    const { federation, own, createPuller, clear } = this.#parts;
-    const document = federation();
-    const key = document === undefined ? "" : JSON.stringify([document.policies, document.peers]);
-    if (key === this.#documentKey || this.#isStopped) return;
-    this.#documentKey = key;
-    const policies = document?.policies ?? [];
-    // The store is opened only once there is a policy, so that a node without one needs neither its thread nor its
-    // file.
-    if (this.#puller === undefined && policies.length === 0) return clear();
-    this.#puller ??= createPuller();
-    const input = { document: document ?? { peers: [], policies }, ...own() };
-    await this.#puller.follow(policies, planTargets(input), suspendedTargets(input));
+  #restartIfChanged(section: Section, document: FederationDocument): void {
+    const { peers, [section]: policies = [] } = document;
+    const key = policies.length === 0 ? "" : JSON.stringify([policies, peers]);
+    const before = this.#runs.get(section);
+    if (key === before?.key) return;
+    before?.abort.abort(new DOMException("the policies changed", "AbortError"));
+    const abort = new AbortController();
+    const previous = before?.ended ?? Promise.resolve();
+    const running = this.#runners[section].run({ policies, peers, signal: abort.signal, previous });
+    // Resolves to nothing, so that the results of earlier runs do not accumulate.
+    const ended = Promise.all([previous, running]).then(() => undefined);
+    this.#runs.set(section, { key, abort, ended });
   }
 }

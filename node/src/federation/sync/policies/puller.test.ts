@@ -2,11 +2,14 @@
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
+import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
+import type { FederationDocument } from "../../../contract/documents.ts";
 import { policyLines } from "../report.ts";
 import { MIGRATIONS, wantedQueries } from "../wanted/queries.ts";
 import type { PlannedTarget } from "./plan.ts";
+import { PolicyFollower } from "./policy-follower.ts";
 import { Puller, type PullerDeps } from "./puller.ts";
 
 const HASH = "f".repeat(64);
@@ -28,17 +31,28 @@ test("a partial file of a suspended peer is kept and reported until the peer is 
   const store = {
     load: async (pairs: readonly PlannedTarget[]) => queries.load(pairs),
     call: async (name: "wanted", input: readonly string[]) => queries[name](input),
-    close: async () => {},
   };
   const clocks = { nowMs: () => 0, monotonicMs: () => 0, random: () => 0 };
-  const puller = new Puller({ ...clocks, store, folder, isBanned: () => false } as unknown as PullerDeps);
+  const own = () => ({ nodeId: "b".repeat(64), collections: ["web"] });
+  const puller = new Puller({ ...clocks, store, folder, own, isBanned: () => false } as unknown as PullerDeps);
+  let peers = [{ nodeID: PEER, endpoints: [], suspend: true }];
+  const source = {
+    federation: () => ({ peers, policies: [POLICY] }) as unknown as FederationDocument,
+    onFederationChange: vi.fn<(listener: () => void) => void>(),
+  };
+  const idle = { run: async () => {} };
+  const follower = new PolicyFollower(source, { policies: puller, announcements: idle, dryRuns: idle });
 
-  await puller.follow([POLICY], [], [PLAN]);
+  follower.start();
+  await waitUntil("the suspended target", () => puller.suspended.length > 0, { deadlineMs: 20_000 });
   expect(await readdir(folder)).toEqual([`${HASH}.part`]);
   const missing = [{ hash: HASH, reason: "refused" }];
   expect(await policyLines(puller.suspended)).toMatchObject([{ peer: PEER, wanted: 3, held: 2, missing }]);
 
-  await puller.follow([POLICY], []);
-  expect(await readdir(folder)).toEqual([]);
-  await puller.stop();
+  peers = [];
+  source.onFederationChange.mock.lastCall?.[0]();
+  await waitUntil("the part file to be deleted", async () => (await readdir(folder)).length === 0, {
+    deadlineMs: 20_000,
+  });
+  await follower.stop();
 });

@@ -3,39 +3,45 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { PolicyEntry } from "../../../contract/documents.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { aborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { missingReasonOf } from "../errors.ts";
 import { DayQuota } from "../limits/daily-quota.ts";
 import { allOf, Throttle } from "../limits/throttle.ts";
 import { policySpeedAt, speedOf } from "../limits/windows.ts";
 import type { Holder } from "../pieces/list-source.ts";
 import { TRANSFER_FILE } from "../pieces/piece-paths.ts";
-import { type ReturningOf, withReturning } from "../replication/returning-copies.ts";
 import { notStarted, type ReportedTarget } from "../report.ts";
 import { Target, type TargetDeps } from "../target/target.ts";
 import type { WantedStore } from "../wanted/store.ts";
-import { type PlannedTarget, targetKey } from "./plan.ts";
+import { type PlanInput, type PlannedTarget, planTargets, suspendedTargets, targetKey } from "./plan.ts";
+import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
 export interface PullerDeps extends Omit<TargetDeps, "store" | "throttle" | "quota"> {
   readonly monotonicMs: () => number;
   /** Rate limit shared by all policies. */
   readonly replication: Pick<Throttle, "pass">;
   readonly store: WantedStore;
-  readonly returning: ReturningOf;
+  readonly own: () => Pick<PlanInput, "nodeId" | "collections">;
   /** The folder of the part files. */
   readonly folder: string;
 }
 
-const SWEEP_BATCH = 1_000;
+interface Running {
+  readonly targets: ReadonlyMap<string, Target>;
+  readonly quotas: readonly DayQuota[];
+  readonly suspended: readonly ReportedTarget[];
+}
 
-export class Puller {
+const SWEEP_BATCH = 1_000;
+const RETRY_MS = 5_000;
+
+export class Puller implements PolicyRunner {
   readonly #deps: PullerDeps;
-  readonly #stopping = new AbortController();
   #current: Running | undefined;
   #policies: readonly PolicyEntry[] = [];
   /** Reported in place of the targets while these cannot start. */
   #notStarted: readonly ReportedTarget[] = [];
-  #stopped = false;
+  #usesStore = false;
 
   constructor(deps: PullerDeps) {
     this.#deps = deps;
@@ -84,52 +90,52 @@ export class Puller {
       }));
   }
 
-  /**
-   * Replaces the policies. Running targets are stopped first; those still covered resume from the store.
-   *
-   * @param resting - see `suspendedTargets`
-   * @throws {StorageError} if the store is not writable; no target runs in that case
-   */
-  async follow(
-    policies: readonly PolicyEntry[],
-    planned: readonly PlannedTarget[],
-    suspended: readonly PlannedTarget[] = [],
-  ): Promise<void> {
-    await this.#stopTargets();
-    if (this.#stopped) return;
-    this.#policies = policies;
-    try {
-      await this.#startTargets(planned, suspended);
-    } catch (error) {
-      this.#notStarted = planned.map((plan) => notStarted(plan, missingReasonOf(error)));
-      throw error;
+  /** Runs the targets of the policies until the signal aborts. Those that ran before resume from the store. */
+  async run({ policies, peers, signal, previous }: PolicyRun): Promise<void> {
+    const { own, folder, logger } = this.#deps;
+    await previous;
+    const input = { document: { peers, policies }, ...own() };
+    const planned = planTargets(input);
+    while (!signal.aborted) {
+      this.#policies = policies;
+      // A node that has never had a policy needs neither the store's thread nor its file.
+      this.#usesStore ||= policies.length > 0;
+      try {
+        if (!this.#usesStore) return await rm(folder, { recursive: true, force: true });
+        await this.#runTargets(await this.#loadTargets(planned, suspendedTargets(input), signal), signal);
+      } catch (error) {
+        if (signal.aborted) return;
+        this.#notStarted = planned.map((plan) => notStarted(plan, missingReasonOf(error)));
+        logger.error({ err: error }, "could not apply the policies; will retry");
+        await untilAborted(delay(RETRY_MS, undefined, { ref: false }), signal);
+      }
     }
   }
 
-  async #startTargets(planned: readonly PlannedTarget[], suspended: readonly PlannedTarget[]): Promise<void> {
+  /** @throws {StorageError} if the store is not writable */
+  async #loadTargets(
+    planned: readonly PlannedTarget[],
+    suspended: readonly PlannedTarget[],
+    signal: AbortSignal,
+  ): Promise<Running> {
     const { store, folder } = this.#deps;
     await mkdir(folder, { recursive: true });
     const stored = await store.load(
       [...planned, ...suspended].map(({ peer, collection }) => ({ peer, collection })),
-      this.#stopping.signal,
+      signal,
     );
     const known = new Map(stored.map((pair) => [targetKey(pair.peer, pair.collection), pair]));
     await this.#sweep();
-    const ending = new AbortController();
     const targets = new Map<string, Target>();
     const limits = new Map(this.#policies.map((policy) => [policy.name, this.#limitsOf(policy)]));
     const quotas = [...limits.values()].flatMap(({ quota }) => quota ?? []);
     for (const quota of quotas) await quota.load();
-    const ended: Promise<void>[] = [];
     for (const plan of planned) {
       const key = targetKey(plan.peer, plan.collection);
       const pair = known.get(key);
       if (pair === undefined) continue;
-      const holdings = withReturning(this.#deps.holdings, this.#deps.returning, plan.policy);
       const { throttle, quota } = limits.get(plan.policy.name) ?? {};
-      const target = new Target(plan, pair, { ...this.#deps, holdings, throttle, quota });
-      targets.set(key, target);
-      ended.push(this.#keepRunning(target, ending.signal));
+      targets.set(key, new Target(plan, pair, { ...this.#deps, throttle, quota }));
     }
     const idle = suspended.flatMap((plan) => {
       const pair = known.get(targetKey(plan.peer, plan.collection));
@@ -137,7 +143,7 @@ export class Puller {
       target?.halt("refused");
       return target === undefined || target.counts.total === 0 ? [] : [target];
     });
-    this.#current = { targets, quotas, suspended: idle, ending, ended };
+    return { targets, quotas, suspended: idle };
   }
 
   /** Shared by all targets of the policy. */
@@ -154,19 +160,14 @@ export class Puller {
     return { throttle: quota, quota };
   }
 
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    this.#stopping.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#stopTargets();
-    await this.#deps.store.close();
-  }
-
-  async #stopTargets(): Promise<void> {
-    const { ending, ended, quotas = [] } = this.#current ?? {};
-    ending?.abort(new DOMException("the policies changed", "AbortError"));
-    await Promise.all(ended ?? []);
+  async #runTargets(running: Running, signal: AbortSignal): Promise<void> {
+    this.#current = running;
+    this.#notStarted = [];
+    await Promise.all([...running.targets.values()].map((target) => this.#keepRunning(target, signal)));
+    // Suspended targets are reported even if no target runs.
+    await aborted(signal);
     // If the volume is full, the most recent bytes go uncounted after a restart.
-    for (const quota of quotas) await quota.save().catch(() => undefined);
+    for (const quota of running.quotas) await quota.save().catch(() => undefined);
     this.#current = undefined;
   }
 
@@ -196,13 +197,3 @@ export class Puller {
     }
   }
 }
-
-interface Running {
-  readonly targets: ReadonlyMap<string, Target>;
-  readonly quotas: readonly DayQuota[];
-  readonly suspended: readonly ReportedTarget[];
-  readonly ending: AbortController;
-  readonly ended: readonly Promise<void>[];
-}
-
-const RETRY_MS = 5_000;

@@ -42,7 +42,7 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
     if (pair === undefined) throw new Error("both pairs are remembered");
     return new TargetFiles(store, pair);
   }) as [TargetFiles, TargetFiles];
-  const toCopy = async () => placement.placed(planned[0] as (typeof planned)[number], atA)?.next(false);
+  const toCopy = async () => placement.placed("web", POLICY.replication, atA).next(false);
 
   await store.call("freed", { collection: "web", hash: HASH, size: 5, atMs: 0, holders: [A, B] });
   await atA.takePage("e:1", 0, [{ hash: HASH, size: 5, filename: undefined, reason: "queued" }]);

@@ -2,9 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { PlacedFilesOf } from "../policies/dry-runs.ts";
-import type { PlannedTarget } from "../policies/plan.ts";
 import type { ReportedTarget } from "../report.ts";
-import type { TargetFiles } from "../target/target-files.ts";
 import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { PlacedFiles, type Placing } from "./placed-files.ts";
@@ -58,12 +56,7 @@ export class CopyPlacement implements Placing {
     this.#presences = new Presences(parts.monotonicMs);
   }
 
-  readonly placed = (
-    { policy, collection }: PlannedTarget,
-    files: Pick<TargetFiles, "due" | "place">,
-  ): PlacedFiles | undefined => {
-    const { replication: counts } = policy;
-    if (counts === undefined) return undefined;
+  readonly placed: Placing["placed"] = (collection, counts, files) => {
     const decide = (items: readonly DueItem[]) => this.#decide(collection, items, counts);
     return new PlacedFiles({ files, decide, nowMs: this.#parts.nowMs });
   };

@@ -27,7 +27,7 @@ export interface CopiesParts extends Pick<CopyKeepingParts, "archive" | "calls" 
   readonly logger: Logger;
 }
 
-/** The puller, which exists once there is a policy. */
+/** The puller, which is created after these components. */
 interface Copying {
   readonly targets: readonly ReportedTarget[];
   readonly wake: () => void;
@@ -44,14 +44,14 @@ export interface Copies {
   readonly spare: SpareCopies;
 }
 
-export function createCopies(parts: CopiesParts, copying: () => Copying | undefined): Copies {
+export function createCopies(parts: CopiesParts, copying: () => Copying): Copies {
   const { config, federation, metrics, logger } = parts;
   const store = new WantedStore(dataFiles(config.dataDir).wanted, (error) =>
     logger.warn({ err: error }, "the list of wanted files is unreadable; rebuilding it from the peers' lists"),
   );
   const clocks = { nowMs: () => Date.now(), monotonicMs: () => performance.now(), random: () => Math.random() };
   const auditResults = new AuditResults(dataFiles(config.dataDir).audits, clocks.nowMs);
-  const targets = () => copying()?.targets ?? [];
+  const targets = () => copying().targets;
   const regions = regionsOf(federation);
   const sites: CopySites = {
     own: async () => ({ ...(await parts.sites.own()), region: federation()?.region }),
@@ -67,7 +67,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying | undefi
     peers: () => (federation()?.peers ?? []).flatMap((peer) => (peer.suspend === true ? [] : peer.nodeID)),
     collections: parts.shown,
     minCopiesOf: (collection) => minCopiesOf(collection, federation()?.policies),
-    left: (collection) => copying()?.compare(collection),
+    left: (collection) => copying().compare(collection),
   });
   const excess = {
     store,
@@ -91,7 +91,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying | undefi
     logger,
     targets,
     isVetted: (peer) => auditResults.isVetted(peer),
-    wake: () => copying()?.wake(),
+    wake: () => copying().wake(),
     changed: () => spare.look(),
   });
   return { store, placement, keeping, spare };

@@ -3,19 +3,18 @@
  * a reason. Reads ahead, because copies are counted in batches.
  */
 
-import type { PlannedTarget } from "../policies/plan.ts";
-import type { TargetFiles } from "../target/target-files.ts";
-import { type DueFiles, groupOf } from "../target/target-files.ts";
+import { type DueFiles, groupOf, type TargetFiles } from "../target/target-files.ts";
 import type { DueItem } from "../wanted/calls.ts";
-import { GRACE_MS, type Placement } from "./placement.ts";
+import { type CopyCounts, GRACE_MS, type Placement } from "./placement.ts";
 
 /** Chooses among the files of a target. */
 export interface Placing {
-  /** Absent, or `undefined` for a policy that does not count copies: every file is copied. */
-  readonly placed?: (
-    planned: PlannedTarget,
+  /** The due files that this node should copy under a replication policy. */
+  readonly placed: (
+    collection: string,
+    counts: CopyCounts,
     files: Pick<TargetFiles, "due" | "place">,
-  ) => Pick<DueFiles, "next"> | undefined;
+  ) => Pick<DueFiles, "next">;
 }
 
 export interface PlacedFilesParts {

@@ -16,13 +16,19 @@ import type { TargetFiles } from "./target-files.ts";
 /** How a peer's files were discovered. `offers` are announcements from the peer. */
 export type ListLayer = "changes" | "comparison" | "whole-list" | "offers";
 
-export interface ListReading {
+/** The local side of a target. */
+export interface LocalCollection {
+  readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
+  readonly collection: string;
+  /** Filters removed files to those that may be copied again; absent: none. */
+  readonly restorable?: (hashes: readonly string[]) => Promise<ReadonlySet<string>>;
+}
+
+export interface ListReading extends LocalCollection {
   readonly lists: Pick<PeerLists, "changes" | "reconcile">;
   readonly inventories: Pick<Inventories, "ask">;
-  readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly files: TargetFiles;
   readonly peer: string;
-  readonly collection: string;
   /** Larger files are recorded as `too-large`. */
   readonly maxBytes: number;
   /** True if changes may have been missed, in which case the collections are reconciled. */
@@ -60,7 +66,7 @@ async function readPages(reading: ListReading, layer: ListLayer, signal: AbortSi
 
 /** @returns false if the peer cannot reconcile, or reconciliation did not finish; its list is read instead */
 async function compare(reading: ListReading, signal: AbortSignal): Promise<boolean> {
-  const { files, holdings, collection, learnt } = reading;
+  const { files, learnt } = reading;
   const difference = await differenceTo(reading, signal).catch((error: unknown) => {
     if (error instanceof SyncError && error.code === "BAD_LIST") return undefined;
     throw error;
@@ -71,7 +77,7 @@ async function compare(reading: ListReading, signal: AbortSignal): Promise<boole
   let held = difference.both;
   for (let at = 0; at < theirs.length; at += SYNC_LIMITS.items) {
     // Some of these may be stored here: a file without a known date has a different time on each side.
-    const sorted = await sortHashes(holdings, collection, theirs.slice(at, at + SYNC_LIMITS.items), signal);
+    const sorted = await sortHashes(reading, theirs.slice(at, at + SYNC_LIMITS.items), signal);
     held += sorted.held.size;
     wanted.push(...sorted.wanted);
   }
@@ -128,15 +134,16 @@ async function differenceTo(
  * files.
  */
 async function applyPage(
-  { files, holdings, collection, maxBytes }: ListReading,
+  reading: ListReading,
   { items: changes, withdrawn, next }: ChangesAnswer,
   signal: AbortSignal,
 ): Promise<void> {
+  const { files, maxBytes } = reading;
   // When nothing changed, nothing is written.
   if (next === files.cursor) return;
   if (withdrawn.length > 0) await files.drop(withdrawn, true);
   const byHash = new Map(changes.map((change) => [change.hash, change]));
-  const { held, wanted } = await sortHashes(holdings, collection, [...byHash.keys()], signal);
+  const { held, wanted } = await sortHashes(reading, [...byHash.keys()], signal);
   const isWanted = new Set(wanted);
   const items = [...byHash.values()].filter(({ hash }) => isWanted.has(hash));
   await files.takePage(
@@ -153,14 +160,15 @@ export interface Sorted {
 }
 
 export async function sortHashes(
-  holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">,
-  collection: string,
+  { holdings, collection, restorable }: LocalCollection,
   hashes: readonly string[],
   signal: AbortSignal,
 ): Promise<Sorted> {
   const held = await holdings.heldOf(collection, hashes, signal);
   const withdrawn = await holdings.withdrawnOf(collection, hashes, signal);
-  return { held, wanted: hashes.filter((hash) => !held.has(hash) && !withdrawn.has(hash)) };
+  const restored = await restorable?.([...withdrawn]);
+  const isWanted = (hash: string) => !held.has(hash) && (!withdrawn.has(hash) || restored?.has(hash) === true);
+  return { held, wanted: hashes.filter(isWanted) };
 }
 
 function newItemOf({ hash, size, filename }: Change, maxBytes: number): NewItem {

@@ -2,11 +2,10 @@
  * The stored state of one collection of one peer. Counts are cached in memory, so reading them needs no call to the
  * store.
  */
-import type { MissingReason } from "../../../contract/federation-reports.ts";
+import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
 import { BLOB_BATCH } from "../../../protocol/blob-batch.ts";
-import type { DueItem, NewItem, StoredPair, WantedCalls } from "../wanted/calls.ts";
+import type { DueItem, NewItem, ReasonCounts, StoredPair, WantedCalls } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
-import { Tally } from "./target-state.ts";
 
 export interface ItemFailure {
   readonly reason: MissingReason;
@@ -14,6 +13,51 @@ export interface ItemFailure {
   readonly failures: number;
   /** When it is tried again, epoch milliseconds. */
   readonly dueMs: number;
+}
+
+const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
+
+/** The number of missing files by reason. */
+export class Tally {
+  readonly #counts = new Map<MissingReason, number>();
+
+  constructor(counts: ReasonCounts) {
+    this.replace(counts);
+  }
+
+  replace(counts: ReasonCounts): void {
+    this.#counts.clear();
+    this.add(counts);
+  }
+
+  add(counts: ReasonCounts): void {
+    for (const reason of REASONS) this.change(reason, counts[reason] ?? 0);
+  }
+
+  remove(counts: ReasonCounts): void {
+    for (const reason of REASONS) this.change(reason, -(counts[reason] ?? 0));
+  }
+
+  /** Changes the reason of one file; `undefined` once the file is stored. */
+  move(from: MissingReason, to: MissingReason | undefined): void {
+    this.change(from, -1);
+    if (to !== undefined) this.change(to, 1);
+  }
+
+  get total(): number {
+    return [...this.#counts.values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  get counts(): ReadonlyMap<MissingReason, number> {
+    return this.#counts;
+  }
+
+  /** Adjusts the number of files with a reason. */
+  change(reason: MissingReason, change: number): void {
+    const left = (this.#counts.get(reason) ?? 0) + change;
+    if (left <= 0) this.#counts.delete(reason);
+    else this.#counts.set(reason, left);
+  }
 }
 
 /** Every change is stored before the counts are updated. All methods that use the store throw {@link StorageError}. */

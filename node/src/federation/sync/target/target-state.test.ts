@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
-import { shownCounts, shownReason, stateOf, Tally, type TargetView } from "./target-state.ts";
+import { Tally } from "./target-files.ts";
+import { shownCounts, shownReason, stateOf, type TargetView } from "./target-state.ts";
 
 const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
 const viewOf = (counts: Partial<Record<MissingReason, number>>, rest: Partial<TargetView> = {}): TargetView => ({

@@ -1,6 +1,6 @@
-/** Counts the missing files of a target by reason, and derives its state and most severe reason. Pure. */
-import { MISSING_REASONS, type MissingReason, type SyncTarget } from "../../../contract/federation-reports.ts";
-import type { ReasonCounts } from "../wanted/calls.ts";
+/** Derives the reported state of a target and its most severe reason. Pure. */
+import type { MissingReason, SyncTarget } from "../../../contract/federation-reports.ts";
+import { Tally } from "./target-files.ts";
 
 /**
  * Reasons why a target is incomplete, most severe first: those that need user action precede those that resolve
@@ -28,49 +28,6 @@ const BY_SEVERITY: readonly MissingReason[] = [
   "transferring",
   "queued",
 ];
-const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
-
-export class Tally {
-  readonly #counts = new Map<MissingReason, number>();
-
-  constructor(counts: ReasonCounts) {
-    this.replace(counts);
-  }
-
-  replace(counts: ReasonCounts): void {
-    this.#counts.clear();
-    this.add(counts);
-  }
-
-  add(counts: ReasonCounts): void {
-    for (const reason of REASONS) this.change(reason, counts[reason] ?? 0);
-  }
-
-  remove(counts: ReasonCounts): void {
-    for (const reason of REASONS) this.change(reason, -(counts[reason] ?? 0));
-  }
-
-  /** Changes the reason of one file; `undefined` once the file is stored. */
-  move(from: MissingReason, to: MissingReason | undefined): void {
-    this.change(from, -1);
-    if (to !== undefined) this.change(to, 1);
-  }
-
-  get total(): number {
-    return [...this.#counts.values()].reduce((sum, count) => sum + count, 0);
-  }
-
-  get counts(): ReadonlyMap<MissingReason, number> {
-    return this.#counts;
-  }
-
-  /** Adjusts the number of files with a reason. */
-  change(reason: MissingReason, change: number): void {
-    const left = (this.#counts.get(reason) ?? 0) + change;
-    if (left <= 0) this.#counts.delete(reason);
-    else this.#counts.set(reason, left);
-  }
-}
 
 /** The state of a target, in addition to the reasons stored with its files. */
 export interface TargetView {

@@ -22,13 +22,13 @@ import type { ReportedTarget } from "../report.ts";
 import { type DueItem, MAX_WANTED, type NewItem, type StoredPair } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { PeerLists } from "./peer-lists.ts";
-import { type ListLayer, readList, sortHashes } from "./read-list.ts";
+import { type ListLayer, type LocalCollection, readList, sortHashes } from "./read-list.ts";
 import { RunClock } from "./run-clock.ts";
 import { DueFiles, TargetFiles } from "./target-files.ts";
 import { blocksAllFiles, shownCounts, shownReason, stateOf, type TargetView } from "./target-state.ts";
 
 export interface TargetDeps extends Placing {
-  readonly store: Pick<WantedStore, "call">;
+  readonly store: Pick<WantedStore, "call" | "restorable">;
   readonly lists: PeerLists;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly items: ItemFetch;
@@ -67,6 +67,7 @@ export class Target implements ReportedTarget {
   readonly planned: PlannedTarget;
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   readonly #deps: TargetDeps;
+  readonly #local: LocalCollection;
   readonly #files: TargetFiles;
   readonly #clock: RunClock;
   /** By hash. */
@@ -92,9 +93,15 @@ export class Target implements ReportedTarget {
     this.planned = planned;
     this.throttle = deps.throttle;
     this.#deps = deps;
+    const { policy, collection } = planned;
+    this.#local = {
+      holdings: deps.holdings,
+      collection,
+      restorable: (hashes) => deps.store.restorable(policy, collection, hashes),
+    };
     this.#files = new TargetFiles(deps.store, stored);
     this.#comparedMs = deps.nowMs();
-    this.#clock = new RunClock(planned.policy, deps);
+    this.#clock = new RunClock(policy, deps);
     // Permanent until the document changes.
     if (!this.#clock.everRuns) {
       this.#blocked = "bad-schedule";
@@ -165,8 +172,7 @@ export class Target implements ReportedTarget {
    */
   async offered(hashes: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
     if (blocksAllFiles(this.#blocked) || this.#isBanned || this.#files.missing >= MAX_WANTED) return [];
-    const { collection } = this.planned;
-    const { wanted } = await sortHashes(this.#deps.holdings, collection, hashes, signal);
+    const { wanted } = await sortHashes(this.#local, hashes, signal);
     if (wanted.length === 0) return [];
     const items = wanted.map((hash): NewItem => ({ hash, size: undefined, filename: undefined, reason: "queued" }));
     if (this.#hasFeed === true) this.#clock.runEarly();
@@ -260,11 +266,22 @@ export class Target implements ReportedTarget {
   }
 
   async #readList(signal: AbortSignal): Promise<void> {
-    const { lists, inventories, holdings, learnt, nowMs } = this.#deps;
-    const { peer, collection } = this.planned;
+    const { lists, inventories, learnt, nowMs } = this.#deps;
+    const { peer } = this.planned;
     const needsComparison = this.#needsComparison || nowMs() - this.#comparedMs >= COMPARE_MS;
-    const reading = { lists, inventories, holdings, learnt, files: this.#files, peer, collection, needsComparison };
-    await readList({ ...reading, maxBytes: this.maxBytes }, signal);
+    await readList(
+      {
+        ...this.#local,
+        lists,
+        inventories,
+        learnt,
+        files: this.#files,
+        peer,
+        needsComparison,
+        maxBytes: this.maxBytes,
+      },
+      signal,
+    );
     if (!needsComparison) return;
     this.#needsComparison = false;
     this.#comparedMs = nowMs();
@@ -285,9 +302,16 @@ export class Target implements ReportedTarget {
   /** Fetches what is due, until nothing is due or the peer fails. @throws {StorageError} */
   async #fetchDue(signal: AbortSignal): Promise<void> {
     const { nowMs, random, placed } = this.#deps;
+    const {
+      collection,
+      policy: { replication },
+    } = this.planned;
     const running = new Set<Promise<unknown>>();
     const failures: unknown[] = [];
-    const due = placed?.(this.planned, this.#files) ?? new DueFiles(this.#files, nowMs(), random);
+    const due =
+      replication === undefined
+        ? new DueFiles(this.#files, nowMs(), random)
+        : placed(collection, replication, this.#files);
     while (!signal.aborted && this.#mayFetch && failures.length === 0) {
       const group = this.#clock.mayBegin(running.size) ? await due.next(this.#isGrouped) : [];
       if (group.length === 0 && running.size === 0) break;
