@@ -16,7 +16,6 @@ import type { EditService } from "./edits.ts";
 import type { FinishedFile } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/take-small.ts";
 import type { WaczReceipt } from "./ingest/take-wacz.ts";
-import type { Inventory } from "./inventory.ts";
 import type { JournalService } from "./journal-service.ts";
 import type { MissingResourceService } from "./missing-resources.ts";
 import type { OffloadService } from "./offload-service.ts";
@@ -156,6 +155,20 @@ export type * from "./raw-capture-service.ts";
 export type * from "./search-services.ts";
 export type * from "./view.ts";
 export type { CaptureOfPeer, HeldFile, OffloadService, SmallOutcome, StoredFiles, WithdrawalService };
+
+/** A compact listing of part of a collection's files, for comparing whole collections with a peer. */
+export interface Inventory {
+  readonly epoch: string;
+  /** The last sequence covered, after which the next part starts. */
+  readonly through: number;
+  readonly more: boolean;
+  /** When the content of each file was created, in epoch seconds; 0 if unknown. */
+  readonly times: Float64Array;
+  /** Their hashes, 32 bytes each. */
+  readonly ids: Uint8Array;
+  /** Hashes of files that are no longer held. */
+  readonly withdrawn: readonly string[];
+}
 
 /** What the archive holds, for nodes that copy it. */
 export interface HoldingQueries {

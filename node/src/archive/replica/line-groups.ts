@@ -16,7 +16,9 @@ export function* lineGroups({
   lines,
 }: JournalLines): Generator<JournalLines & { readonly count: number }, void> {
   for (let from = 0; from < lines.length; ) {
-    let [to, count, fileBytes] = [from, 0, 0];
+    let to = from;
+    let count = 0;
+    let fileBytes = 0;
     while (to < lines.length && count < MOST_PER_GROUP.lines && fileBytes < MOST_PER_GROUP.fileBytes) {
       const end = lines.indexOf(LINE_FEED, to) + 1;
       fileBytes += parseLine(textOf(lines.subarray(to, end))).entry?.size ?? 0;

@@ -71,7 +71,8 @@ export async function fingerprint(
     held += chunk.length;
     if (held < partBytes) continue;
     parts.push(part.digest());
-    [part, held] = [createHash("md5"), 0];
+    part = createHash("md5");
+    held = 0;
   }
   if (held > 0) parts.push(part.digest());
   const [first = part.digest(), ...others] = parts;
@@ -81,13 +82,15 @@ export async function fingerprint(
 
 /** A part ends with the chunk that makes it large enough. */
 export async function* inParts(content: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Buffer, void> {
-  let [pending, size]: [Uint8Array[], number] = [[], 0];
+  let pending: Uint8Array[] = [];
+  let size = 0;
   for await (const chunk of content) {
     pending.push(chunk);
     size += chunk.length;
     if (size < partBytes) continue;
     yield Buffer.concat(pending);
-    [pending, size] = [[], 0];
+    pending = [];
+    size = 0;
   }
   if (size > 0) yield Buffer.concat(pending);
 }

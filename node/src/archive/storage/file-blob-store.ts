@@ -13,14 +13,13 @@
 import { createHash, randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, rename, rm, statfs, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { blobPath, dataFiles } from "../../platform/config/data-files.ts";
+import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { type FileSource, openFileSource } from "../warc/byte-source.ts";
 import { listBlobs, listLocalBlobs, sizeOf } from "./blob-listing.ts";
 import type { BlobStore, ReceivedBlob } from "./blob-store.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";
 import { type OffloadMark, readMark, removeMark, replaceByMark } from "./offload-mark.ts";
-import { openBlob } from "./open-blob.ts";
 import { PACK, Packs } from "./packs.ts";
 
 /** While a file is received, free space is checked again after this many bytes. */
@@ -50,8 +49,8 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     keepAll: (files) => packs.keep(files),
     stop: () => packs.stop(),
     checkWrites: () => probeWrite(incoming),
-    list: () => listBlobs(join(blobs, "sha256")),
-    listLocal: () => listLocalBlobs(join(blobs, "sha256")),
+    list: () => listBlobs(blobTree(blobs)),
+    listLocal: () => listLocalBlobs(blobTree(blobs)),
     receive: (body, signal) => receive(body, { ...places, checkRoom: () => checkRoom(options, 0) }, signal),
     claim: (file) => claimed(file, places),
     mend: async ({ path, hash }) => {
@@ -92,7 +91,7 @@ async function prepare(dataDir: string): Promise<void> {
   const { incoming, blobs } = dataFiles(dataDir);
   try {
     await mkdir(incoming, { recursive: true });
-    await mkdir(join(blobs, "sha256"), { recursive: true });
+    await mkdir(blobTree(blobs), { recursive: true });
     await syncFolder(blobs);
     await syncFolder(dataDir);
     const isKept = (name: string) => PENDING.test(name) || PACK.test(name);
@@ -311,4 +310,39 @@ async function keep({ path, size }: ReceivedFile, place: string, listed: Set<str
   } catch (error) {
     throw storageErrorOf(error, place) ?? error;
   }
+}
+
+/** Opens a blob for reading. Every error names the blob. */
+async function openBlob(
+  hash: string,
+  path: string,
+  openFile: (path: string) => Promise<FileSource>,
+): Promise<FileSource> {
+  try {
+    return withErrorContext(await openFile(path), hash);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
+      throw new StorageError("BLOB_MISSING", { hash }, { cause: error });
+    }
+    throw storageErrorOf(error, path) ?? error;
+  }
+}
+
+/** Adds the file and offset to read errors. */
+function withErrorContext(source: FileSource, hash: string): FileSource {
+  const named = async <T>(work: Promise<T>, position: number): Promise<T> => {
+    try {
+      return await work;
+    } catch (error) {
+      if (storageErrorOf(error, source.path)?.code !== "DISK_FAILED") throw error;
+      const reason = `${(error as Error).message}, ${hash} at byte ${position}`;
+      throw new StorageError("DISK_FAILED", { reason }, { cause: error });
+    }
+  };
+  const into = source.readInto?.bind(source);
+  return {
+    ...source,
+    read: (position, length) => named(source.read(position, length), position),
+    ...(into && { readInto: (position: number, buffer: Uint8Array) => named(into(position, buffer), position) }),
+  };
 }

@@ -89,7 +89,12 @@ export function dataFiles(dataDir: string) {
   } as const;
 }
 
+/** The folder below `blobs` that holds the stored files. */
+export function blobTree(blobs: string): string {
+  return join(blobs, "sha256");
+}
+
 /** The path of a stored file, sharded by hash prefix because some volumes are slow with many files in one folder. */
 export function blobPath(blobs: string, hash: string): string {
-  return join(blobs, "sha256", hash.slice(0, 2), hash.slice(2, 4), hash);
+  return join(blobTree(blobs), hash.slice(0, 2), hash.slice(2, 4), hash);
 }

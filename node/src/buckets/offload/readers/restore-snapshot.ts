@@ -4,7 +4,7 @@
  */
 import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
@@ -15,7 +15,7 @@ import { createMark } from "../../../archive/storage/offload-mark.ts";
 import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
 import { isSha256Hex } from "../../../contract/sha256.ts";
-import { blobPath, dataFiles } from "../../../platform/config/data-files.ts";
+import { blobPath, blobTree, dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import type { Report } from "../../../platform/lifecycle/node-state.ts";
@@ -77,7 +77,7 @@ function isDamage(error: unknown): boolean {
 async function isEmpty(dataDir: string): Promise<boolean> {
   const { journal, blobs } = dataFiles(dataDir);
   if (((await sizeOf(journal)) ?? 0) > 0) return false;
-  const stored = join(blobs, "sha256");
+  const stored = blobTree(blobs);
   return (await sizeOf(stored)) === undefined || (await listBlobs(stored).next()).done === true;
 }
 

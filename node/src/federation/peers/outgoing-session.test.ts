@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/signed-records.ts";
 import { requestSigner, signAnswer } from "../../protocol/message-signature.ts";
-import { signedCall } from "./call-signature.ts";
+import { signedCall } from "./outgoing-session.ts";
 
 const NOW_MS = Date.UTC(2026, 11, 1);
 const OWN = recordSigner(NOW_MS);
