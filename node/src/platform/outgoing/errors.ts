@@ -13,8 +13,8 @@ export interface PeerErrorDetails {
   readonly PIN_MISMATCH: { readonly endpoint: string; readonly actual: string };
   /** Its certificate is not from a CA that is trusted for it. */
   readonly CERTIFICATE_REFUSED: { readonly endpoint: string };
-  /** The address filter refuses it. */
-  readonly ADDRESS_FORBIDDEN: { readonly endpoint: string; readonly reason: string };
+  /** The address filter refuses it. The remedy depends on the client: peers and web servers have different rules. */
+  readonly ADDRESS_FORBIDDEN: { readonly endpoint: string; readonly reason: string; readonly remedy: string };
   /** The endpoint is known only from a peer record, and no node has been verified there yet. */
   readonly UNPROVEN: { readonly endpoint: string; readonly retryAfterMs: number };
   readonly VERSION_UNSUPPORTED: { readonly versions: readonly string[] };
@@ -40,8 +40,7 @@ const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) 
     `${endpoint}: its certificate's key is ${actual}, which no pin names; correct the pins or the address`,
   CERTIFICATE_REFUSED: ({ endpoint }) =>
     `${endpoint}: its certificate is not from an authority that this node trusts for it; ask its operator for another certificate, or trust its authority too`,
-  ADDRESS_FORBIDDEN: ({ endpoint, reason }) =>
-    `${endpoint} is not dialled: ${reason}; name the endpoint in the peer's own entry, or allow its network`,
+  ADDRESS_FORBIDDEN: ({ endpoint, reason, remedy }) => `connecting to ${endpoint} is not allowed: ${reason}; ${remedy}`,
   UNPROVEN: ({ endpoint, retryAfterMs }) =>
     `${endpoint} is not tried again for ${retryAfterMs} ms, because no node has been verified there; add it to the peer's own entry`,
   VERSION_UNSUPPORTED: ({ versions }) =>

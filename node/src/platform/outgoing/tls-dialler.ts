@@ -62,7 +62,8 @@ export function securedBy(socket: TLSSocket): Secured {
 
 /** @throws {PeerError} `ADDRESS_FORBIDDEN` */
 export function endpointUrl(endpoint: string): URL {
-  const refuse = (reason: string) => new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason });
+  const remedy = "use an https URL without credentials";
+  const refuse = (reason: string) => new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason, remedy });
   if (!URL.canParse(endpoint)) throw refuse("it is not a URL");
   const url = new URL(endpoint);
   if (url.protocol !== "https:") throw refuse("it is not https");
@@ -94,9 +95,10 @@ export async function dial(target: DialTarget): Promise<TLSSocket> {
 async function checkedAddresses(host: string, port: number, target: DialTarget, deadline: AbortSignal) {
   const { endpoint, rule, lookup = resolveAll } = target;
   const found = isIP(host) === 0 ? await lookUp(host, endpoint, lookup, deadline) : [host];
+  const remedy = "add the endpoint to the peer's entry, or allow its network";
   for (const address of found) {
     const reason = forbidden(address, port, rule);
-    if (reason !== undefined) throw new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason });
+    if (reason !== undefined) throw new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason, remedy });
   }
   target.goesTo?.(found);
   return found;

@@ -1,6 +1,9 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { forbidden } from "./address-filter.ts";
-import { namedSites, ruleOfNamed, SiteRules } from "./web-client.ts";
+import { namedSites, ruleOfNamed, SiteRules, WebClient } from "./web-client.ts";
 
 test("a configured site may be private, but never a cloud metadata address", () => {
   const networksOf = (address: string, host = "site.example") =>
@@ -33,4 +36,21 @@ test("configuring a site with http also covers https, but no other port", () => 
     namedSites(new URL(url)),
   );
   expect(sites).toEqual([["wiki.example:80", "wiki.example:443"], ["::1:80", "::1:443"], ["wiki.example:8080"]]);
+});
+
+test.each([
+  [false, "only configured hosts may have private addresses"],
+  [true, "check the configured host name"],
+])("a refused site (configured: %s) gets advice that is not about peers", async (isConfigured, advice) => {
+  await using server = createServer((_request, response) => response.end()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new WebClient({ isNamed: () => isConfigured, networks: "public", checksCertificates: true });
+  const message = await client.request("GET", url, {}, AbortSignal.timeout(20_000)).then(
+    () => "",
+    (error: Error) => error.message,
+  );
+  await client.close();
+  expect(message).toContain(`connecting to ${url} is not allowed: 127.0.0.1 is not public (loopback); ${advice}`);
+  expect(message).not.toContain("peer");
 });

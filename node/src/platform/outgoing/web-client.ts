@@ -20,6 +20,12 @@ const NONE: readonly string[] = [];
 /** Private networks, without the link-local ones used by cloud metadata services (169.254.0.0/16, fe80::/10). */
 const PRIVATE: readonly string[] =
   "10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 127.0.0.0/8 ::1/128 fc00::/7".split(" ");
+/** What to do when the address filter refuses a site. */
+const REMEDIES = {
+  configured: "check the configured host name and its DNS records",
+  other:
+    "only configured hosts may have private addresses or other ports, not those that a redirect or a response names",
+};
 
 export interface WebRequest {
   readonly method: "GET" | "HEAD" | "POST" | "PUT" | "DELETE" | "PATCH" | "OPTIONS";
@@ -118,14 +124,19 @@ export class WebClient {
   }
 
   #connector(settings: WebClientOptions): buildConnector.connector {
-    const { checksCertificates, ca, lookup = systemLookup } = settings;
+    const { isNamed, checksCertificates, ca, lookup = systemLookup } = settings;
     const rules = new SiteRules(settings);
     return (options, callback) => {
       const port = Number(options.port) || (options.protocol === "https:" ? 443 : 80);
       const host = options.hostname.replace(/^\[|\]$/g, "");
       const site = `${host}:${port}`;
       const endpoint = `${options.protocol}//${options.host}`;
-      const check = checker(endpoint, port, rules.ruleOf(host, port));
+      const check = checker(
+        endpoint,
+        port,
+        rules.ruleOf(host, port),
+        isNamed(site) ? REMEDIES.configured : REMEDIES.other,
+      );
       const refused = isIP(host) === 0 ? undefined : check(host);
       if (refused !== undefined) return callback(refused, null);
       const authorities = ca?.();
@@ -204,10 +215,10 @@ export function namedSites(url: URL): readonly string[] {
 
 type Check = (address: string) => PeerError | undefined;
 
-function checker(endpoint: string, port: number, rule: AddressRule): Check {
+function checker(endpoint: string, port: number, rule: AddressRule, remedy: string): Check {
   return (address) => {
     const reason = forbidden(address, port, rule);
-    return reason === undefined ? undefined : new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason });
+    return reason === undefined ? undefined : new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason, remedy });
   };
 }
 
