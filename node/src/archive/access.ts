@@ -54,7 +54,7 @@ export class AccessPolicy {
    */
   readableWhole(caller: Caller, name: string): CollectionConfig {
     const collection = this.readable(caller, name);
-    if (!mayReadWhole(caller, collection)) throw new AccessError("CONTENT_RESTRICTED", { collection: name });
+    if (!mayDownload(caller, collection)) throw new AccessError("CONTENT_RESTRICTED", { collection: name });
     return collection;
   }
 
@@ -140,7 +140,7 @@ export class AccessPolicy {
 
   /** All collections from which this caller may download whole files. Peers can list and copy these. */
   allReadableWhole(caller: Caller): readonly CollectionConfig[] {
-    return this.allReadable(caller).filter((collection) => mayReadWhole(caller, collection));
+    return this.allReadable(caller).filter((collection) => mayDownload(caller, collection));
   }
 
   #open(caller: Caller, role: Role, name: string): CollectionConfig {
@@ -223,6 +223,6 @@ function familyOf(address: string): "ipv4" | "ipv6" {
 }
 
 /** The `reader` role does not give access to hidden captures. */
-function mayReadWhole(caller: Caller, { embargoSeconds, exclude, name }: CollectionConfig): boolean {
+function mayDownload(caller: Caller, { embargoSeconds, exclude, name }: CollectionConfig): boolean {
   return hasRole(caller, "contributor", name) || (embargoSeconds === 0 && exclude.length === 0);
 }

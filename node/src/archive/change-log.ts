@@ -46,14 +46,14 @@ export type ChangeAction =
   | "end-logins"
   | "command";
 
-type WhatChanged = Pick<Change, "action" | "collection" | "subject">;
+type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;
 
 export interface ChangeLogService {
   /**
    * Never throws, because the change itself has already been made. If the node is killed, the changes of the last tenth
    * of a second may be missing.
    */
-  record(author: string, change: WhatChanged): Promise<void>;
+  record(author: string, change: ChangeDetails): Promise<void>;
   /** The newest first. */
   latest(): Promise<readonly Change[]>;
   /** The oldest first. */
@@ -106,7 +106,7 @@ export class ChangeLog implements ChangeLogService, Component {
     await this.#store();
   }
 
-  async record(author: string, change: WhatChanged): Promise<void> {
+  async record(author: string, change: ChangeDetails): Promise<void> {
     const at = this.#parts.now().toISOString();
     this.#batch = [...this.#batch, editOf({ at, author, ...change }, randomBytes(8).toString("hex"))];
     this.#timer ??= setTimeout(() => void this.#store(), BATCH_MS);

@@ -75,7 +75,7 @@ export class CollectionList {
     { access, embargoSeconds, exclude, networks = [] }: CollectionRules,
     author: string,
   ): Promise<void> {
-    if (this.isDeclared(name)) throw new Error(`the collection ${name} is changed in the configuration`);
+    if (this.isDeclared(name)) throw new Error(`the collection ${name} can be changed only in the configuration`);
     const value = { access, embargoSeconds, exclude, ...(networks.length === 0 ? {} : { networks }) };
     await this.#edits.write({ kind: RULES, key: name, value, collection: name, author });
   }

@@ -27,7 +27,7 @@ async function opened(dataDir = dir.path) {
 
 const note = (key: string, value: unknown) => ({ kind: "note", key, value, collection: "web", author: "Ada" });
 
-test("the last value of a key counts, after a restart and without the catalog, too", async () => {
+test("the last value of a key wins, also after a restart and without the catalog", async () => {
   {
     await using archive = await opened();
     const { edits } = archive;
@@ -58,7 +58,7 @@ test("the last value of a key counts, after a restart and without the catalog, t
   await check();
 });
 
-test("kept values follow what is written, here and at a read replica", async () => {
+test("cached values follow writes, on the primary and on a read replica", async () => {
   await using primary = await opened();
   await using others = await tempDir("replica");
   await primary.edits.write(note("a", 1));
@@ -117,7 +117,7 @@ test("values that an earlier version skipped are there after an upgrade, and fil
   expect((await archive.holdings.heldOf("web", [file.sha256], signal)).size).toBe(1);
 });
 
-test("a rebuild can ask the former catalog for values that the journal lost", async () => {
+test("a rebuild reads values that the journal lost from the previous catalog", async () => {
   const files = catalogFiles(dir.path);
   {
     await using archive = await opened();

@@ -45,7 +45,7 @@ export interface EditService {
   kept(kind: string): KeptEdits;
 }
 
-const MOST = { keyChars: 1_024, lineBytes: 256 * 1024 } as const;
+const LIMITS = { keyChars: 1_024, lineBytes: 256 * 1024 } as const;
 const LOADED_AT_ONCE = 1_000;
 
 export interface EditsParts {
@@ -72,18 +72,18 @@ export class Edits implements EditService {
     this.#parts = parts;
   }
 
-  get(...asked: Parameters<EditService["get"]>): Promise<Edit | undefined> {
-    return this.#parts.get(...asked);
+  get(...query: Parameters<EditService["get"]>): Promise<Edit | undefined> {
+    return this.#parts.get(...query);
   }
 
-  list(...asked: Parameters<EditService["list"]>): Promise<readonly Edit[]> {
-    return this.#parts.list(...asked);
+  list(...query: Parameters<EditService["list"]>): Promise<readonly Edit[]> {
+    return this.#parts.list(...query);
   }
 
   kept(kind: string): KeptEdits {
     const known = this.#kept.get(kind);
     if (known !== undefined) return known;
-    if (this.#isStarted) throw new Error(`values of the kind ${kind} are to be kept, and the archive has started`);
+    if (this.#isStarted) throw new Error(`cannot cache values of the kind ${kind} after the archive has started`);
     const kept = new Kept();
     this.#kept.set(kind, kept);
     return kept;
@@ -112,8 +112,7 @@ export class Edits implements EditService {
   }
 
   async write(...edits: readonly NewEdit[]): Promise<void> {
-    if (this.#parts.isReplica)
-      throw new Error("a read replica cannot store values: the request belongs to the primary");
+    if (this.#parts.isReplica) throw new Error("a read replica cannot store values: send the request to the primary");
     const dated = edits.map((edit) => ({ ...edit, editedAt: edit.editedAt ?? this.#parts.now().toISOString() }));
     for (const edit of dated) checkSize(edit);
     const waiting = { edits: dated, ...Promise.withResolvers<void>() };
@@ -144,8 +143,8 @@ export class Edits implements EditService {
 function checkSize(edit: Edit): void {
   const { kind, key } = edit;
   const bytes = Buffer.byteLength(JSON.stringify(edit));
-  if (key.length > MOST.keyChars) throw new EditError("TOO_LARGE", { kind, what: "key", most: MOST.keyChars });
-  if (bytes > MOST.lineBytes) throw new EditError("TOO_LARGE", { kind, what: "value", most: MOST.lineBytes });
+  if (key.length > LIMITS.keyChars) throw new EditError("TOO_LARGE", { kind, what: "key", most: LIMITS.keyChars });
+  if (bytes > LIMITS.lineBytes) throw new EditError("TOO_LARGE", { kind, what: "value", most: LIMITS.lineBytes });
 }
 
 class Kept implements KeptEdits {

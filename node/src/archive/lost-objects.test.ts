@@ -3,17 +3,17 @@ import { LostObjects } from "./lost-objects.ts";
 
 test("a file that stays lost is checked once in ten minutes, however often it is read", () => {
   let nowMs = 1_000_000;
-  let told = 0;
+  let notified = 0;
   const tell = (): void => {
-    told += 1;
+    notified += 1;
   };
   const lost = new LostObjects(() => nowMs, { tell });
   for (const hash of ["a", "a"]) lost.missed(hash);
-  expect([lost.waiting, told]).toEqual([["a"], 1]);
-  lost.looked("a");
+  expect([lost.waiting, notified]).toEqual([["a"], 1]);
+  lost.markChecked("a");
   for (const hash of ["a", "b"]) lost.missed(hash);
-  expect([lost.waiting, told]).toEqual([["b"], 2]);
+  expect([lost.waiting, notified]).toEqual([["b"], 2]);
   nowMs += 600_000;
   lost.missed("a");
-  expect([lost.waiting, told]).toEqual([["b", "a"], 3]);
+  expect([lost.waiting, notified]).toEqual([["b", "a"], 3]);
 });

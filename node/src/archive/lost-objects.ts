@@ -8,15 +8,15 @@ const RECHECK_MS = 600_000;
 
 export class LostObjects {
   readonly #monotonicMs: () => number;
-  readonly #news: Pick<FileNews, "tell">;
+  readonly #events: Pick<FileNews, "tell">;
   readonly #waiting = new Set<string>();
   readonly #checked = new Set<string>();
   #sinceMs = 0;
 
-  /** @param news - notified of each file that needs checking */
-  constructor(monotonicMs: () => number, news: Pick<FileNews, "tell">) {
+  /** @param events - notified of each file that needs checking */
+  constructor(monotonicMs: () => number, events: Pick<FileNews, "tell">) {
     this.#monotonicMs = monotonicMs;
-    this.#news = news;
+    this.#events = events;
   }
 
   /** Hashes of the files that have not been checked yet. */
@@ -32,10 +32,10 @@ export class LostObjects {
     }
     if (this.#checked.has(hash) || this.#waiting.has(hash)) return;
     this.#waiting.add(hash);
-    this.#news.tell();
+    this.#events.tell();
   }
 
-  looked(hash: string): void {
+  markChecked(hash: string): void {
     this.#waiting.delete(hash);
     this.#checked.add(hash);
   }

@@ -5,7 +5,7 @@ import type { OffloadMark } from "./storage/offload-mark.ts";
 
 export interface OffloadService {
   /** Files that could not be read out of the bucket. */
-  readonly lost: Pick<LostObjects, "waiting" | "looked">;
+  readonly lost: Pick<LostObjects, "waiting" | "markChecked">;
   /** Identifies the order of commits. It changes when the index is rebuilt. */
   epoch(signal: AbortSignal): Promise<string>;
   /** Files of all collections after a position in the commit order, oldest first. */

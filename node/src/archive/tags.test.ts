@@ -16,7 +16,7 @@ test("a field is written with one space, and an address stays as it is", () => {
   expect(cleanTag("climate change")).toBe("climate change");
 });
 
-test("pages are found by a tag, by a field and by its value, in the collections asked", async () => {
+test("pages are found by a tag, by a field and by its value, in the requested collections", async () => {
   const tags = new Tags(edits());
   await tags.set("web", { url: "https://www.example.org/a" }, ["Climate", "author: Jane Smith"], "Ada");
   await tags.set("news", { url: "http://example.org/b" }, ["climate"], "Ada");

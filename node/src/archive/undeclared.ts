@@ -13,5 +13,5 @@ export function undeclaredText(
   if (hidden.length === 0) return undefined;
   const named = hidden.slice(0, MAX_LISTED).map(({ collection, files }) => `"${collection}" (${files})`);
   const all = `${named.join(", ")}${hidden.length > MAX_LISTED ? " and others" : ""}`;
-  return `some files cannot be seen, because their collections are not in the configuration: ${all}. Add these collections to it; if you renamed one, add its old name`;
+  return `some files are not visible, because their collections are not in the configuration: ${all}. Add these collections to it; if you renamed one, add its old name`;
 }

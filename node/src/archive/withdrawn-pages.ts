@@ -72,7 +72,7 @@ export class WithdrawnPages {
     const value = { address, from, to, reason, tellReaders };
     await this.#edits.write({ kind: KIND, key: keyOf(collection, id), value, collection, author });
     const page = this.of(collection).find((one) => one.id === id);
-    if (page === undefined) throw new Error("a withdrawal was stored and cannot be read");
+    if (page === undefined) throw new Error("a stored withdrawal cannot be read");
     return page;
   }
 

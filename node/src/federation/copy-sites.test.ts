@@ -4,9 +4,11 @@ import type { TrustDocument } from "../contract/documents.ts";
 import { copySites } from "./copy-sites.ts";
 import { Trust } from "./peers/trust.ts";
 
-const [NAMED, REVOKED, OVER] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const NAMED = "a".repeat(64);
+const REVOKED = "b".repeat(64);
+const OVER = "c".repeat(64);
 
-test("a peer that is revoked, or whose time is over, does not count as one that answers", () => {
+test("a peer that is revoked, or whose trust has expired, does not count as responding", () => {
   const document: TrustDocument = {
     sequence: 1,
     issuedAt: "2026-11-24T00:00:00Z",

@@ -17,7 +17,7 @@ export function copySites(
       const record = table.get(nodeId)?.signed?.record;
       // Nothing can be fetched from a peer that is no longer trusted, so its copies count like those of an offline
       // peer.
-      const isCalled = trust.mayMeet(nodeId);
+      const isCalled = trust.mayDial(nodeId);
       return {
         ...(record === undefined ? { nodeId, freeBytes: undefined, group: nodeId } : siteOf(record)),
         answers: isCalled && gossip.stateOf(nodeId) !== "dead",

@@ -68,7 +68,7 @@ export function createGossip({ loaded, logger, registry, identity, state, peers 
     logger,
     clock: SYSTEM_CLOCK,
     random: Math.random,
-    letsIn: (nodeId) => trust.mayMeet(nodeId),
+    letsIn: (nodeId) => trust.mayDial(nodeId),
     own,
     serviceKey: () => identity.keys().serviceKey,
     failureOf,
@@ -76,7 +76,7 @@ export function createGossip({ loaded, logger, registry, identity, state, peers 
     checkRecord: checkPeerRecord,
     isSuspicionSigned,
     seeds: loaded.federation.seeds,
-    heardOfSelf: sameIdentity.heard,
+    onOwnRecord: sameIdentity.onOwnRecord,
   });
   gossip.useMetrics(createGossipMetrics(registry, gossip.counts));
   const { dataDir } = loaded.config;

@@ -38,7 +38,7 @@ export interface PeeringParts {
   readonly logger: Logger;
   readonly registry: Registry;
   readonly identity: NodeIdentity;
-  readonly shared: Pick<SharedState, "coordination" | "strangers">;
+  readonly shared: Pick<SharedState, "coordination" | "untrusted">;
   readonly boundTo: AddressSources["boundTo"];
 }
 
@@ -81,7 +81,7 @@ export function createPeering(parts: PeeringParts): Peering {
     nowMs,
     capabilities: loaded.config.capabilities,
     program: packageJson.version,
-    freeBytes: freeRoomOf(loaded.config),
+    freeBytes: freeSpaceOf(loaded.config),
     ...toldAddresses({ options: loaded.federation, document, boundTo }),
   });
   const sessions = new PeerSessions(serviceKey, trust, nowMs);
@@ -97,14 +97,14 @@ export function createPeering(parts: PeeringParts): Peering {
     authored,
     allowedNetworks: loaded.federation.allowNets,
     dialBacks: new DialBacks(() => performance.now()),
-    metAnother: (found, at) => {
+    onOtherNode: (found, at) => {
       if (successions.learn(found.record)) table.learn(found, "proven", "handshake");
-      else if (at.rule.kind === "learnt" && trust.letsIn(found.record.node_id)) foundAt(table, found, at.endpoint);
+      else if (at.rule.kind === "learnt" && trust.isAdmitted(found.record.node_id)) foundAt(table, found, at.endpoint);
     },
     tls: () => identity.keys().tls,
     certificate: (roomChars) => showCertificate(nodeId(), identity.keys().tls, roomChars),
     handshakeEnded: (result) => metrics.handshake("out", result),
-    heirOf: (id) => successions.heir(id),
+    successorOf: (id) => successions.successor(id),
   });
   const handshakes = new HandshakeService({
     ...shared,
@@ -121,7 +121,7 @@ export function createPeering(parts: PeeringParts): Peering {
     endRefused();
   };
   const endRefused = () => {
-    sessions.endRefused((id) => trust.letsIn(successions.heir(id) ?? id));
+    sessions.endRefused((id) => trust.isAdmitted(successions.successor(id) ?? id));
     outgoing.endRefused();
   };
   const expiry = new TrustExpiry(() => identity.trust.current, endRefused, SYSTEM_EXPIRY_CLOCK);
@@ -169,7 +169,7 @@ export function foundAt(table: PeerTable, found: SignedPeerRecord, endpoint: str
   if (URL.parse(own)?.host === new URL(endpoint).host) table.worked(nodeId, own);
 }
 
-interface IdentityNews {
+interface IdentityEvents {
   readonly table: PeerTable;
   /** Whether the effective documents admit a node. */
   readonly isTrusted: (nodeId: string) => boolean;
@@ -178,10 +178,10 @@ interface IdentityNews {
 }
 
 /** Moves, revocations and bans of peers. They are persisted and override the documents. */
-function persistentPeerState({ loaded, logger, identity }: PeeringParts, news: IdentityNews) {
-  const { table, isTrusted, moved, revoked } = news;
+function persistentPeerState({ loaded, logger, identity }: PeeringParts, events: IdentityEvents) {
+  const { table, isTrusted, moved, revoked } = events;
   const files = dataFiles(loaded.config.dataDir);
-  const isWritten = writtenIn(identity);
+  const isWritten = listedIn(identity);
   const movesFile = new MovesFile(files.moves, (error) =>
     logger.error({ err: error }, "could not save a peer's new identity; free disk space and restart the node"),
   );
@@ -217,7 +217,7 @@ function persistentPeerState({ loaded, logger, identity }: PeeringParts, news: I
 }
 
 /** Whether a document lists a node id literally, without following moves. */
-function writtenIn({ trust, federation }: Pick<NodeIdentity, "trust" | "federation">): (nodeId: string) => boolean {
+function listedIn({ trust, federation }: Pick<NodeIdentity, "trust" | "federation">): (nodeId: string) => boolean {
   let known: (Documents & { readonly ids: ReadonlySet<string> }) | undefined;
   return (nodeId) => {
     const documents = { trust: trust.current, federation: federation.current };
@@ -234,10 +234,10 @@ function proxyKey({ loaded, identity }: PeeringParts): string | undefined {
 }
 
 /** The free space advertised to peers; none if the node does not store files for them. */
-function freeRoomOf({ dataDir, capabilities, limits }: LoadedConfig["config"]) {
+function freeSpaceOf({ dataDir, capabilities, limits }: LoadedConfig["config"]) {
   if (!capabilities.includes("store")) return () => undefined;
   const room = new FreeRoom({ dataDir, reserveBytes: limits.reserveBytes }, () => performance.now());
-  return (before: number | undefined) => room.told(before);
+  return (before: number | undefined) => room.advertised(before);
 }
 
 /** Under the operator, discovery is off unless the document enables it. Standalone nodes propose peers for approval. */

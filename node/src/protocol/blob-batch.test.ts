@@ -17,11 +17,11 @@ async function read(bytes: Uint8Array, chunkBytes: number): Promise<readonly Bat
   return files;
 }
 
-test("an answer in chunks of any size gives the files as they were sent", async () => {
+test("a response in chunks of any size yields the files as they were sent", async () => {
   for (const chunkBytes of [1, 7, 40, SENT.length]) expect(await read(SENT, chunkBytes)).toEqual(FILES);
 });
 
-test("an answer that ends within a file, or announces one that is too large, is refused", async () => {
+test("a response that ends within a file, or announces one that is too large, is refused", async () => {
   for (const bytes of [1, 37, 60]) {
     await expect(read(SENT.subarray(0, bytes), 16)).rejects.toMatchObject({ code: "BAD_FRAME" });
   }

@@ -58,7 +58,7 @@ describe("a proof", () => {
   });
 });
 
-test("the bytes that are signed are these", () => {
+test("the signed bytes match the test vector", () => {
   expect(canonicalJson(transcriptOfCaller(meeting, "c", record))).toBe(
     '{"authority":"b.example:8443","challenge":"c","channel":"BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc",' +
       '"features":{"from":["token"],"to":["token","feed"]},"from":"aa",' +

@@ -118,7 +118,7 @@ export function keyChannel(spki: string): Uint8Array {
   return Buffer.from(spki, "utf8");
 }
 
-function meetingMembers({ from, to, authority, offered, answered, channel }: Meeting) {
+function contextFields({ from, to, authority, offered, answered, channel }: Meeting) {
   return {
     from,
     to,
@@ -130,13 +130,13 @@ function meetingMembers({ from, to, authority, offered, answered, channel }: Mee
 }
 
 /** What the server signs. The channel binding makes a proof obtained over another connection useless. */
-export function transcriptOfAnswerer(meeting: Meeting, nonce: string, record: SignedPeerRecord) {
-  return { ...meetingMembers(meeting), nonce, record: recordHash(record) };
+export function transcriptOfAnswerer(context: Meeting, nonce: string, record: SignedPeerRecord) {
+  return { ...contextFields(context), nonce, record: recordHash(record) };
 }
 
 /** What the caller signs. */
-export function transcriptOfCaller(meeting: Meeting, challenge: string, record: SignedPeerRecord) {
-  return { ...meetingMembers(meeting), challenge, record: recordHash(record) };
+export function transcriptOfCaller(context: Meeting, challenge: string, record: SignedPeerRecord) {
+  return { ...contextFields(context), challenge, record: recordHash(record) };
 }
 
 export function proveAnswer(transcript: ReturnType<typeof transcriptOfAnswerer>, serviceKey: KeyObject): string {

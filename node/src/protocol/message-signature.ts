@@ -89,7 +89,7 @@ export function signAnswer(
   nowMs: number,
 ): Headers {
   const digest = { "content-digest": contentDigest(answer.body) };
-  const message = answerOf({ status: answer.status, headers: digest }, request);
+  const message = responseOf({ status: answer.status, headers: digest }, request);
   return { ...digest, ...signatureOf(message, RESPONSE, parametersOf(by.nodeId, nowMs), by.serviceKey) };
 }
 
@@ -114,7 +114,7 @@ export async function checkAnswer(
   request: PlainRequest,
   serviceKey: KeyObject,
 ): Promise<void> {
-  await verified(answerOf(answer, request), RESPONSE, () => serviceKey, []);
+  await verified(responseOf(answer, request), RESPONSE, () => serviceKey, []);
   if (answer.headers["content-digest"] !== contentDigest(answer.body))
     throw new Error("the body is not the signed one");
 }
@@ -171,6 +171,6 @@ function requestOf({ method, url, headers }: PlainRequest): RequestDescriptor {
   return { kind: "request", method, targetUri: url, fields: fieldsOf(headers) };
 }
 
-function answerOf({ status, headers }: PlainAnswer, request: PlainRequest): ResponseDescriptor {
+function responseOf({ status, headers }: PlainAnswer, request: PlainRequest): ResponseDescriptor {
   return { kind: "response", status, fields: fieldsOf(headers), request: requestOf(request) };
 }

@@ -47,7 +47,7 @@ test("a package cannot be attributed to another archive", () => {
   expect(checkPackage(late, { hash: HASH, signer: packageOwner(signer) })).not.toHaveProperty("nodeId");
 });
 
-test("a package that was changed, and a signature that is none, are not valid", () => {
+test("a package that was changed, and a malformed signature, are not valid", () => {
   const changed = `sha256:${"cd".repeat(32)}`;
   expect(checkPackage(signed, { hash: changed, signer: undefined })).toMatchObject({
     isValid: false,

@@ -81,7 +81,7 @@ export function checkPeerRecord(value: unknown, nowMs: number): CheckedRecord {
   const size = canonicalSize({ record: signed.record, sig: signed.sig });
   if (size === undefined) return { refused: "it has no canonical form" };
   if (size > ASFP_LIMITS.recordBytes) {
-    return { refused: `it has ${size} bytes, at most ${ASFP_LIMITS.recordBytes} are taken` };
+    return { refused: `it has ${size} bytes, at most ${ASFP_LIMITS.recordBytes} are allowed` };
   }
   const { record, sig } = signed;
   const late = outOfTime(record, nowMs);
@@ -92,12 +92,12 @@ export function checkPeerRecord(value: unknown, nowMs: number): CheckedRecord {
   if (!isSignedBy(DOMAINS.peerRecord, record, sig, checked.serviceKey)) {
     return { refused: "its signature does not verify" };
   }
-  const flaw = record.succession === undefined ? undefined : flawOf(record.succession, record.node_id);
+  const flaw = record.succession === undefined ? undefined : problemOf(record.succession, record.node_id);
   if (flaw !== undefined) return { refused: `its succession: ${flaw}` };
   return { signed, record, serviceKey: checked.serviceKey };
 }
 
-function flawOf(succession: SignedSuccession, nodeId: string): string | undefined {
+function problemOf(succession: SignedSuccession, nodeId: string): string | undefined {
   return succession.succession.new === nodeId ? flawOfSuccession(succession) : "it leads to another node";
 }
 
@@ -105,11 +105,11 @@ function outOfTime(record: PeerRecord, nowMs: number): string | undefined {
   const slack = ASFP_LIMITS.clockSlackMs;
   const { not_before, not_after } = record.delegation.delegation;
   if (record.expires_at <= record.issued_at) return "it ends before it begins";
-  if (record.expires_at - record.issued_at > ASFP_LIMITS.recordLifetimeMs) return "it lives longer than 30 days";
+  if (record.expires_at - record.issued_at > ASFP_LIMITS.recordLifetimeMs) return "it is valid for more than 30 days";
   if (record.issued_at > nowMs + slack) return "it was issued more than two days from now";
   if (record.expires_at < nowMs - slack) return "it ended more than two days ago";
   // Limits how long a stolen service key stays usable.
-  if (not_after - not_before > DELEGATION_LIFETIME_MS + slack) return "its delegation holds longer than 90 days";
+  if (not_after - not_before > DELEGATION_LIFETIME_MS + slack) return "its delegation is valid for more than 90 days";
   if (not_before > nowMs + slack) return "its delegation begins more than two days from now";
   if (not_after < nowMs - slack) return "its delegation ended more than two days ago";
   return undefined;

@@ -17,7 +17,7 @@ export const PEERS_PUSH = { feature: "gossip-push", records: 64, bytes: 512 * 10
 /**
  * An entry of the list. One without a record describes a peer that supports only the original protocol, and is ignored.
  */
-const HeardPeer = Type.Object({
+const ListedPeer = Type.Object({
   node_id: NodeIdSchema,
   record: Type.Optional(Type.Unknown()),
   sig: Type.Optional(Type.Unknown()),
@@ -28,7 +28,7 @@ const Suspicions = Type.Optional(Type.Array(SignedSuspicionSchema, { maxItems: 3
 const Revocations = Type.Optional(Type.Array(SignedRevocationSchema, { maxItems: 32 }));
 
 export const PeersPushSchema = Type.Object({
-  peers: Type.Array(HeardPeer, { maxItems: PEERS_PUSH.records }),
+  peers: Type.Array(ListedPeer, { maxItems: PEERS_PUSH.records }),
   suspicions: Suspicions,
   revocations: Revocations,
   /** The cursor of the previous page. */
@@ -44,7 +44,7 @@ export const PeersPushSchema = Type.Object({
 export type PeersPush = Static<typeof PeersPushSchema>;
 
 export const PeersPageSchema = Type.Object({
-  peers: Type.Array(HeardPeer, { maxItems: PEERS_PAGE.records }),
+  peers: Type.Array(ListedPeer, { maxItems: PEERS_PAGE.records }),
   suspicions: Suspicions,
   revocations: Revocations,
   cursor: Type.Optional(Type.String({ maxLength: 64 })),

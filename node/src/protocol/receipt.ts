@@ -37,7 +37,7 @@ export function signReceipt(receipt: SignedReceipt["receipt"], serviceKey: KeyOb
   return { receipt, sig: signValue(DOMAINS.receipt, receipt, serviceKey) };
 }
 
-interface AskedPromise extends Pick<SignedReceipt["receipt"], "hash" | "holder" | "for"> {
+interface ExpectedPromise extends Pick<SignedReceipt["receipt"], "hash" | "holder" | "for"> {
   readonly days: number;
   /** Epoch milliseconds. */
   readonly nowMs: number;
@@ -47,7 +47,7 @@ interface AskedPromise extends Pick<SignedReceipt["receipt"], "hash" | "holder" 
  * Whether a holder has just promised this node to keep the file for at least `days` days. The clock is checked because
  * a holder whose clock is years behind would consider the promise expired once it is corrected.
  */
-export function isPromised(answer: unknown, { days, nowMs, ...of }: AskedPromise, serviceKey: KeyObject): boolean {
+export function isPromised(answer: unknown, { days, nowMs, ...of }: ExpectedPromise, serviceKey: KeyObject): boolean {
   if (!Value.Check(SignedReceiptSchema, answer)) return false;
   const { receipt, sig } = answer;
   const isFitting = receipt.hash === of.hash && receipt.holder === of.holder && receipt.for === of.for;

@@ -59,12 +59,12 @@ function comparePrefixes(one: Uint8Array, other: Uint8Array): number {
 /** @throws {ReconcileError} also when it has more ranges than `RECONCILE_LIMITS` allows, or they are out of order */
 export function parseRanges(message: Uint8Array): readonly Range[] {
   const reader = new Reader(message);
-  if (message.length > RECONCILE_LIMITS.messageBytes) throw refusal("longer than messages may be");
+  if (message.length > RECONCILE_LIMITS.messageBytes) throw refusal("message too long");
   if (reader.bytes(1)[0] !== RECONCILE_VERSION) throw refusal("of another version");
   const ranges: Range[] = [];
   let before = BEGIN;
   while (!reader.isAtEnd) {
-    if (ranges.length === RECONCILE_LIMITS.ranges) throw refusal("more ranges than messages may have");
+    if (ranges.length === RECONCILE_LIMITS.ranges) throw refusal("too many ranges");
     const upper = reader.bound();
     if (compareBounds(upper, before) < 0) throw refusal("ranges out of order");
     ranges.push(reader.range(upper));

@@ -31,7 +31,7 @@ describe("a challenge", () => {
     expect(openChallenge(privateKey, challenge, of, MIDNIGHT + 48 * 3_600_000)).toBe("foreign");
   });
 
-  test("with any byte changed is foreign", () => {
+  test("with any byte changed is not recognised", () => {
     const sealed = Buffer.from(sealChallenge(privateKey, of, NOON), "base64url");
     fc.assert(
       fc.property(fc.nat(sealed.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
@@ -66,7 +66,7 @@ describe("a session", () => {
     expect(openSession(privateKey, sealChallenge(privateKey, of, NOON), NOON)).toBeUndefined();
   });
 
-  test("with any byte changed is none", () => {
+  test("with any byte changed is invalid", () => {
     const sealed = Buffer.from(sealSession(privateKey, { nodeId: of.from, scope: [] }, NOON), "base64url");
     for (let at = 0; at < sealed.length; at += 1) {
       const changed = Buffer.from(sealed);

@@ -23,7 +23,7 @@ test("unknown signed fields are accepted as long as they are short", () => {
   }
 });
 
-test("unsigned words around a statement do not make it longer than it may be", () => {
+test("unsigned fields cannot make a statement exceed its size limit", () => {
   const around = { note: "x".repeat(300_000) };
   expect(isRevocationSigned({ ...signRevocation(privateKey, 1), ...around })).toBe(false);
   expect(isSuspicionSigned({ ...signSuspicion(suspicion, privateKey), ...around }, publicKey)).toBe(false);

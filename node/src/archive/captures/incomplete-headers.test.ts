@@ -68,7 +68,7 @@ test("records without a version line are read and flagged, and do not hide those
   }
 });
 
-test("a last plain record too large to hold is kept when its HTTP head or its end mark says that it is all there", async () => {
+test("a last plain record too large to hold is kept when its HTTP head or its end mark shows that it is complete", async () => {
   const body = randomBytes(2 << 20).toString("base64");
   const fields = { "Content-Length": "50000000" };
   const marked = endless(`${HTML_HEAD}\r\n${body}`, fields);

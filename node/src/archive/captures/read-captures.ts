@@ -36,7 +36,7 @@ export async function readCaptures(
   signal?: AbortSignal,
 ): Promise<ArchiveReport> {
   const tally = new Tally();
-  const pairs = new NeighbourPairs(visitor);
+  const pairs = new AdjacentRecordPairs(visitor);
   const add = (current: Inspected | undefined): void | Promise<void> => {
     if (current === undefined) return undefined;
     tally.record(current);
@@ -68,7 +68,7 @@ function endOf(range: DamagedRange): number {
  * Buffers one record, because only the next one shows whether they form a request/response pair, and because the length
  * of a large member is known only when the next one is reached.
  */
-class NeighbourPairs {
+class AdjacentRecordPairs {
   readonly #visitor: CaptureVisitor;
   #held: Inspected | undefined;
   /** Set when the held record and the one before it belong together. */
@@ -97,9 +97,9 @@ class NeighbourPairs {
 /** @returns `undefined` when the block is damaged: the reader reports its range */
 function inspect(record: ArchiveRecord): Inspected | Promise<Inspected | undefined> {
   const found = inspectRecord(record);
-  if (!(found instanceof Promise)) return { record: factsOf(record), found };
+  if (!(found instanceof Promise)) return { record: metadataOf(record), found };
   return found.then(
-    (inspected) => ({ record: factsOf(record), found: inspected }),
+    (inspected) => ({ record: metadataOf(record), found: inspected }),
     (error: unknown) => {
       if (error instanceof WarcError && error.code === "BLOCK_DAMAGED") return undefined;
       throw error;
@@ -107,7 +107,7 @@ function inspect(record: ArchiveRecord): Inspected | Promise<Inspected | undefin
   );
 }
 
-function factsOf(record: ArchiveRecord): RecordFacts {
+function metadataOf(record: ArchiveRecord): RecordFacts {
   const { format, version, type, headers, targetUri, date, contentType, place, lengthProblem } = record;
   return { format, version, type, headers, targetUri, date, contentType, place, lengthProblem };
 }

@@ -32,7 +32,7 @@ test.each([
   expect(report.remarks.length).toBe(expected.startsWith("0000") ? 1 : 0);
 });
 
-test("a WARC date with an offset is UTC, one that no calendar has is reported and not made up", async () => {
+test("a WARC date with an offset is UTC, and an invalid one is reported, not guessed", async () => {
   const page = (date: string) => warcRecord({ uri: "http://a.example/", date, block: httpResponse() });
   const dates = ["2020-05-05T05:05:05+02:00", "Tue, 05 May 2020 05:05:05 GMT", "2020-44-62T00:00:00Z"];
   const { rows, report } = await readWhole(Buffer.concat(dates.map(page)));
@@ -172,7 +172,7 @@ test.each([
   ["gzip, then plain", [true, true, false, false]],
   ["plain, then gzip", [false, false, true, true]],
   ["one and the other in turn", [true, false, true, false]],
-])("%s: all records are there", async (_name, zipped) => {
+])("%s: all records are read", async (_name, zipped) => {
   const records = PAGES.map((page, at) => pageRecord(page, BODIES[at]));
   const { rows, report, bodies } = await readWhole(
     Buffer.concat(records.map((record, at) => (zipped[at] === true ? gzipSync(record) : record))),
@@ -219,7 +219,7 @@ test("a record without a type has that of its message, and is flagged", async ()
   expect(report.remarks).toMatchObject([{ text: "has no WARC-Type; taken for: response" }]);
 });
 
-test("a version line in lower case is one", async () => {
+test("a version line in lower case is accepted", async () => {
   const lower = (record: Buffer) => Buffer.from(record.toString("latin1").replace(/^WARC/, "warc"), "latin1");
   const records = PAGES.map((page, at) => lower(pageRecord(page, BODIES[at])));
   expect((await readWhole(Buffer.concat(records))).rows.map(({ url }) => url)).toEqual(PAGES);

@@ -52,12 +52,12 @@ test.each([
   "1588655105",
   "2020-05-05T05:05:05 CEST",
   "2020-05-05T05:05:05[Europe/Berlin]",
-])("%j may be several moments, or none", (date) => {
+])("%j is ambiguous or invalid", (date) => {
   expect(recordTimestamp(date)).toBeUndefined();
 });
 
 test.each(["yesterday", "20010102abcdef", "2020-05-05T05:05:05+99:00", "Tue, 05 Foo 2020 05:05:05 GMT", "0000-01-01"])(
-  "%j names no moment either",
+  "%j is not a valid time either",
   (date) => {
     expect(recordTimestamp(date)).toBeUndefined();
   },

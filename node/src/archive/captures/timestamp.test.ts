@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { earliestMoment, epochSecondsOf, latestMoment } from "./timestamp.ts";
 
-describe("a part of a time stands for all times that begin so", () => {
+describe("a partial timestamp covers all times with that prefix", () => {
   test.each([
     ["", "00000101000000", "99991231235959"],
     ["2", "20000101000000", "29991231235959"],

@@ -124,7 +124,7 @@ export interface CatalogChanges {
 
 export interface UnreadLine extends JournalLine {
   /** A later line withdraws the file. */
-  readonly isOver: boolean;
+  readonly isSuperseded: boolean;
 }
 
 // A type, not an interface: it must fit the index signature of the calls.

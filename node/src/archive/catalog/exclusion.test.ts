@@ -103,7 +103,7 @@ test("records that crawlers derive from an excluded page are hidden with it", ()
   expect(isShown("urn:text:https://example.com/public")).toBe(true);
 });
 
-test("the answer to a form is hidden with the address that the form was sent to", () => {
+test("the response to a form is hidden with the URL that the form was sent to", () => {
   const form = {
     urlkey: surt("https://example.com/list?id=7&__wb_method=POST&a=1"),
     timestamp: "20260101000000",

@@ -30,7 +30,7 @@ function catalogOf(captures: Readonly<Record<string, { readonly url: string; rea
   return database;
 }
 
-test("files with what was noted of a withdrawn page, or with answers to its forms, have captures of it", () => {
+test("files with records derived from a withdrawn page, or with responses to its forms, count as having captures of it", () => {
   const page = "http://example.org/people?name=ann";
   using database = catalogOf({
     page: { url: page },

@@ -69,7 +69,7 @@ test("files of an earlier catalog get the times of their captures, without those
   await index.close();
 });
 
-test("a rebuild can ask a catalog of the first version", async () => {
+test("a rebuild can read a version 1 catalog", async () => {
   await using dir = await tempDir("former");
   const { database } = catalogFiles(dir.path);
   firstVersion(database);

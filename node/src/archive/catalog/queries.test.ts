@@ -55,23 +55,23 @@ function wanted(rows: readonly Row[], { keyFrom, keyTo, timeFrom, timeTo, descen
   return descending ? found.reverse() : found;
 }
 
-test("batches of a range join to the range", () => {
+test("the batches of a range add up to the whole range", () => {
   const limits = fc.record({ limit: fc.integer({ min: 1, max: 7 }), passed: fc.integer({ min: 1, max: 9 }) });
   fc.assert(
-    fc.property(captures, range, limits, (made, asked, { limit, passed }) => {
+    fc.property(captures, range, limits, (made, query, { limit, passed }) => {
       const rows = made.map((row, at) => ({ ...row, id: at + 1 }));
       using database = catalogOf(rows);
       const queries = catalogQueries(database, passed);
       const found: number[] = [];
       let after: ScanPosition | undefined;
       do {
-        const batch = queries.scan({ collection: "web", range: asked, after, limit });
+        const batch = queries.scan({ collection: "web", range: query, after, limit });
         expect(batch.captures.length).toBeLessThanOrEqual(limit);
         // The offset is the row's id here.
         found.push(...batch.captures.map(({ place }) => place.offset));
         after = batch.next;
       } while (after !== undefined);
-      expect(found).toEqual(wanted(rows, asked));
+      expect(found).toEqual(wanted(rows, query));
     }),
     { numRuns: 150 },
   );
@@ -90,10 +90,10 @@ test("queries for some files read no others, however many there are", () => {
     );
     return prepare(sql);
   };
-  const asked = { collection: "web", hashes: ["hash", "none"] };
-  expect(queries.heldOf(asked)).toEqual(["hash"]);
-  expect(queries.withdrawnOf(asked)).toEqual([]);
-  expect(queries.filesOf(asked.hashes)).toMatchObject([{ collection: "web", hash: "hash" }]);
+  const query = { collection: "web", hashes: ["hash", "none"] };
+  expect(queries.heldOf(query)).toEqual(["hash"]);
+  expect(queries.withdrawnOf(query)).toEqual([]);
+  expect(queries.filesOf(query.hashes)).toMatchObject([{ collection: "web", hash: "hash" }]);
   const searches = plans.filter((detail) => /^SEARCH [bw] /.test(detail));
   expect(searches).toHaveLength(4);
   for (const search of searches) expect(search).toContain("hash=?");
@@ -104,18 +104,18 @@ test.each([
   ["a range of keys, last first", { keyTo: "org,z", descending: true }],
   ["one key", { keyTo: undefined, descending: false }],
   ["one key, last first", { keyTo: undefined, descending: true }],
-])("going on in %s begins at its place, not at the beginning of the range", (_name, part) => {
+])("resuming in %s starts at the cursor, not at the beginning of the range", (_name, part) => {
   using database = catalogOf([]);
-  const asked: string[] = [];
+  const query: string[] = [];
   const prepare = database.prepare.bind(database);
   database.prepare = (sql: string) => {
-    asked.push(sql);
+    query.push(sql);
     return prepare(sql);
   };
   const after = { urlkey: "org,a)/", timestamp: FIRST_TIME, id: 1 };
   const read: CaptureRange = { keyFrom: "org,a)/", timeFrom: undefined, timeTo: undefined, ...part };
   catalogQueries(database).scan({ collection: "web", range: read, after, limit: 10 });
-  const plan = prepare(`EXPLAIN QUERY PLAN ${asked.at(-1)}`).all() as { detail: string }[];
+  const plan = prepare(`EXPLAIN QUERY PLAN ${query.at(-1)}`).all() as { detail: string }[];
   const used = part.keyTo === undefined ? /urlkey=\? AND timestamp[<>]\?/ : /\(urlkey,timestamp\)[<>]\(\?,\?\)/;
   expect(plan[0]?.detail).toMatch(used);
 });

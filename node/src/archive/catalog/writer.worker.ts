@@ -197,7 +197,7 @@ function restore(input: Commit & { readonly journalEnd: number }): Committed {
   });
 }
 
-let over: OverLines | undefined;
+let superseded: OverLines | undefined;
 
 const writes: CatalogWrites = {
   open: () => {
@@ -214,10 +214,10 @@ const writes: CatalogWrites = {
   unread: (limit) => {
     const { database, journal } = open();
     const from = journalBytes(database);
-    over ??= overLines(journal.linesFrom(from));
+    superseded ??= overLines(journal.linesFrom(from));
     const lines: UnreadLine[] = [];
     for (const line of journal.linesFrom(from)) {
-      lines.push({ ...line, isOver: over.has(line) });
+      lines.push({ ...line, isSuperseded: superseded.has(line) });
       if (lines.length >= limit) break;
     }
     return lines;
@@ -229,7 +229,7 @@ const writes: CatalogWrites = {
     const { journal } = open();
     if (journal.bytes !== start)
       throw new Error(`the journal has ${journal.bytes} bytes, but the new lines start at ${start}`);
-    over = undefined;
+    superseded = undefined;
     try {
       journal.appendLines(lines);
     } catch (error) {

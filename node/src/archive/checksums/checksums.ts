@@ -36,7 +36,7 @@ export interface ChecksumThreadData {
 
 export type ChecksumCalls = {
   /** Returns the known checksums, and queues the other files. */
-  readonly known: (asked: {
+  readonly known: (query: {
     readonly hashes: readonly string[];
     readonly readsBucket: boolean;
   }) => readonly (readonly [hash: string, checksums: Checksums])[];
@@ -59,15 +59,15 @@ export class ChecksumThread implements ChecksumService {
     { waitMs, readsBucket }: ChecksumRequest,
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, Checksums>> {
-    const asked = { hashes, readsBucket };
+    const query = { hashes, readsBucket };
     const endMs = performance.now() + waitMs;
     for (;;) {
-      const known = new Map(await this.#thread.call("known", asked, signal));
+      const known = new Map(await this.#thread.call("known", query, signal));
       const isComplete = hashes.every((hash) => known.has(hash));
       if (isComplete || performance.now() >= endMs) return known;
       // The queue is empty, so the remaining files could not be read.
       if ((await this.#thread.call("waiting", undefined, signal)) === 0) {
-        return new Map(await this.#thread.call("known", asked, signal));
+        return new Map(await this.#thread.call("known", query, signal));
       }
       await delay(POLL_MS, undefined, { signal });
     }

@@ -43,7 +43,7 @@ async function openArchive(
   return { blobs, index, parser, ingest };
 }
 
-test("a record that takes too long costs itself and what follows, not the captures before it", async () => {
+test("a parse timeout loses that record and later ones, but not the captures before it", async () => {
   await using dir = await tempDir("endless");
   const { blobs, index, parser, ingest } = await openArchive(dir.path);
   const urls = ["a", "b", "c"].map((path) => `http://endless.example.org/${path}`);
@@ -75,7 +75,7 @@ test("a record that takes too long costs itself and what follows, not the captur
   await index.close();
 });
 
-test("a file that could not be read brings its captures when it is sent again, and then no more", async () => {
+test("a file that could not be read is indexed when it is uploaded again, and only once", async () => {
   await using dir = await tempDir("sent-again");
   const { blobs, index, parser, ingest } = await openArchive(dir.path);
   const urls = ["a", "b"].map((path) => `http://lost.example.org/${path}`);
@@ -125,7 +125,7 @@ test("a file read from a bucket gets enough time for a slow network", async () =
   await index.close();
 });
 
-test("a file on which its thread ends before it finds anything is damaged from its start", async () => {
+test("a file whose parser thread dies before the first record counts as damaged from its start", async () => {
   await using dir = await tempDir("gone");
   const parser = new ArchiveParser(1);
   const outcome = await parser.parse({ path: `${dir.path}/none`, spool: `${dir.path}/spool` }, 5);

@@ -136,7 +136,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
       ),
     takeSmall: (files, request) => takeSmall(deps, locks, files, request),
     withdraw: (file, options) => withdrawFile(deps, locks, file, options),
-    mend: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.mend(file)),
+    mend: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
     offload: (hash, mark) => whileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
   };
@@ -214,7 +214,7 @@ async function settle(
     const held = await deps.index.read("blob", file);
     if (held === undefined && !request.again) await checkWithdrawn(deps.index, file);
     const isRead = held !== undefined && held.reason === undefined;
-    const receipt = isRead ? await answerDuplicate(received, held) : await store(deps, received, request, held);
+    const receipt = isRead ? await handleDuplicate(received, held) : await store(deps, received, request, held);
     if (receipt.created) deps.metrics.indexed((deps.monotonicMs() - completeMs) / 1000);
     await received.settle();
     return receipt;
@@ -239,7 +239,7 @@ async function rollBack(deps: IngestDeps, received: ReceivedBlob): Promise<void>
  * Handles an upload of a file that is already indexed. If the stored file is missing from the volume, the new one
  * replaces it.
  */
-async function answerDuplicate(
+async function handleDuplicate(
   received: ReceivedBlob,
   { records, captures, damaged, digests }: CatalogBlob,
 ): Promise<IngestReceipt> {
@@ -262,7 +262,7 @@ async function store(
   return withSpool(deps, async (spool) => {
     const { reading, captures, advice } = await deps.parser.parse({ path: received.path, spool }, size);
     const isEmpty = reading.reason === undefined && reading.records === 0;
-    if (held !== undefined && (isEmpty || reading.reason !== undefined)) return answerDuplicate(received, held);
+    if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });
     if (request.onlySound === true) checkSound(reading);
     const { collection, filename = held?.filename, sameName } = request;

@@ -69,13 +69,13 @@ async function replayLines(lines: readonly UnreadLine[], deps: RecoveryDeps, sig
 }
 
 /** @returns whether it is a file that was indexed */
-async function replayLine({ entry, withdrawal, isOver, end }: UnreadLine, deps: RecoveryDeps): Promise<boolean> {
+async function replayLine({ entry, withdrawal, isSuperseded, end }: UnreadLine, deps: RecoveryDeps): Promise<boolean> {
   if (withdrawal !== undefined) {
     await deps.withdraw(withdrawal, end);
     deps.report({ kind: "withdrawn", hash: withdrawal.hash });
     return false;
   }
-  if (entry !== undefined && !isOver && (await deps.exists(entry.hash))) {
+  if (entry !== undefined && !isSuperseded && (await deps.exists(entry.hash))) {
     const { hash } = entry;
     const reason = await deps.restore(entry, end);
     deps.report(reason === undefined ? { kind: "restored", hash } : { kind: "lost", hash, reason });
@@ -83,6 +83,6 @@ async function replayLine({ entry, withdrawal, isOver, end }: UnreadLine, deps: 
   }
   await deps.skip(end);
   if (entry === undefined) deps.report({ kind: "unreadable", journalEnd: end });
-  else if (!isOver) deps.report({ kind: "missing", hash: entry.hash });
+  else if (!isSuperseded) deps.report({ kind: "missing", hash: entry.hash });
   return false;
 }

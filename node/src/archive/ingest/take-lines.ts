@@ -15,7 +15,7 @@ import { type RecoveryDeps, recover } from "./recovery.ts";
 export type FetchFile = (hash: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array> | undefined>;
 
 export interface TakeLinesDeps extends RecoveryDeps {
-  readonly blobs: Pick<BlobStore, "checkRoom" | "receive" | "doubt">;
+  readonly blobs: Pick<BlobStore, "checkRoom" | "receive" | "markUnsettled">;
   readonly follow: (lines: JournalLines) => Promise<void>;
 }
 
@@ -39,7 +39,7 @@ export async function takeLines(
   await together(wanted.values(), async (entry) => {
     if (!(await deps.exists(entry.hash))) await receive(deps, entry, fetch, signal);
   });
-  for (const { withdrawal } of parsed) if (withdrawal !== undefined) await deps.blobs.doubt(withdrawal.hash);
+  for (const { withdrawal } of parsed) if (withdrawal !== undefined) await deps.blobs.markUnsettled(withdrawal.hash);
   await deps.follow(lines);
   await recover(deps, signal);
 }

@@ -27,7 +27,7 @@ export interface SmallFilesRequest {
 export type SmallOutcome = { readonly created: boolean } | { readonly error: unknown } | "alone";
 
 export interface TakeSmallDeps {
-  readonly blobs: Pick<BlobStore, "keepAll" | "doubt">;
+  readonly blobs: Pick<BlobStore, "keepAll" | "markUnsettled">;
   readonly parser: Pick<ArchiveParser, "parseSmall">;
   readonly index: Pick<CaptureIndex, "read" | "commit">;
   /** Called after each commit. */
@@ -136,6 +136,6 @@ function commitOf(
 
 /** If this fails too, the next start removes the file. */
 async function rollBack({ blobs, index }: TakeSmallDeps, hash: string): Promise<void> {
-  const doubted = await blobs.doubt(hash).catch(() => undefined);
+  const doubted = await blobs.markUnsettled(hash).catch(() => undefined);
   await doubted?.discard({ named: !(await index.read("holds", hash)) }).catch(() => undefined);
 }

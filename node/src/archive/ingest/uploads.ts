@@ -30,7 +30,7 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
   const { blobs, ingest } = deps;
   const store = async (work: () => Promise<UploadReceipt>): Promise<UploadReceipt> => {
     const receipt = await guarded(deps, work);
-    if (receipt.created) logFlaws(deps, receipt);
+    if (receipt.created) logDamage(deps, receipt);
     return receipt;
   };
   const packages: TakeWaczDeps = {
@@ -65,7 +65,7 @@ export async function guarded<T>(
   return volume.watch(change);
 }
 
-function logFlaws({ logger }: UploadDeps, { hash, damaged, digests }: UploadReceipt): void {
+function logDamage({ logger }: UploadDeps, { hash, damaged, digests }: UploadReceipt): void {
   if (damaged.length > 0) {
     logger.warn({ hash, damaged: damaged.slice(0, LOGGED_RANGES) }, "stored file has damaged ranges");
   }

@@ -9,36 +9,36 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function watched(probe: () => Promise<void>) {
-  const said: (string | undefined)[] = [];
-  const watch = new VolumeWatch({ probe, onChange: (message) => said.push(message) });
+  const messages: (string | undefined)[] = [];
+  const watch = new VolumeWatch({ probe, onChange: (message) => messages.push(message) });
   watch.start();
-  return { watch, said };
+  return { watch, messages };
 }
 
-test("a failed write is said, and that writes work again when a probe does", async () => {
-  const { watch, said } = watched(async () => undefined);
+test("a failed write is reported, and cleared when a probe succeeds", async () => {
+  const { watch, messages } = watched(async () => undefined);
   watch.failed(FULL);
   await vi.advanceTimersByTimeAsync(5_000);
-  expect(said).toEqual([FULL.message, undefined]);
+  expect(messages).toEqual([FULL.message, undefined]);
   watch.stop();
 });
 
-test("a probe that began before a write failed does not say that all is well", async () => {
+test("a probe that began before a write failed does not clear the failure", async () => {
   const found = Promise.withResolvers<void>();
-  const { watch, said } = watched(() => found.promise);
+  const { watch, messages } = watched(() => found.promise);
   await vi.advanceTimersByTimeAsync(5_000);
   watch.failed(FULL);
   found.resolve();
   await vi.advanceTimersByTimeAsync(1);
-  expect(said).toEqual([FULL.message]);
+  expect(messages).toEqual([FULL.message]);
   await vi.advanceTimersByTimeAsync(5_000);
-  expect(said).toEqual([FULL.message, undefined]);
+  expect(messages).toEqual([FULL.message, undefined]);
   watch.stop();
 });
 
-test("a failure that is not the volume's changes nothing", () => {
-  const { watch, said } = watched(async () => undefined);
+test("a failure that the volume did not cause is ignored", () => {
+  const { watch, messages } = watched(async () => undefined);
   watch.failed(new Error("not of the volume"));
   watch.stop();
-  expect(said).toEqual([]);
+  expect(messages).toEqual([]);
 });

@@ -12,7 +12,7 @@ import type { WithdrawOptions } from "../withdrawals.ts";
 import type { KeyedLock } from "./keyed-lock.ts";
 
 export interface WithdrawalDeps {
-  readonly blobs: Pick<BlobStore, "doubt">;
+  readonly blobs: Pick<BlobStore, "markUnsettled">;
   readonly index: Pick<CaptureIndex, "read" | "withdraw">;
   /** Called after each withdrawal. */
   readonly withdrawn: () => void;
@@ -37,7 +37,7 @@ export async function withdrawFile(
   const { index } = deps;
   const isKnown = (await index.read("blob", file)) ?? (await index.read("withdrawn", file));
   if (isKnown === undefined && !evenIfUnknown) return undefined;
-  const note = await deps.blobs.doubt(hash);
+  const note = await deps.blobs.markUnsettled(hash);
   const leave = async (): Promise<void> =>
     (await index.read("holds", hash)) ? note.settle() : note.discard({ named: true });
   try {

@@ -6,7 +6,8 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { type HandOverParts, handOver } from "./hand-over.ts";
 
 test("a copy that was only freed is not withdrawn at the promoted primary", async () => {
-  const [freed, withdrawn] = ["a".repeat(64), "b".repeat(64)];
+  const freed = "a".repeat(64);
+  const withdrawn = "b".repeat(64);
   const at = "2026-01-02T03:04:05Z";
   const lines = [
     { kind: "freed-copy", key: `web/${freed}`, value: true, author: "", editedAt: at },

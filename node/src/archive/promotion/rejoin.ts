@@ -86,7 +86,7 @@ async function reconcile(parts: RejoinParts, note: ReturnType<NodeState["note"]>
     note(undefined);
     return;
   }
-  note(`this replica sends the promoted primary ${assignment.name} the changes that it lacks`);
+  note(`this replica is sending missing changes to the promoted primary ${assignment.name}`);
   const sent = await handOver({ ...parts, journal, stored: services.stored }, common, signal);
   const copy = await saveDivergedLines(dataDir, common, new Date());
   logger.warn({ ...sent, copy }, "changes that the promoted primary lacked were sent to it; rebuilding the indexes");

@@ -37,8 +37,11 @@ async function following(
       takeMissing,
     },
     primary: { page, file: async () => (async function* () {})() },
-    ...{ memory, state: new NodeState(), logger: { info: () => {}, warn: () => {} } },
-    ...{ monotonicMs, now: () => new Date(0) },
+    memory,
+    state: new NodeState(),
+    logger: { info: () => {}, warn: () => {} },
+    monotonicMs,
+    now: () => new Date(0),
   });
   const end = async () => {
     await follower.stop();
@@ -66,7 +69,7 @@ test("no file is left out because the volume of the replica is full", async () =
   expect({ tries, isGiven, missing: replica.memory.missing }).toEqual({ tries: 10, isGiven: true, missing: [] });
 });
 
-test("a replica is ready when it has what the primary had at its start, though more comes all the time", async () => {
+test("a replica is ready when it has what the primary had at its start, although new files keep arriving", async () => {
   let taken = 0;
   await using replica = await following(
     async ({ bytes }) => ({ lines: LINE, end: bytes + 3 * LINE.length }),
@@ -80,7 +83,7 @@ test("a replica is ready when it has what the primary had at its start, though m
   expect(replica.follower.behind).toBeGreaterThan(0);
 });
 
-test("a replica does not say that it has everything when the primary lost its volume", async () => {
+test("a replica does not report being up to date when the primary lost its volume", async () => {
   let isLost = false;
   await using replica = await following(
     async ({ bytes }) => {
@@ -96,16 +99,16 @@ test("a replica does not say that it has everything when the primary lost its vo
   expect(replica.follower.isCutOff).toBe(true);
 });
 
-test("a replica with files that the primary lacks answers also after a restart, because they are taken back from it", async () => {
+test("a replica with files that the primary lacks serves after a restart too, so that the primary can recover them", async () => {
   await using replica = await following(
     async () => undefined,
     async () => {},
   );
   await replica.follower.start(signal);
-  expect(replica.memory.wasCurrent).toBe(true);
+  expect(replica.memory.hasCaughtUp).toBe(true);
 });
 
-test("a file that the primary cannot give is asked for less and less often", async () => {
+test("a file that the primary cannot serve is retried with backoff", async () => {
   let atMs = 0;
   const askedAtMs: number[] = [];
   await using replica = await following(

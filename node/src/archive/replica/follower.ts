@@ -29,17 +29,17 @@ const PAUSE = { firstMs: 250, longestMs: 5_000 } as const;
  * After this many attempts a file is skipped, so that later ones can proceed. It is retried whenever the follower is
  * idle.
  */
-const MOST_TRIES = 5;
+const MAX_ATTEMPTS = 5;
 /** Missing files requested per batch. */
-const MISSING_AT_ONCE = 16;
+const MISSING_PER_BATCH = 16;
 /** First and maximum delay before a missing file is retried: damage shows only after the whole file was read. */
 const MISSING_PAUSE = { firstMs: 15_000, longestMs: 60 * 60_000 } as const;
 /** Retry delay for a primary with a different journal. */
 const OTHER_JOURNAL_MS = 30_000;
 
 const OTHER_JOURNAL =
-  "the primary lacks files that this read replica has: it lost its volume, or got an older state of it back. The replica goes on with what it has and takes nothing new. " +
-  "Stop both and copy this replica's data folder to the primary; or, to give up what only replicas have, delete their volumes";
+  "the primary lacks files that this read replica has: its volume was lost or restored to an older state. The replica keeps serving its files and has stopped replicating. " +
+  "Stop both and copy this replica's data folder to the primary; or, to discard the files that only replicas have, delete their volumes";
 
 export class Follower implements Component {
   readonly name = "copy of the primary";
@@ -57,11 +57,11 @@ export class Follower implements Component {
   /** When the replica was last up to date. */
   #currentMs: number;
   /** Failed attempts per file. */
-  readonly #tries = new Map<string, number>();
+  readonly #attempts = new Map<string, number>();
   /** When a missing file may be retried. */
   readonly #postponed = new Map<string, { readonly untilMs: number; readonly pauseMs: number }>();
   readonly #noteMissing: ReturnType<NodeState["note"]>;
-  #trouble: string | undefined;
+  #problem: string | undefined;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
@@ -77,11 +77,11 @@ export class Follower implements Component {
 
   /** Whether the last request to the primary failed. */
   get isCutOff(): boolean {
-    return this.#trouble !== undefined;
+    return this.#problem !== undefined;
   }
 
   get secondsBehind(): number {
-    const isCurrent = this.#behind === 0 && this.#trouble === undefined;
+    const isCurrent = this.#behind === 0 && this.#problem === undefined;
     return isCurrent ? 0 : (this.#parts.monotonicMs() - this.#currentMs) / 1_000;
   }
 
@@ -91,7 +91,7 @@ export class Follower implements Component {
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.#parts.memory.load();
-    this.#tellMissing();
+    this.#reportMissing();
     this.#following = this.#follow(this.#lifetime.signal);
     try {
       await unlessAborted(this.#ready.promise, signal);
@@ -103,7 +103,7 @@ export class Follower implements Component {
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await this.#following;
   }
 
@@ -126,11 +126,11 @@ export class Follower implements Component {
   async #step(signal: AbortSignal): Promise<boolean> {
     const { journal, primary } = this.#parts;
     const place = await journal.place(signal);
-    const page = await primary.page(place, this.#behind === 0 && this.#trouble === undefined, signal);
+    const page = await primary.page(place, this.#behind === 0 && this.#problem === undefined, signal);
     if (page === undefined) {
       // A value from the previous journal would make the replica appear up to date.
       this.#behind = undefined;
-      this.#tell(OTHER_JOURNAL);
+      this.#reportProblem(OTHER_JOURNAL);
       // It is also ready after a restart, since the primary may be waiting for it to recover its files.
       await this.#becomeReady();
       return false;
@@ -138,7 +138,7 @@ export class Follower implements Component {
     this.#goal ??= page.end;
     if (page.lines.length > 0) await this.#take(place, page, signal);
     else await this.#takeMissing(signal);
-    this.#tell(undefined);
+    this.#reportProblem(undefined);
     const end = place.bytes + page.lines.length;
     if (end >= this.#goal) await this.#becomeReady();
     if (end >= page.end) {
@@ -153,27 +153,27 @@ export class Follower implements Component {
     this.#behind = estimateLines(start, page);
     for (const group of lineGroups({ start, lines: page.lines })) {
       const last = lastLines(group);
-      const isLeftOut = (hash: string) => (this.#tries.get(hash) ?? 0) >= MOST_TRIES;
+      const isLeftOut = (hash: string) => (this.#attempts.get(hash) ?? 0) >= MAX_ATTEMPTS;
       const leftOut = last.flatMap((line) => ("size" in line && isLeftOut(line.hash) ? line : []));
       await memory.follow(last, leftOut);
       await journal
         .take(group, (hash, during) => this.#fetch(hash, during), signal)
         .catch((error: unknown) => {
           // A local storage error does not mean that the file is unavailable, so it is not skipped.
-          if (error instanceof StorageError) this.#tries.clear();
+          if (error instanceof StorageError) this.#attempts.clear();
           throw error;
         });
-      this.#tries.clear();
+      this.#attempts.clear();
       for (const { hash } of last) this.#postponed.delete(hash);
-      this.#tellMissing();
+      this.#reportMissing();
       this.#behind -= group.count;
     }
   }
 
   async #fetch(hash: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined> {
-    const tries = this.#tries.get(hash) ?? 0;
-    if (tries >= MOST_TRIES) return undefined;
-    this.#tries.set(hash, tries + 1);
+    const tries = this.#attempts.get(hash) ?? 0;
+    if (tries >= MAX_ATTEMPTS) return undefined;
+    this.#attempts.set(hash, tries + 1);
     return this.#parts.primary.file(hash, signal);
   }
 
@@ -182,18 +182,18 @@ export class Follower implements Component {
     const { journal, primary, memory, logger, monotonicMs } = this.#parts;
     const nowMs = monotonicMs();
     const due = memory.missing.filter(({ hash }) => (this.#postponed.get(hash)?.untilMs ?? nowMs) <= nowMs);
-    for (const entry of due.slice(0, MISSING_AT_ONCE)) {
+    for (const entry of due.slice(0, MISSING_PER_BATCH)) {
       try {
         await journal.takeMissing(entry, (hash, during) => primary.file(hash, during), signal);
         await memory.settled(entry);
         this.#postponed.delete(entry.hash);
       } catch (error) {
         signal.throwIfAborted();
-        logger.warn({ err: error, hash: entry.hash }, "a file of the primary still cannot be had");
+        logger.warn({ err: error, hash: entry.hash }, "a file still cannot be fetched from the primary");
         this.#postpone(entry.hash);
       }
     }
-    this.#tellMissing();
+    this.#reportMissing();
   }
 
   #postpone(hash: string): void {
@@ -202,12 +202,12 @@ export class Follower implements Component {
     this.#postponed.set(hash, { untilMs: this.#parts.monotonicMs() + pauseMs, pauseMs });
   }
 
-  #tellMissing(): void {
+  #reportMissing(): void {
     const { missing } = this.#parts.memory;
     const [first] = missing;
     this.#noteMissing(
       first &&
-        `the primary could not give ${missing.length} files to this read replica, such as ${first.hash}: send them again`,
+        `the primary could not serve ${missing.length} files to this read replica, such as ${first.hash}: upload them again`,
     );
   }
 
@@ -218,16 +218,18 @@ export class Follower implements Component {
 
   #failed(error: unknown): void {
     const reason = error instanceof Error ? error.message : String(error);
-    this.#tell(`this read replica cannot follow the primary: ${reason}. What it has can be read; uploads wait`);
+    this.#reportProblem(
+      `this read replica cannot follow the primary: ${reason}. Reads still work; uploads are unavailable`,
+    );
     // A replica that has never caught up would report archived pages as missing.
-    if (this.#parts.memory.wasCurrent) this.#ready.resolve();
+    if (this.#parts.memory.hasCaughtUp) this.#ready.resolve();
   }
 
-  #tell(trouble: string | undefined): void {
-    if (trouble === this.#trouble) return;
-    this.#trouble = trouble;
-    this.#note(trouble);
-    if (trouble === undefined) this.#parts.logger.info("the read replica follows the primary again");
-    else this.#parts.logger.warn({ trouble }, "the read replica does not follow the primary");
+  #reportProblem(problem: string | undefined): void {
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    this.#note(problem);
+    if (problem === undefined) this.#parts.logger.info("the read replica follows the primary again");
+    else this.#parts.logger.warn({ trouble: problem }, "the read replica does not follow the primary");
   }
 }

@@ -9,13 +9,13 @@ const linesOf = (sizes: readonly number[]) =>
 const countsOf = (sizes: readonly number[]) =>
   [...lineGroups({ start: 0, lines: linesOf(sizes) })].map(({ count }) => count);
 
-test("small files are taken together, large ones by themselves", () => {
+test("small files are grouped, large ones are not", () => {
   const large = 5 * 1024 ** 3;
   expect(countsOf(Array.from({ length: 130 }, () => 1))).toEqual([64, 64, 2]);
   expect(countsOf([large, large, 1, 1, large, 1])).toEqual([1, 1, 3, 1]);
 });
 
-test("groups have all lines, each after the one before", () => {
+test("groups contain all lines in order", () => {
   const lines = linesOf(Array.from({ length: 100 }, (_none, at) => at));
   const groups = [...lineGroups({ start: 7, lines })];
   expect(Buffer.concat(groups.map((group) => group.lines))).toEqual(lines);

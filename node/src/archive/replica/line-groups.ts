@@ -8,7 +8,7 @@ const LINE_FEED = 10;
  * A few files at a time, so that large ones are readable soon after they arrive. Files of an incomplete group are
  * dropped at startup.
  */
-const MOST_PER_GROUP = { lines: 64, fileBytes: 1024 ** 3 } as const;
+const GROUP_LIMITS = { lines: 64, fileBytes: 1024 ** 3 } as const;
 
 /** @param lines - complete lines */
 export function* lineGroups({
@@ -19,7 +19,7 @@ export function* lineGroups({
     let to = from;
     let count = 0;
     let fileBytes = 0;
-    while (to < lines.length && count < MOST_PER_GROUP.lines && fileBytes < MOST_PER_GROUP.fileBytes) {
+    while (to < lines.length && count < GROUP_LIMITS.lines && fileBytes < GROUP_LIMITS.fileBytes) {
       const end = lines.indexOf(LINE_FEED, to) + 1;
       fileBytes += parseLine(textOf(lines.subarray(to, end))).entry?.size ?? 0;
       to = end;

@@ -6,14 +6,18 @@ import { lastLines } from "./line-groups.ts";
 import { ReplicaMemory } from "./memory.ts";
 
 const [one, other] = ["a", "b"].map((digit) => ({
-  ...{ collection: "web", hash: digit.repeat(64), filename: "first", size: 1, receivedAt: "2026-01-02T03:04:05Z" },
+  collection: "web",
+  hash: digit.repeat(64),
+  filename: "first",
+  size: 1,
+  receivedAt: "2026-01-02T03:04:05Z",
 })) as [JournalEntry, JournalEntry];
 const withdrawn = { collection: "web", hash: one.hash, withdrawnAt: "2026-01-02T03:04:06Z" };
 
 const lastOf = (...lines: readonly object[]) =>
   lastLines({ start: 0, lines: Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join("")) });
 
-test("of a missing file the last line counts, however often its lines are tried", async () => {
+test("the last line of a missing file applies, however often its lines are retried", async () => {
   await using dir = await tempDir("memory");
   const memory = new ReplicaMemory(join(dir.path, "replica.json"));
   const again = { ...one, filename: "again" };

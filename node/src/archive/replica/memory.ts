@@ -7,7 +7,7 @@ import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts"
 import type { JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import { keyOf } from "../catalog/over-lines.ts";
 
-interface Remembered {
+interface StoredProgress {
   /** RFC 3339: when the replica first caught up with the primary. */
   readonly caughtUp?: string;
   /** Files whose journal lines were applied without them. */
@@ -16,28 +16,28 @@ interface Remembered {
 
 export class ReplicaMemory {
   readonly #file: string;
-  #remembered: Remembered = { missing: [] };
+  #stored: StoredProgress = { missing: [] };
 
   constructor(file: string) {
     this.#file = file;
   }
 
-  get wasCurrent(): boolean {
-    return this.#remembered.caughtUp !== undefined;
+  get hasCaughtUp(): boolean {
+    return this.#stored.caughtUp !== undefined;
   }
 
   get missing(): readonly JournalEntry[] {
-    return this.#remembered.missing;
+    return this.#stored.missing;
   }
 
   async load(): Promise<void> {
     const text = await readIfThere(this.#file);
-    if (text !== undefined) this.#remembered = JSON.parse(text) as Remembered;
+    if (text !== undefined) this.#stored = JSON.parse(text) as StoredProgress;
   }
 
   /** Durable when it returns, like the other methods. */
   async caughtUp(now: Date): Promise<void> {
-    if (!this.wasCurrent) await this.#keep({ ...this.#remembered, caughtUp: now.toISOString() });
+    if (!this.hasCaughtUp) await this.#save({ ...this.#stored, caughtUp: now.toISOString() });
   }
 
   /**
@@ -50,15 +50,15 @@ export class ReplicaMemory {
     const named = new Set(lines.map(keyOf));
     const others = this.missing.filter((entry) => !named.has(keyOf(entry)));
     if (leftOut.length === 0 && others.length === this.missing.length) return;
-    await this.#keep({ ...this.#remembered, missing: [...others, ...leftOut] });
+    await this.#save({ ...this.#stored, missing: [...others, ...leftOut] });
   }
 
   async settled(entry: JournalEntry): Promise<void> {
-    await this.#keep({ ...this.#remembered, missing: this.missing.filter((one) => one !== entry) });
+    await this.#save({ ...this.#stored, missing: this.missing.filter((one) => one !== entry) });
   }
 
-  async #keep(remembered: Remembered): Promise<void> {
+  async #save(remembered: StoredProgress): Promise<void> {
     await writeDurably(this.#file, `${JSON.stringify(remembered)}\n`);
-    this.#remembered = remembered;
+    this.#stored = remembered;
   }
 }

@@ -10,7 +10,7 @@ export function createReplicaMetrics(registry: Registry, lag: LagSource): void {
   const registers = [registry];
   new Gauge({
     name: "archivestream_replica_lag_files",
-    help: "Files and withdrawals of the primary that this read replica has not taken yet; about as many when they are hundreds",
+    help: "Files and withdrawals of the primary that this read replica has not applied yet; an estimate above a few hundred",
     registers,
     collect() {
       this.set(lag.files());
@@ -18,7 +18,7 @@ export function createReplicaMetrics(registry: Registry, lag: LagSource): void {
   });
   new Gauge({
     name: "archivestream_replica_lag_seconds",
-    help: "Time since this read replica had all that the primary had; 0 while it has",
+    help: "Time since this read replica was last up to date; 0 while it is",
     registers,
     collect() {
       this.set(lag.seconds());

@@ -43,7 +43,7 @@ export class MissingFiles {
   }
 
   /** Records that lines are applied without their files. Durable when it returns. */
-  async leaveOut(entries: readonly JournalEntry[]): Promise<void> {
+  async skip(entries: readonly JournalEntry[]): Promise<void> {
     using _turn = await this.#writing.lock("memory");
     await this.#parts.memory.follow(entries, entries);
   }
@@ -56,7 +56,7 @@ export class MissingFiles {
         await memory.settled(entry);
       }
     }
-    this.#tell();
+    this.#report();
     const [example] = memory.missing;
     if (example === undefined) return;
     logger.warn(
@@ -71,7 +71,7 @@ export class MissingFiles {
     while (memory.missing.length > 0) {
       await pause(LOOK_MS, undefined, { signal });
       for (const entry of memory.missing) if (await this.#isSettled(entry, signal)) await memory.settled(entry);
-      this.#tell();
+      this.#report();
     }
   }
 
@@ -106,12 +106,12 @@ export class MissingFiles {
     return false;
   }
 
-  #tell(): void {
+  #report(): void {
     const { missing } = this.#parts.memory;
     const [first] = missing;
     this.#note(
       first &&
-        `no read replica could give ${missing.length} files to this primary, such as ${first.hash}: send them again, or restart it when a replica has them`,
+        `no read replica could serve ${missing.length} files to this primary, such as ${first.hash}: upload them again, or restart it when a replica has them`,
     );
   }
 }

@@ -73,9 +73,14 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
   const logger = { info: () => {}, warn: () => {} };
   let atMs = 0;
   const takeBack = new TakeBack({
-    ...{ state, unfinishedFile, logger, restart },
+    state,
+    unfinishedFile,
+    logger,
+    restart,
     missing: new MissingFiles({
-      ...{ state, logger, memory },
+      state,
+      logger,
+      memory,
       journal: { takeMissing: async ({ hash }, fetch) => receive(hash, fetch) },
       holdings: { heldOf: async (_collection, hashes) => new Set(hashes.filter((hash) => held.has(hash))) },
       withdrawals: { withdrawnAt: async () => undefined },
@@ -103,13 +108,13 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
   return { takeBack, journal, held, memory, state, restart, close, [Symbol.asyncDispose]: end };
 }
 
-test("a primary that has everything back waits for no replica that is silent", async () => {
+test("a fully recovered primary does not wait for unresponsive replicas", async () => {
   await using one = await primary({ full: having(ALL), silent });
   await one.takeBack.start(signal);
   expect(one.journal.bytes).toBe(ALL.length);
 });
 
-test("what was taken back in part is completed from the replica that has the rest, however late it answers", async () => {
+test("a partial recovery is completed from the replica that has the rest, however late it responds", async () => {
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   const begun = { bytes: LINES[0].length, unfinished: `late ${ALL.length}\n` };
@@ -133,16 +138,16 @@ test.each([
 test.each([
   ["has", undefined],
   ["can read", "bad"],
-])("a file that no replica %s is named until somebody sends it", async (_what, bytes) => {
+])("a file that no replica %s is reported until it is uploaded again", async (_what, bytes) => {
   await using one = await primary({ full: { ...having(ALL), ...giving(bytes) } });
   await one.takeBack.start(signal);
   expect([one.journal.bytes, one.memory.missing.length]).toEqual([ALL.length, LINES.length]);
-  expect(one.state.message).toContain("no read replica could give 3 files");
+  expect(one.state.message).toContain("no read replica could serve 3 files");
   for (const { hash } of one.memory.missing) one.held.add(hash);
   await expect.poll(() => one.state.message).toBe("");
 });
 
-test("a primary without files that serves restarts when a replica with files comes", async () => {
+test("a serving primary without files restarts when a replica with files appears", async () => {
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   await using one = await primary({ late });
@@ -153,7 +158,7 @@ test("a primary without files that serves restarts when a replica with files com
   await expect.poll(() => one.restart.mock.calls.length).toBe(1);
 });
 
-test("a primary that has taken a file does not restart for what a replica has", async () => {
+test("a primary that has stored a file does not restart for the files of a replica", async () => {
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   await using one = await primary({ late });
@@ -164,7 +169,7 @@ test("a primary that has taken a file does not restart for what a replica has", 
   expect(one.restart).not.toHaveBeenCalled();
 });
 
-test("every pod that an archive can have is asked, unless the first ones are not there", async () => {
+test("every possible pod of an archive is queried, unless the first ones do not exist", async () => {
   const urls = replicaUrls({ name: "library-0", url: "https://library-0.pods.archive.svc:8443" });
   expect([urls.length, urls[0], urls.at(-1)]).toEqual([
     31,
@@ -180,7 +185,7 @@ test("every pod that an archive can have is asked, unless the first ones are not
   expect(asked).toHaveBeenCalledTimes(8);
 });
 
-test("a primary with a bucket asks its readers, although it is the only pod of its StatefulSet", async () => {
+test("a primary with a bucket queries its readers, although it is the only pod of its StatefulSet", async () => {
   const urls = replicaUrls({ name: "library-0", url: "https://library-0.pods.archive.svc:8443" }, true);
   const isReader = (url: string) => url === "https://library-reader-0.pods.archive.svc:8443";
   await using one = await primary(Object.fromEntries(urls.map((url) => [url, isReader(url) ? having(ALL) : absent])));

@@ -22,7 +22,7 @@ export type ReplicaSource = Primary & { readonly url: string; readonly close: ()
 export interface TakeBackParts {
   readonly journal: Pick<JournalService, "place" | "page" | "take">;
   readonly replicas: readonly ReplicaSource[];
-  readonly missing: Pick<MissingFiles, "load" | "follow" | "leaveOut" | "take" | "watch">;
+  readonly missing: Pick<MissingFiles, "load" | "follow" | "skip" | "take" | "watch">;
   /** Restarts the node when it has no files and a replica has some. */
   readonly restart: () => void;
   /**
@@ -34,24 +34,24 @@ export interface TakeBackParts {
   readonly monotonicMs: () => number;
 }
 
-const ANSWER_MS = 3_000;
+const RESPONSE_MS = 3_000;
 /** How long an archive that has no files, or lost some, waits for replicas that are still starting. */
 const STARTING_MS = 10_000;
 const PAUSE_MS = 1_000;
 /** Names of nonexistent pods are resolved too, and a process runs only a few DNS lookups at a time. */
-const ASKED_AT_ONCE = 8;
+const CONCURRENT_REQUESTS = 8;
 /** First and maximum poll interval while an archive without files is serving. */
 const EMPTY_PAUSE = { firstMs: 1_000, longestMs: 5 * 60_000 } as const;
 const START: JournalPlace = { bytes: 0, mark: createHash("sha256").digest("hex") };
 /** Attempts per file, each starting with a different replica. After that, recovery continues without the file. */
-const MOST_TRIES = 5;
+const MAX_ATTEMPTS = 5;
 
 const LOST =
-  "this primary lacks files that a read replica has: it lost its volume, or got an older state of it back. It takes them back now, and serves nobody until it has them";
+  "this primary lacks files that a read replica has: its volume was lost or restored to an older state. It is recovering them, and serves no requests until it has finished";
 const OTHER_JOURNAL =
-  "this primary lacks files that a read replica has, and took others since it lost them. It serves nobody until that is settled: stop both and copy the replica's data folder to the primary; or, to give up what only replicas have, delete their volumes";
+  "this primary lacks files that a read replica has, and has stored others since it lost them. It serves no requests until that is resolved: stop both and copy the replica's data folder to the primary; or, to discard the files that only replicas have, delete their volumes";
 
-type Found = { readonly replica: ReplicaSource } & (
+type ReplicaState = { readonly replica: ReplicaSource } & (
   | { readonly kind: "ahead"; readonly page: JournalPage }
   /** `even`: it has nothing that this primary lacks. `absent`: there is no replica of this name. */
   | { readonly kind: "even" | "other" | "absent" | "silent" }
@@ -67,15 +67,15 @@ export class TakeBack implements Component {
   readonly name = "files of the read replicas";
   readonly #parts: TakeBackParts;
   readonly #note: ReturnType<NodeState["note"]>;
-  readonly #tries = new Map<string, number>();
+  readonly #attempts = new Map<string, number>();
   #left: number | undefined;
   /** Set if a replica was found to have more, in this run or before the last restart. */
   #goal: Goal | undefined;
   /** Replicas that responded the last time. */
-  #answering: readonly ReplicaSource[] = [];
+  #responding: readonly ReplicaSource[] = [];
   readonly #lifetime = new AbortController();
   #watching: Promise<void> = Promise.resolve();
-  #told: string | undefined;
+  #problem: string | undefined;
 
   constructor(parts: TakeBackParts) {
     this.#parts = parts;
@@ -105,18 +105,18 @@ export class TakeBack implements Component {
     this.#goal = goalOf(await readIfThere(unfinishedFile));
     const untilMs = monotonicMs() + STARTING_MS;
     while (!(await this.#step(monotonicMs() >= untilMs, signal)));
-    await missing.take(this.#answering, signal);
-    this.#tries.clear();
+    await missing.take(this.#responding, signal);
+    this.#attempts.clear();
     if (this.#goal !== undefined) await rm(unfinishedFile, { force: true });
     this.#left = undefined;
-    this.#tell(undefined);
+    this.#reportProblem(undefined);
   }
 
   /** @param isLate - whether the wait for starting replicas is over. @returns whether no replica has more */
   async #step(isLate: boolean, signal: AbortSignal): Promise<boolean> {
     const place = await this.#parts.journal.place(signal);
-    const found = await this.#askAll(place, signal);
-    this.#answering = found.flatMap(({ kind, replica }) => (kind === "silent" || kind === "absent" ? [] : replica));
+    const found = await this.#queryAll(place, signal);
+    this.#responding = found.flatMap(({ kind, replica }) => (kind === "silent" || kind === "absent" ? [] : replica));
     const best = furthest(found);
     if (best !== undefined) {
       await this.#takeFrom(best, place, signal);
@@ -124,8 +124,8 @@ export class TakeBack implements Component {
     }
     const isOther = found.some(({ kind }) => kind === "other");
     const source = this.#missedSource(place);
-    if (isOther) this.#tell(OTHER_JOURNAL);
-    else if (source !== undefined) this.#tell(partText(source, this.#parts.unfinishedFile));
+    if (isOther) this.#reportProblem(OTHER_JOURNAL);
+    else if (source !== undefined) this.#reportProblem(incompleteMessage(source, this.#parts.unfinishedFile));
     // New replicas respond only once this primary serves, so the wait for them must be bounded.
     const mayLack = !isLate && (this.#goal !== undefined || place.bytes === 0);
     const isWaiting = mayLack && found.some(({ kind }) => kind === "silent");
@@ -140,11 +140,11 @@ export class TakeBack implements Component {
     if (goal === undefined || place.bytes >= goal.bytes) return undefined;
     const isSource = ({ url }: ReplicaSource) => url === goal.url;
     // The name of a pod that is starting may not be known yet.
-    return this.#parts.replicas.some(isSource) && !this.#answering.some(isSource) ? goal.url : undefined;
+    return this.#parts.replicas.some(isSource) && !this.#responding.some(isSource) ? goal.url : undefined;
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await this.#watching;
   }
 
@@ -156,8 +156,8 @@ export class TakeBack implements Component {
   async #watch(signal: AbortSignal): Promise<void> {
     const { missing, restart, logger } = this.#parts;
     try {
-      if (await this.#isOutdone(signal)) {
-        logger.warn("this primary has no file, and a read replica has some: it restarts to take them back");
+      if (await this.#waitForReplicaWithFiles(signal)) {
+        logger.warn("this primary has no files but a read replica does; restarting to recover them");
         restart();
       }
       await missing.watch(signal);
@@ -171,7 +171,7 @@ export class TakeBack implements Component {
    *
    * @returns whether a replica has files, and this archive none
    */
-  async #isOutdone(signal: AbortSignal): Promise<boolean> {
+  async #waitForReplicaWithFiles(signal: AbortSignal): Promise<boolean> {
     const { journal } = this.#parts;
     // `place` would finish what uploads are doing now.
     const isEmpty = async () => (await journal.page(START, signal))?.end === 0;
@@ -179,7 +179,7 @@ export class TakeBack implements Component {
       for (let pauseMs: number = EMPTY_PAUSE.firstMs; await isEmpty(); ) {
         await pause(pauseMs, undefined, { signal });
         pauseMs = Math.min(2 * pauseMs, EMPTY_PAUSE.longestMs);
-        const found = await this.#askAll(START, signal);
+        const found = await this.#queryAll(START, signal);
         if (furthest(found) !== undefined) return await isEmpty();
       }
       return false;
@@ -188,12 +188,14 @@ export class TakeBack implements Component {
     }
   }
 
-  async #askAll(place: JournalPlace, signal: AbortSignal): Promise<readonly Found[]> {
+  async #queryAll(place: JournalPlace, signal: AbortSignal): Promise<readonly ReplicaState[]> {
     const { replicas } = this.#parts;
-    const found: Found[] = [];
-    for (let at = 0; at < replicas.length; at += ASKED_AT_ONCE) {
-      const asked = replicas.slice(at, at + ASKED_AT_ONCE).map((replica) => this.#ask(replica, place, signal));
-      const some = await Promise.all(asked);
+    const found: ReplicaState[] = [];
+    for (let at = 0; at < replicas.length; at += CONCURRENT_REQUESTS) {
+      const requests = replicas
+        .slice(at, at + CONCURRENT_REQUESTS)
+        .map((replica) => this.#query(replica, place, signal));
+      const some = await Promise.all(requests);
       found.push(...some);
       // The pods of a StatefulSet are numbered without gaps.
       if (some.every(({ kind }) => kind === "absent")) break;
@@ -201,8 +203,8 @@ export class TakeBack implements Component {
     return found;
   }
 
-  async #ask(replica: ReplicaSource, place: JournalPlace, signal: AbortSignal): Promise<Found> {
-    const within = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS)]);
+  async #query(replica: ReplicaSource, place: JournalPlace, signal: AbortSignal): Promise<ReplicaState> {
+    const within = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_MS)]);
     try {
       const page = await replica.page(place, false, within);
       if (page !== undefined)
@@ -216,14 +218,18 @@ export class TakeBack implements Component {
     }
   }
 
-  async #takeFrom({ replica, page }: Extract<Found, { kind: "ahead" }>, place: JournalPlace, signal: AbortSignal) {
+  async #takeFrom(
+    { replica, page }: Extract<ReplicaState, { kind: "ahead" }>,
+    place: JournalPlace,
+    signal: AbortSignal,
+  ) {
     const { journal, missing, unfinishedFile, logger } = this.#parts;
     const { lines, end } = page;
     if (this.#goal === undefined || this.#goal.bytes < end) {
       await writeDurably(unfinishedFile, `${replica.url} ${end}\n`);
       this.#goal = { url: replica.url, bytes: end };
     }
-    this.#tell(LOST);
+    this.#reportProblem(LOST);
     this.#left = estimateLines(place.bytes, page);
     try {
       for (const group of lineGroups({ start: place.bytes, lines })) {
@@ -235,7 +241,7 @@ export class TakeBack implements Component {
             const body = await this.#fetch(replica, hash, during);
             const left = last.flatMap((line) => ("size" in line && line.hash === hash ? line : []));
             // Recorded first: otherwise a crash between the two steps would lose track of what is missing.
-            if (body === undefined) await missing.leaveOut(left);
+            if (body === undefined) await missing.skip(left);
             return body;
           },
           signal,
@@ -245,8 +251,8 @@ export class TakeBack implements Component {
     } catch (error) {
       signal.throwIfAborted();
       // A local storage error does not mean that the file is unavailable, so it is not skipped.
-      if (error instanceof StorageError) this.#tries.clear();
-      logger.warn({ err: error, replica: replica.url }, "files of a read replica could not be taken back yet");
+      if (error instanceof StorageError) this.#attempts.clear();
+      logger.warn({ err: error, replica: replica.url }, "could not recover files from a read replica; will retry");
       await pause(PAUSE_MS, undefined, { signal });
     }
   }
@@ -260,10 +266,10 @@ export class TakeBack implements Component {
     hash: string,
     signal: AbortSignal,
   ): Promise<AsyncIterable<Uint8Array> | undefined> {
-    const replicas = [source, ...this.#answering.filter((replica) => replica !== source)];
-    const tries = this.#tries.get(hash) ?? 0;
-    if (tries >= Math.max(MOST_TRIES, replicas.length)) return undefined;
-    this.#tries.set(hash, tries + 1);
+    const replicas = [source, ...this.#responding.filter((replica) => replica !== source)];
+    const tries = this.#attempts.get(hash) ?? 0;
+    if (tries >= Math.max(MAX_ATTEMPTS, replicas.length)) return undefined;
+    this.#attempts.set(hash, tries + 1);
     const first = tries % replicas.length;
     const failures: unknown[] = [];
     for (const replica of [...replicas.slice(first), ...replicas.slice(0, first)]) {
@@ -279,12 +285,12 @@ export class TakeBack implements Component {
     return undefined;
   }
 
-  #tell(trouble: string | undefined): void {
-    if (trouble === this.#told) return;
-    this.#told = trouble;
-    this.#note(trouble);
+  #reportProblem(problem: string | undefined): void {
+    if (problem === this.#problem) return;
+    this.#problem = problem;
+    this.#note(problem);
     const { logger } = this.#parts;
-    if (trouble !== undefined) logger.warn({ trouble }, "the primary lacks files that a read replica has");
+    if (problem !== undefined) logger.warn({ trouble: problem }, "the primary lacks files that a read replica has");
   }
 }
 
@@ -294,11 +300,11 @@ function goalOf(text: string | undefined): Goal | undefined {
   return { url, bytes: Number(bytes ?? Number.POSITIVE_INFINITY) };
 }
 
-function partText(url: string, unfinishedFile: string): string {
-  return `this primary took back only a part of the files that it lost, and waits for ${url}, which has the others. It serves nobody until that read replica answers; to give the others up, delete ${unfinishedFile} and restart`;
+function incompleteMessage(url: string, unfinishedFile: string): string {
+  return `this primary recovered only some of its lost files, and is waiting for ${url}, which has the others. It serves no requests until that read replica responds; to discard the others, delete ${unfinishedFile} and restart`;
 }
 
-function furthest(found: readonly Found[]): Extract<Found, { kind: "ahead" }> | undefined {
+function furthest(found: readonly ReplicaState[]): Extract<ReplicaState, { kind: "ahead" }> | undefined {
   return found.filter((one) => one.kind === "ahead").toSorted((a, b) => b.page.end - a.page.end)[0];
 }
 

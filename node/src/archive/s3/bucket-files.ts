@@ -71,7 +71,7 @@ export class BucketFiles implements AsyncDisposable {
     const numbers = Array.from({ length: wanted.last - wanted.first + 1 }, (_none, at) => wanted.first + at);
     const missing = numbers.find((number) => !this.#held.has(`${object.key} ${number}`));
     if (missing !== undefined) {
-      const last = wanted.last + Math.min(wanted.ahead, this.#mostAhead());
+      const last = wanted.last + Math.min(wanted.ahead, this.#maxReadAhead());
       this.#load(object, { first: missing, last, isUrgent: wanted.ahead === 0 });
     }
     const blocks = numbers.map((number) => this.#use(`${object.key} ${number}`));
@@ -83,7 +83,7 @@ export class BucketFiles implements AsyncDisposable {
   }
 
   /** Concurrent reads share the cache, so one file's read-ahead could evict another's. */
-  #mostAhead(): number {
+  #maxReadAhead(): number {
     const objects = new Set([...this.#held.keys()].map((name) => name.slice(0, name.lastIndexOf(" "))));
     return Math.floor(HELD_BLOCKS / 2 / Math.max(1, objects.size));
   }

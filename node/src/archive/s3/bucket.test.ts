@@ -35,14 +35,14 @@ async function bucketOf(
 }
 
 test.each([
-  ["half a list", "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", "how its list goes on"],
-  ["the page of a web console", "<!doctype html><title>Console</title>", "gives no list"],
-])("%s is no bucket without objects", async (_name, page, complaint) => {
+  ["half a list", "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", "no continuation token"],
+  ["the page of a web console", "<!doctype html><title>Console</title>", "not an object list"],
+])("%s is not mistaken for an empty bucket", async (_name, page, complaint) => {
   await using service = await bucketOf((_request, response) => void response.end(page));
   await expect(Readable.from(service.bucket.list("", service.signal)).toArray()).rejects.toThrow(complaint);
 });
 
-test("an object of which nothing comes is given up", async () => {
+test("a download that receives no data is abandoned", async () => {
   await using service = await bucketOf((_request, response) => void response.end());
   await expect(service.bucket.read(OBJECT, service.signal).toArray()).rejects.toThrow("nothing of one");
 });
@@ -60,7 +60,7 @@ async function secretOf(files: Readonly<Record<string, string>>) {
 const EMPTY_LIST = "<ListBucketResult><Name>backups</Name><IsTruncated>false</IsTruncated></ListBucketResult>";
 const LOGIN = { "access-key-id": "a", "secret-access-key": "b", "session-token": "for some hours" };
 
-test("a service with a certificate of a private authority is believed as soon as the Secret has that authority", async () => {
+test("a certificate from a private CA is accepted as soon as the Secret has that CA", async () => {
   const { key, certificate } = await selfSigned({
     commonName: "s3",
     dnsNames: [],
@@ -104,9 +104,9 @@ test.each([
   ["Path", "127.0.0.1", "/backups/one"],
   ["VirtualHost", "backups.s3.test", "/one"],
 ] as const)("addressing %s names the bucket in the right place", async (addressing, host, path) => {
-  const asked: unknown[] = [];
+  const requested: unknown[] = [];
   const answer: RequestListener = ({ headers, url }, response) => {
-    asked.push([headers.host?.split(":")[0], url?.split("?")[0]]);
+    requested.push([headers.host?.split(":")[0], url?.split("?")[0]]);
     response.end();
   };
   const lookup = ((_name: string, _options: object, found: (error: null, addresses: readonly object[]) => void) =>
@@ -114,10 +114,10 @@ test.each([
   const name = addressing === "Path" ? "127.0.0.1" : "s3.test";
   await using service = await bucketOf(answer, { addressing, lookup }, name);
   await service.bucket.delete("one", service.signal);
-  expect(asked).toEqual([[host, path]]);
+  expect(requested).toEqual([[host, path]]);
 });
 
-test("what was to be sent is closed when a service refuses it", async () => {
+test("the upload stream is closed when the service refuses it", async () => {
   await using service = await bucketOf((request, response) => {
     request.resume();
     response.writeHead(403).end();
@@ -157,7 +157,7 @@ test("every upload has a checksum, also each part of a large one", async () => {
   expect(received).toEqual(["PUT", "POST", "PUT 1", "PUT 2", "POST"]);
 });
 
-test("deleting what is not there is no failure, whatever the service says", async () => {
+test("deleting a missing object succeeds, whatever the service responds", async () => {
   await using service = await bucketOf((_request, response) => {
     response.writeHead(404).end("<Error><Code>NoSuchKey</Code></Error>");
   });
@@ -178,16 +178,16 @@ test("a service that sends a whole object instead of a range is not read to the 
     endless.pipe(response);
     response.on("close", () => endless.destroy());
   });
-  await expect(service.bucket.readPart(OBJECT, RANGE, false, service.signal)).rejects.toThrow("than the range 10-19");
+  await expect(service.bucket.readPart(OBJECT, RANGE, false, service.signal)).rejects.toThrow("not the range 10-19");
   expect(sent).toBeLessThan(OBJECT.sizeBytes);
 });
 
-test("a part whose connection breaks is asked for again", async () => {
-  let asked = 0;
+test("a range request is retried when its connection breaks", async () => {
+  let requested = 0;
   await using service = await bucketOf((_request, response) => {
-    asked += 1;
+    requested += 1;
     response.writeHead(206, { "content-length": 10 });
-    if (asked > 1) response.end("0123456789");
+    if (requested > 1) response.end("0123456789");
     else response.write("01234", () => response.destroy());
   });
   expect(String(await service.bucket.readPart(OBJECT, RANGE, false, service.signal))).toBe("0123456789");

@@ -102,12 +102,13 @@ export class Bucket implements AsyncDisposable {
       const { done, value: page } = await this.#answer(pages.next(), { action: "listing" }, signal);
       if (done === true) return;
       // A response that is not a listing at all is parsed as an empty one.
-      if (page.Name === undefined && page.IsTruncated === undefined) throw this.#refused(200, "it gives no list");
+      if (page.Name === undefined && page.IsTruncated === undefined)
+        throw this.#refused(200, "the response is not an object list");
       for (const { Key = "", Size = 0, ETag = "" } of page.Contents ?? []) {
         yield { key: Key.slice(prefix.length), sizeBytes: Size, etag: ETag };
       }
       if (page.IsTruncated === true && !page.NextContinuationToken) {
-        throw this.#refused(200, "it does not say how its list goes on");
+        throw this.#refused(200, "the truncated list has no continuation token");
       }
     }
   }
@@ -146,7 +147,7 @@ export class Bucket implements AsyncDisposable {
       });
       if (bytes?.length === length) return bytes;
       if (bytes !== undefined) {
-        throw this.#refused(status, `it sends something else than the range ${start}-${end} of ${key}`);
+        throw this.#refused(status, `the response is not the range ${start}-${end} of ${key}`);
       }
       await delay(FIRST_PAUSE_MS * 2 ** failures, undefined, { signal });
     }
@@ -205,7 +206,7 @@ export class Bucket implements AsyncDisposable {
           failures = 0;
           yield chunk;
         }
-        if (at === start) throw this.#refused(200, `it sends nothing of ${object.key}`);
+        if (at === start) throw this.#refused(200, `it sends no data for ${object.key}`);
       } catch (error) {
         failures += 1;
         if (signal.aborted || error instanceof BucketError || failures >= READ_TRIES) throw error;
@@ -217,7 +218,7 @@ export class Bucket implements AsyncDisposable {
   async #rest({ key, etag }: StoredObject, at: number, signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
     const range = at === 0 ? undefined : `bytes=${at}-`;
     const { status, body } = await this.#get({ key, etag, range }, signal);
-    if (at > 0 && status !== 206) throw this.#refused(status, "it gives no parts of objects");
+    if (at > 0 && status !== 206) throw this.#refused(status, "it does not support range requests");
     return body;
   }
 

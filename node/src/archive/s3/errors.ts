@@ -1,21 +1,21 @@
 /** Why a bucket cannot be used, and what to do. Codes are log-stable: add, never rename. */
 import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
 
-interface Place {
+interface BucketLocation {
   readonly endpoint: string;
   readonly bucket: string;
 }
 
 export interface BucketErrorDetails {
-  readonly NO_BUCKET: Place;
+  readonly NO_BUCKET: BucketLocation;
   /** The service does not know the access key, or the secret key is wrong. */
-  readonly BAD_CREDENTIALS: Place;
+  readonly BAD_CREDENTIALS: BucketLocation;
   /** The temporary credentials have expired. */
-  readonly EXPIRED_CREDENTIALS: Place;
+  readonly EXPIRED_CREDENTIALS: BucketLocation;
   /** The environment specifies a role, but no credentials could be obtained for it. */
   readonly NO_ROLE: { readonly role: string; readonly reason: string };
   /** The key is valid but lacks the permission. */
-  readonly DENIED: Place & { readonly action: string };
+  readonly DENIED: BucketLocation & { readonly action: string };
   /** A file of the mounted Secret is not there. */
   readonly NO_SETTING: { readonly name: string };
   /** The Secret's `endpoint` is invalid. */
@@ -26,7 +26,7 @@ export interface BucketErrorDetails {
   readonly CHANGED: { readonly key: string };
   /** A stored file no longer has its original content. */
   readonly NOT_THE_FILE: { readonly hash: string };
-  readonly REFUSED: Place & { readonly status: number; readonly reason: string };
+  readonly REFUSED: BucketLocation & { readonly status: number; readonly reason: string };
 }
 export type BucketErrorCode = keyof BucketErrorDetails;
 
@@ -40,17 +40,17 @@ const MESSAGES: { readonly [C in BucketErrorCode]: (details: BucketErrorDetails[
   NO_ROLE: ({ role, reason }) =>
     `no credentials could be obtained for role ${role} (${reason}): check that its trust policy names the ServiceAccount of the pod and the audience of its token`,
   DENIED: ({ endpoint, bucket, action }) =>
-    `${endpoint} does not allow ${action} in bucket ${bucket}: give the access key that right, or name a Secret with one that has it`,
+    `${endpoint} does not allow ${action} in bucket ${bucket}: grant the access key that permission, or use a Secret with a key that has it`,
   NO_SETTING: ({ name }) => `the Secret of the bucket has no key ${name}: add it`,
   BAD_ENDPOINT: () =>
-    "the key endpoint in the Secret of the bucket is no URL: write that of the S3 service, such as https://s3.example.org",
+    "the key endpoint in the Secret of the bucket is not a URL: set it to the URL of the S3 service, such as https://s3.example.org",
   BAD_ADDRESSING: ({ given }) =>
     `the key addressing in the Secret of the bucket is ${given}: write Path or VirtualHost, or remove it`,
-  CHANGED: ({ key }) => `${key} changed or went while it was read: it is read again at the next look`,
+  CHANGED: ({ key }) => `${key} was changed or deleted while being read: will retry`,
   NOT_THE_FILE: ({ hash }) =>
-    `the archived file ${hash} is damaged on the volume, so it is not sent to the bucket: send it again, or restore it from a backup`,
+    `the archived file ${hash} is damaged on the volume, so it is not sent to the bucket: upload it again, or restore it from a backup`,
   REFUSED: ({ endpoint, bucket, status, reason }) =>
-    `${endpoint} answered ${status} for bucket ${bucket} (${reason}): check the endpoint and the region`,
+    `${endpoint} responded with ${status} for bucket ${bucket} (${reason}): check the endpoint and the region`,
 };
 
 export const BucketError = errorKind<BucketErrorDetails>("BucketError", MESSAGES);

@@ -54,7 +54,7 @@ export class RequestHandler implements HttpHandler<object> {
       };
     } catch (error) {
       // Tells the SDK that the request may succeed when it is repeated.
-      throw mayPass(error) ? Object.assign(error, { $retryable: {} }) : error;
+      throw isTransient(error) ? Object.assign(error, { $retryable: {} }) : error;
     }
   }
 
@@ -72,7 +72,7 @@ export class RequestHandler implements HttpHandler<object> {
 }
 
 /** Whether the service was unreachable for a reason other than its certificate. */
-function mayPass(error: unknown): error is PeerError {
+function isTransient(error: unknown): error is PeerError {
   if (!(error instanceof PeerError) || error.code !== "UNREACHABLE") return false;
   const { code } = (error.cause ?? {}) as NodeJS.ErrnoException;
   return !/CERT|LEAF_SIGNATURE/.test(String(code));
@@ -83,5 +83,5 @@ function bytesOf(body: unknown): Buffer | undefined {
   if (body === undefined || Buffer.isBuffer(body)) return body;
   if (typeof body === "string") return Buffer.from(body);
   if (body instanceof Uint8Array) return Buffer.from(body.buffer, body.byteOffset, body.byteLength);
-  throw new TypeError("requests to S3 services have bodies in memory");
+  throw new TypeError("the body of an S3 request must be in memory");
 }

@@ -31,14 +31,14 @@ export async function sendFile(
   content: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
-  await bucket.write(key, inParts(asNamed(content, hash), partBytesOf(size)), signal);
+  await bucket.write(key, inParts(verifyingHash(content, hash), partBytesOf(size)), signal);
 }
 
 /** Bytes of each part but the last of a file of this size. */
 export const partBytesOf = (size: number): number => Math.max(PART_BYTES, Math.ceil(size / MAX_PARTS));
 
 /** @throws {BucketError} `NOT_THE_FILE` instead of ending, if the content does not match */
-async function* asNamed(content: AsyncIterable<Uint8Array>, hash: string): AsyncGenerator<Uint8Array, void> {
+async function* verifyingHash(content: AsyncIterable<Uint8Array>, hash: string): AsyncGenerator<Uint8Array, void> {
   const digest = createHash("sha256");
   for await (const chunk of content) {
     digest.update(chunk);

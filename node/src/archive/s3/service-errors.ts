@@ -7,7 +7,7 @@ export interface BucketRequest {
   readonly key?: string;
 }
 
-interface Place {
+interface BucketLocation {
   readonly endpoint: string;
   readonly bucket: string;
 }
@@ -16,7 +16,7 @@ interface Place {
 const EXPIRED: ReadonlySet<string> = new Set(["ExpiredToken", "InvalidToken", "TokenRefreshRequired"]);
 
 /** @returns the error itself when no service responded */
-export function meaningOf(error: unknown, { action, key = "" }: BucketRequest, place: Place): unknown {
+export function meaningOf(error: unknown, { action, key = "" }: BucketRequest, place: BucketLocation): unknown {
   const status = statusOf(error);
   if (status === undefined) return error;
   const { name, message } = error as Error;

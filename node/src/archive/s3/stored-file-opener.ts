@@ -9,7 +9,7 @@ import { readMark } from "../storage/offload-mark.ts";
 import { type FileSource, openFileSource } from "../warc/byte-source.ts";
 import type { BucketFiles } from "./bucket-files.ts";
 
-const NO_STORE = "the configuration names no objectStore any more: put the former one back";
+const NO_STORE = "the configuration no longer has an objectStore: restore the previous setting";
 
 export class StoredFileOpener implements AsyncDisposable {
   readonly #objectStore: ObjectStoreConfig | undefined;

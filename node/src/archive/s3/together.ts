@@ -1,5 +1,5 @@
 /** Copies several files at a time, because most of the time of a small one is spent waiting for the service. */
-const AT_ONCE = 4;
+const CONCURRENCY = 4;
 
 /** @throws the first error, after the running items have finished */
 export async function together<T>(items: Iterable<T>, copy: (item: T) => Promise<void>): Promise<void> {
@@ -14,6 +14,6 @@ export async function together<T>(items: Iterable<T>, copy: (item: T) => Promise
       }
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, run));
+  await Promise.all(Array.from({ length: CONCURRENCY }, run));
   if (failure !== undefined) throw failure.error;
 }

@@ -72,7 +72,7 @@ export interface BlobStore {
    * Replaces a damaged file with a flushed file of this hash on the store's volume. Open readers keep the old file.
    * Durable.
    */
-  mend(file: { readonly path: string; readonly hash: string }): Promise<void>;
+  repair(file: { readonly path: string; readonly hash: string }): Promise<void>;
   /** Files that a crash left between `keep` and `settle`. */
   unsettled(): Promise<readonly ReceivedBlob[]>;
   /**
@@ -81,7 +81,7 @@ export interface BlobStore {
    *
    * @throws {StorageError} `DISK_FULL`, `DISK_READ_ONLY`
    */
-  doubt(hash: string): Promise<Pick<ReceivedBlob, "settle" | "discard">>;
+  markUnsettled(hash: string): Promise<Pick<ReceivedBlob, "settle" | "discard">>;
   /** @throws {StorageError} `BLOB_MISSING` when it is not held */
   open(hash: string): Promise<FileSource>;
   /** Whether it is there, on the volume or by a mark. */

@@ -6,7 +6,7 @@ import { type Migration, openForReading, openForWriting } from "./database.ts";
 const FIRST: Migration = "CREATE TABLE a (x INTEGER NOT NULL); INSERT INTO a VALUES (1)";
 const SECOND: Migration = "ALTER TABLE a ADD COLUMN y TEXT NOT NULL DEFAULT 'new'";
 
-test("a file of an earlier schema is brought up to date, each step once, its rows kept", async () => {
+test("a database with an earlier schema is migrated, each step once, and keeps its rows", async () => {
   await using dir = await tempDir("schema");
   const file = join(dir.path, "x.db");
   openForWriting(file, [FIRST]).close();
@@ -16,7 +16,7 @@ test("a file of an earlier schema is brought up to date, each step once, its row
   database.close();
 });
 
-test("a step that fails changes nothing, and the version before goes on with the file", async () => {
+test("a failed migration changes nothing, and the previous version can still use the file", async () => {
   await using dir = await tempDir("schema");
   const file = join(dir.path, "x.db");
   openForWriting(file, [FIRST]).close();
@@ -26,7 +26,7 @@ test("a step that fails changes nothing, and the version before goes on with the
   database.close();
 });
 
-test("a file of a later schema is refused with what to do, and not touched", async () => {
+test("a file of a later schema is refused with advice, and not modified", async () => {
   await using dir = await tempDir("schema");
   const file = join(dir.path, "x.db");
   openForWriting(file, [FIRST, SECOND]).close();

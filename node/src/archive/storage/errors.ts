@@ -34,24 +34,24 @@ const MESSAGES: { readonly [C in StorageErrorCode]: (details: StorageErrorDetail
     `${file} is damaged (${reason}): stop the node and run archive-node rebuild --data DIR; no archived file is lost`,
   INDEX_NEWER: ({ file, version, known }) =>
     `${file} was written by a later version of archive-node (schema ${version}, this one knows up to ${known}): run that` +
-    " version, or make the index anew with archive-node rebuild --data DIR; no archived file is lost",
+    " version, or rebuild the index with archive-node rebuild --data DIR; no archived file is lost",
   INDEX_LOCKED: ({ file, reason }) =>
-    `${file} is held by another program (${reason}): end what reads or copies it, then try again`,
-  DISK_FULL: ({ reason }) => `no room for this on the node's volume (${reason}): free space or grow the volume`,
+    `${file} is locked by another program (${reason}): stop the program that reads or copies it, then try again`,
+  DISK_FULL: ({ reason }) => `not enough space on the node's volume (${reason}): free space or grow the volume`,
   DISK_READ_ONLY: ({ reason }) => `the node's volume cannot be written (${reason}): check the volume and its owner`,
-  DISK_FAILED: ({ reason }) => `the node's volume fails (${reason}): check the volume`,
+  DISK_FAILED: ({ reason }) => `the node's volume is failing (${reason}): check the volume`,
   HANDLES_EXHAUSTED: ({ reason }) =>
-    `too many files are open (${reason}): raise the limit of open files, check who connects`,
+    `too many files are open (${reason}): raise the limit of open files, check the number of connections`,
   BLOB_MISSING: ({ hash }) =>
-    `the archived file ${hash} is not on the volume: send it again, or restore it from a backup`,
+    `the archived file ${hash} is not on the volume: upload it again, or restore it from a backup`,
   BUCKET_FAILED: ({ hash, reason }) =>
     `the archived file ${hash} is in the bucket of the object store, which cannot be read now: ${reason}`,
   BUCKET_LOST: ({ hash }) =>
-    `the bucket of the object store no longer has the archived file ${hash}, or has other bytes: check that objectStore names the same bucket and prefix as before; else send the file again, or restore it from a backup`,
+    `the bucket of the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket and prefix as before; otherwise upload the file again, or restore it from a backup`,
   BLOB_DAMAGED: ({ hash, offset, reason }) =>
     `the archived file ${hash} is damaged at byte ${offset} (${reason}): restore it from a backup`,
   INDEX_SLOW: ({ afterMs }) =>
-    `the index did not answer within ${Math.round(afterMs / 1000)} s: check the volume and what else uses it`,
+    `the index did not respond within ${Math.round(afterMs / 1000)} s: check the volume and what else uses it`,
 };
 
 export const StorageError = errorKind<StorageErrorDetails>("StorageError", MESSAGES);

@@ -9,7 +9,7 @@ blobStoreCompliance("files", async () => {
   return { store: open(), reopened: open, [Symbol.asyncDispose]: () => dir.remove() };
 });
 
-test("a file leaves a volume that has nothing but its reserve: the mark in its place may use that", async () => {
+test("a file can be offloaded when only the reserve is free, which its mark may use", async () => {
   await using dir = await tempDir("reserve");
   const store = createFileBlobStore({ dataDir: dir.path, reserveBytes: Number.MAX_SAFE_INTEGER });
   await store.prepare();

@@ -39,12 +39,12 @@ export interface FileBlobStoreOptions {
 export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
   const { incoming, blobs } = dataFiles(options.dataDir);
   const pathOf = (hash: string): string => blobPath(blobs, hash);
-  const places: Places = { incoming, pathOf, listed: new Set() };
+  const places: StorePaths = { incoming, pathOf, listed: new Set() };
   const packs = new Packs({ incoming, pathOf });
   return {
     prepare: async () => {
       await prepare(options.dataDir);
-      await packs.complete((hash) => doubt(hash, places));
+      await packs.complete((hash) => markUnsettled(hash, places));
     },
     keepAll: (files) => packs.keep(files),
     stop: () => packs.stop(),
@@ -53,7 +53,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     listLocal: () => listLocalBlobs(blobTree(blobs)),
     receive: (body, signal) => receive(body, { ...places, checkRoom: () => checkRoom(options, 0) }, signal),
     claim: (file) => claimed(file, places),
-    mend: async ({ path, hash }) => {
+    repair: async ({ path, hash }) => {
       try {
         await rename(path, pathOf(hash));
         await syncFolder(dirname(pathOf(hash)));
@@ -62,7 +62,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
       }
     },
     unsettled: () => unsettled(places),
-    doubt: (hash) => doubt(hash, places),
+    markUnsettled: (hash) => markUnsettled(hash, places),
     open: (hash) => openBlob(hash, pathOf(hash), options.openFile ?? openFileSource),
     has: async (hash) => ((await sizeOf(pathOf(hash))) ?? (await readMark(pathOf(hash)))) !== undefined,
     markOf: async (hash) => ((await sizeOf(pathOf(hash))) === undefined ? readMark(pathOf(hash)) : undefined),
@@ -79,7 +79,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
   };
 }
 
-interface Places {
+interface StorePaths {
   readonly incoming: string;
   readonly pathOf: (hash: string) => string;
   /** Blob folders whose directory entries were flushed since this process started. */
@@ -106,7 +106,7 @@ async function prepare(dataDir: string): Promise<void> {
  * Finds the files that a crash left undecided. A note without a file belongs to one that was removed already; its size
  * is 0.
  */
-async function unsettled(places: Places): Promise<readonly ReceivedBlob[]> {
+async function unsettled(places: StorePaths): Promise<readonly ReceivedBlob[]> {
   const { incoming, pathOf } = places;
   const found = new Map<string, ReceivedBlob>();
   for (const name of await readdir(incoming)) {
@@ -138,11 +138,11 @@ async function checkRoom({ dataDir, reserveBytes }: FileBlobStoreOptions, bytes:
   const free = bavail * bsize;
   if (free - bytes >= reserveBytes) return;
   throw new StorageError("DISK_FULL", {
-    reason: `${free} bytes free, ${bytes} wanted, ${reserveBytes} kept in reserve`,
+    reason: `${free} bytes free, ${bytes} needed, ${reserveBytes} reserved`,
   });
 }
 
-interface Receiving extends Places {
+interface Receiving extends StorePaths {
   readonly checkRoom: () => Promise<void>;
 }
 
@@ -199,7 +199,7 @@ interface ReceivedFile {
   readonly path: string;
 }
 
-function receivedBlob(file: ReceivedFile, { pathOf, listed }: Places): ReceivedBlob {
+function receivedBlob(file: ReceivedFile, { pathOf, listed }: StorePaths): ReceivedBlob {
   const { hash, path } = file;
   const place = pathOf(hash);
   return {
@@ -214,7 +214,7 @@ function receivedBlob(file: ReceivedFile, { pathOf, listed }: Places): ReceivedB
 }
 
 /** Creates the same note that a kept file gets. A start that finds it checks whether a row refers to the file. */
-async function doubt(hash: string, places: Places): Promise<ReceivedBlob> {
+async function markUnsettled(hash: string, places: StorePaths): Promise<ReceivedBlob> {
   const path = join(places.incoming, `${hash}.${randomUUID()}`);
   try {
     await writeFile(`${path}${KEPT}`, "");
@@ -225,9 +225,9 @@ async function doubt(hash: string, places: Places): Promise<ReceivedBlob> {
   }
 }
 
-async function link(hash: string, mark: OffloadMark, places: Places): Promise<void> {
+async function link(hash: string, mark: OffloadMark, places: StorePaths): Promise<void> {
   const place = places.pathOf(hash);
-  await doubt(hash, places);
+  await markUnsettled(hash, places);
   try {
     const folder = dirname(place);
     await mkdir(folder, { recursive: true });
@@ -240,7 +240,7 @@ async function link(hash: string, mark: OffloadMark, places: Places): Promise<vo
 }
 
 /** A file from elsewhere on the volume. `keep` moves it into `incoming/`, and from then on it is like a received one. */
-function claimed(file: ReceivedFile, places: Places): ReceivedBlob {
+function claimed(file: ReceivedFile, places: StorePaths): ReceivedBlob {
   const received = receivedBlob({ ...file, path: join(places.incoming, `${file.hash}.${randomUUID()}`) }, places);
   const leave = () => rm(file.path, { force: true });
   return {

@@ -10,6 +10,6 @@ test.each([
   [1_500, 512, 512],
   [300, 512, 256],
   [1_600, 512, 1_024],
-])("%i bytes free, %s told before: %i", (freeBytes, before, told) => {
-  expect(toldRoom(freeBytes, before)).toBe(told);
+])("%i bytes free, %s advertised before: %i", (freeBytes, before, expected) => {
+  expect(toldRoom(freeBytes, before)).toBe(expected);
 });

@@ -4,13 +4,14 @@
  */
 import { statfsSync } from "node:fs";
 
-const AGAIN_MS = 10 * 60_000;
+const RECHECK_MS = 10 * 60_000;
 
 /** A power of two. The previously announced value is kept while it is close enough. */
-export function toldRoom(freeBytes: number, toldBefore: number | undefined): number {
+export function toldRoom(freeBytes: number, advertisedBefore: number | undefined): number {
   if (freeBytes < 1) return 0;
-  const isNear = toldBefore !== undefined && freeBytes >= toldBefore * 0.75 && freeBytes < toldBefore * 3;
-  return isNear ? toldBefore : 2 ** Math.floor(Math.log2(freeBytes));
+  const isNear =
+    advertisedBefore !== undefined && freeBytes >= advertisedBefore * 0.75 && freeBytes < advertisedBefore * 3;
+  return isNear ? advertisedBefore : 2 ** Math.floor(Math.log2(freeBytes));
 }
 
 export class FreeRoom {
@@ -18,7 +19,7 @@ export class FreeRoom {
   readonly #reserveBytes: number;
   readonly #monotonicMs: () => number;
   #freeBytes: number | undefined;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #checkedMs = Number.NEGATIVE_INFINITY;
 
   /** @param reserveBytes - space to keep free */
   constructor(
@@ -31,9 +32,9 @@ export class FreeRoom {
   }
 
   /** @returns `undefined` if the free space cannot be read */
-  told(before: number | undefined): number | undefined {
-    if (this.#monotonicMs() - this.#askedMs >= AGAIN_MS) {
-      this.#askedMs = this.#monotonicMs();
+  advertised(before: number | undefined): number | undefined {
+    if (this.#monotonicMs() - this.#checkedMs >= RECHECK_MS) {
+      this.#checkedMs = this.#monotonicMs();
       this.#freeBytes = freeOn(this.#dataDir);
     }
     return this.#freeBytes === undefined ? undefined : toldRoom(this.#freeBytes - this.#reserveBytes, before);

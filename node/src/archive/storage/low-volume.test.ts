@@ -15,7 +15,8 @@ test("the size of the volume is reported when little is free beside the reserve"
 });
 
 test("a full cache does not count as a low volume, unless it leaves no room for uploads", () => {
-  const [gibBytes, reserveBytes] = [1024 ** 3, 256 * 1024 ** 2];
+  const gibBytes = 1024 ** 3;
+  const reserveBytes = 256 * 1024 ** 2;
   for (const sizeBytes of [2, 4, 50].map((gib) => gib * gibBytes)) {
     expect(lowBelowBytes(sizeBytes, reserveBytes, true)).toBe(0.15 * sizeBytes);
   }

@@ -7,7 +7,7 @@ import { createVolumeMetrics } from "./metrics.ts";
 /** Other programs write to the same volume meanwhile. */
 const NOISE_BYTES = 1024 ** 3;
 
-test("a volume has as much free and used as df says, and the reserve that was set", async () => {
+test("volume metrics match df and the configured reserve", async () => {
   const registry = new Registry();
   createVolumeMetrics(registry, tmpdir(), 42);
   const text = await registry.metrics();

@@ -68,7 +68,7 @@ export class Packs {
    * @param doubt - marks a file for a later decision on whether it is kept
    * @throws {StorageError} as `keep`; the packs stay
    */
-  async complete(doubt: (hash: string) => Promise<unknown>): Promise<void> {
+  async complete(markUnsettled: (hash: string) => Promise<unknown>): Promise<void> {
     const { incoming, pathOf } = this.#places;
     try {
       for (const name of (await readdir(incoming)).filter((one) => PACK.test(one))) {
@@ -76,7 +76,7 @@ export class Packs {
         for (const { hash, bytes } of await filesIn(pack)) {
           place(pathOf(hash), bytes);
           await flush([pathOf(hash)]);
-          await doubt(hash);
+          await markUnsettled(hash);
         }
         await rm(pack);
       }
@@ -112,14 +112,14 @@ async function writeFlushed(pack: string, files: readonly SmallFile[]): Promise<
 /** Synchronous, because event loop round trips would cost more than the calls. */
 function place(path: string, bytes: Uint8Array): void {
   // A file that another collection holds is flushed already. Replaced, it could be lost if the pack cannot be kept.
-  if (isThere(path, bytes)) return;
+  if (isStored(path, bytes)) return;
   mkdirSync(dirname(path), { recursive: true });
   // The existing file is damaged, but it may have open readers.
   writeFileSync(`${path}.part`, bytes);
   renameSync(`${path}.part`, path);
 }
 
-function isThere(path: string, bytes: Uint8Array): boolean {
+function isStored(path: string, bytes: Uint8Array): boolean {
   try {
     // The file almost never exists, and an exception would cost more than writing it.
     return statSync(path, { throwIfNoEntry: false })?.size === bytes.length && readFileSync(path).equals(bytes);

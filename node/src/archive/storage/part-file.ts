@@ -74,7 +74,7 @@ export class PartFile implements AsyncDisposable {
     this.#hash.update(chunk);
     await writing;
     this.#size += chunk.length;
-    if (this.#size - this.#flushedAt >= FLUSH_BYTES) await this.#flushBeside();
+    if (this.#size - this.#flushedAt >= FLUSH_BYTES) await this.#flushInBackground();
   }
 
   /** Discards the content. */
@@ -103,7 +103,7 @@ export class PartFile implements AsyncDisposable {
   }
 
   /** Starts a background flush. Returns when the previous one has finished. */
-  async #flushBeside(): Promise<void> {
+  async #flushInBackground(): Promise<void> {
     this.#flushedAt = this.#size;
     await this.#flushing;
     this.#flushing = this.#flush();

@@ -119,7 +119,7 @@ test("with runs or one by one, sound or damaged, a file gives the same entries",
   );
 });
 
-test("the members of a run are those that are there", () => {
+test("a run contains exactly the members of the file", () => {
   fc.assert(
     fc.property(
       fc.array(

@@ -21,7 +21,7 @@ const token = fc.oneof(
   fc.string(),
 );
 
-test("fields are what their lines say, folded, blank or odd", () => {
+test("folded, blank and unusual fields are parsed", () => {
   fc.assert(
     fc.property(fc.array(token, { maxLength: 30 }), (tokens) => {
       const text = tokens.join("");
@@ -31,7 +31,7 @@ test("fields are what their lines say, folded, blank or odd", () => {
   );
 });
 
-test("a head beyond the cap is none, however much of it is there", () => {
+test("a header beyond the size limit is rejected, however much of it is buffered", () => {
   const head = Buffer.from(`HTTP/1.1 200 OK\r\nA: ${"x".repeat(1 << 20)}\r\n\r\n`);
   expect(parseHttpHead(head)).toBeUndefined();
   expect(parseHttpHead(head.subarray(0, 1 << 20))?.status).toBe(200);

@@ -10,7 +10,7 @@ const NO_BYTES = new Uint8Array(0);
 /** @param block - the whole block of the record */
 export function inspectHeld(record: ArchiveRecord, block: Uint8Array): InspectedRecord {
   const http = holdsHttp(record) ? httpHeadOf(record, block) : undefined;
-  const forms = new HeldForms(block, http);
+  const forms = new DigestForms(block, http);
   const plan = digestPlan(record);
   const digests = digestOutcome(plan, (form, algorithm) => forms.digest(form, algorithm));
   const own = plan.ownSha1 ? forms.digest("payload", "sha1") : undefined;
@@ -25,7 +25,7 @@ export function inspectHeld(record: ArchiveRecord, block: Uint8Array): Inspected
 type Parts = readonly Uint8Array[];
 
 /** The parts of a record that a digest may cover. Each is cut out and hashed once, when it is first needed. */
-class HeldForms {
+class DigestForms {
   readonly #block: Parts;
   readonly #body: Parts;
   readonly #isChunked: boolean;

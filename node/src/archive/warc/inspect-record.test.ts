@@ -87,7 +87,7 @@ const comparable = (found: InspectedRecord): unknown => ({
   body: Buffer.from(found.body).toString("latin1"),
 });
 
-test("a block in memory and the same in pieces of any size are found to hold the same", async () => {
+test("a block gives the same result in memory and streamed in chunks of any size", async () => {
   await fc.assert(
     fc.asyncProperty(cases, fc.integer({ min: 1, max: 400 }), async (item, step) => {
       expect(comparable(await held(item))).toEqual(comparable(await streamed(item, step)));
@@ -101,7 +101,7 @@ test.each([
   ["payload", BODY],
   ["chunked-payload", chunked(BODY, 5)],
   ["block", httpResponse({ headers: { "Transfer-Encoding": "chunked" }, body: chunked(BODY, 5) })],
-])("a payload digest made of the %s is right, and says so", async (form, bytes) => {
+])("a payload digest made of the %s matches, and its form is reported", async (form, bytes) => {
   const block = httpResponse({ headers: { "Transfer-Encoding": "chunked" }, body: chunked(BODY, 5) });
   const item: Case = { block, type: "response", headers: [["WARC-Payload-Digest", sha1(bytes)]] };
   const digests = { verified: 1, mismatched: 0, unsupported: 0, matched: form };

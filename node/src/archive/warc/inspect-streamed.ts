@@ -49,9 +49,10 @@ class StreamInspector {
       this.#writePayload(bytes);
       return;
     }
-    const looked = this.#pending.length;
-    this.#pending = looked === 0 ? bytes : Buffer.concat([this.#pending, bytes]);
-    if (httpHeadLength(this.#pending, looked) !== undefined || this.#pending.length > MAX_HEADER_BYTES) this.#endHead();
+    const scanned = this.#pending.length;
+    this.#pending = scanned === 0 ? bytes : Buffer.concat([this.#pending, bytes]);
+    if (httpHeadLength(this.#pending, scanned) !== undefined || this.#pending.length > MAX_HEADER_BYTES)
+      this.#endHead();
   }
 
   end(): InspectedRecord {

@@ -53,10 +53,10 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
   if (!holdsHttp(record)) return { http: undefined, body: record.block.chunks(), length: record.block.length };
   const chunks = record.block.chunks()[Symbol.asyncIterator]();
   let start: Uint8Array = new Uint8Array(0);
-  for (let looked = 0; start.length < MAX_HEADER_BYTES && httpHeadLength(start, looked) === undefined; ) {
+  for (let scanned = 0; start.length < MAX_HEADER_BYTES && httpHeadLength(start, scanned) === undefined; ) {
     const next = await chunks.next();
     if (next.done === true) break;
-    looked = start.length;
+    scanned = start.length;
     start = start.length === 0 ? next.value : Buffer.concat([start, next.value]);
   }
   const http = httpHeadOf(record, start);

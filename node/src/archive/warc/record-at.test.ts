@@ -54,7 +54,7 @@ function withWrongSum(member: Buffer): Buffer {
   return wrong;
 }
 
-test("a record whose member has a wrong sum is refused at once when it is held, at its end when it is not", async () => {
+test("a record whose member has a wrong checksum is refused at once if it is in memory, and at its end if it is streamed", async () => {
   const small = withWrongSum(gzipSync(pageRecord("http://example.com/", randomBytes(MIB / 2))));
   await expect(readRecordAt(memorySource(small), FIRST)).rejects.toMatchObject({ code: "NO_RECORD" });
   const large = gzipSync(pageRecord("http://example.com/", randomBytes(2 * MIB)));
@@ -64,7 +64,7 @@ test("a record whose member has a wrong sum is refused at once when it is held, 
   expect(await sizesOf(cut.record)).not.toEqual([]);
 });
 
-test("the way to a record deep inside a member ends with the signal", async () => {
+test("seeking to a record deep inside a member can be aborted", async () => {
   const before = pageRecord("http://example.com/before", randomBytes(8 * MIB));
   const bytes = gzipSync(Buffer.concat([before, pageRecord("http://example.com/wanted")]));
   const place = { offset: 0, skip: before.length };

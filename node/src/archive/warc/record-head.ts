@@ -37,14 +37,14 @@ export function* readHead(stream: DecodedStream): Steps<HeadOutcome> {
 }
 
 function* readWarcHead(stream: DecodedStream): Steps<HeadOutcome> {
-  let looked = 0;
+  let scanned = 0;
   for (;;) {
     const ahead = stream.ahead;
-    const length = headerLength(ahead, looked);
+    const length = headerLength(ahead, scanned);
     if (length !== undefined && length <= MAX_HEADER_BYTES) return parseWarcHead(ahead.subarray(0, length));
     if (ahead.length >= MAX_HEADER_BYTES) return { reason: "header too long" };
     if (stream.ended) return { reason: HEADER_CUT };
-    looked = ahead.length;
+    scanned = ahead.length;
     yield ahead.length * 2 + START_BYTES;
   }
 }

@@ -273,7 +273,7 @@ test.each([
   expect(damaged.reduce((sum, range) => sum + range.length, 0)).toBe(bytes.length - (ranges === undefined ? 1 : 0));
 });
 
-test("places that hold no record are refused", async () => {
+test("offsets without a record are refused", async () => {
   const bytes = gzipEach(RECORDS);
   await expect(readRecordAt(memorySource(bytes), { offset: 7, skip: 0 })).rejects.toMatchObject({ code: "NO_RECORD" });
   await expect(readRecordAt(memorySource(bytes), { offset: 0, skip: 1e6 })).rejects.toMatchObject({

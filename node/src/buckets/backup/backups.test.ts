@@ -30,19 +30,19 @@ test.each([
   await using folder = await tempDir("backups");
   const begun = new Date().toISOString();
   await writeFile(join(folder.path, "backup.json"), JSON.stringify({ begun, result: "Succeeded", ...lack }));
-  const told: boolean[] = [];
-  const unasked = () => Promise.reject(new Error("not asked for here"));
+  const results: boolean[] = [];
+  const unexpected = () => Promise.reject(new Error("not asked for here"));
   const backups = createBackups({
     config: { dataDir: folder.path, backup: { destination: folder.path } } as NodeConfig,
     stored: {
       list: async function* () {},
       listLocal: async function* () {},
-      read: unasked,
-      sizeOf: unasked,
+      read: unexpected,
+      sizeOf: unexpected,
       pathOf: () => "",
-      mend: unasked,
+      mend: unexpected,
     },
-    metrics: () => ({ sent: () => undefined, ended: (isWell) => void told.push(isWell) }),
+    metrics: () => ({ sent: () => undefined, ended: (isWell) => void results.push(isWell) }),
     nodeId: () => "",
     requests: { current: () => undefined, onChange: () => undefined },
     isRestoring: () => false,
@@ -51,5 +51,5 @@ test.each([
   });
   await backups.start(new AbortController().signal);
   await backups.stop(new AbortController().signal);
-  expect(told).toEqual([expected]);
+  expect(results).toEqual([expected]);
 });

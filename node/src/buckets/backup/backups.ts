@@ -53,7 +53,7 @@ export interface BackupsOnDemand {
 
 const DAY_MS = 24 * 3_600_000;
 /** Retry delay after a failure, so that a fix takes effect soon. */
-const AGAIN_MS = 3_600_000;
+const RETRY_MS = 3_600_000;
 /** The clock may be corrected while the node waits. */
 const LOOK_MS = 3_600_000;
 
@@ -75,10 +75,10 @@ export function nextBackupMs(
 function plannedMs(schedule: string | undefined, last: AdminBackup, startedMs: number): number {
   const begunMs = last.begun === undefined ? undefined : Date.parse(last.begun);
   if (schedule === undefined || scheduleTrouble(schedule) !== undefined) {
-    return begunMs === undefined ? startedMs : begunMs + (last.result === "Failed" ? AGAIN_MS : DAY_MS);
+    return begunMs === undefined ? startedMs : begunMs + (last.result === "Failed" ? RETRY_MS : DAY_MS);
   }
   const next = nextTimeMs(schedule, begunMs ?? startedMs) ?? Number.POSITIVE_INFINITY;
-  return last.result === "Failed" && begunMs !== undefined ? Math.min(next, begunMs + AGAIN_MS) : next;
+  return last.result === "Failed" && begunMs !== undefined ? Math.min(next, begunMs + RETRY_MS) : next;
 }
 
 export function createBackups(parts: BackupsParts): Backups {
@@ -95,7 +95,7 @@ export function createBackups(parts: BackupsParts): Backups {
   let asked = new AbortController();
   let following: Promise<void> = Promise.resolve();
 
-  const tell = () =>
+  const updateMetrics = () =>
     metrics?.ended(
       last.result === "Succeeded" && last.message === undefined,
       last.lastSuccess === undefined ? undefined : Date.parse(last.lastSuccess),
@@ -116,9 +116,9 @@ export function createBackups(parts: BackupsParts): Backups {
     if (signal.aborted) return;
     last = reportAfter(last, { begun, request }, outcome);
     ended += 1;
-    tell();
+    updateMetrics();
     await writeDurably(file, JSON.stringify(last)).catch((error: unknown) =>
-      logger.warn({ err: error }, "how the backup ended is forgotten at the next start"),
+      logger.warn({ err: error }, "could not save the result of the backup; it is lost at the next start"),
     );
   };
   const follow = async (place: BackupConfig): Promise<void> => {
@@ -148,16 +148,16 @@ export function createBackups(parts: BackupsParts): Backups {
     idle: async () => void (await running),
     start: async () => {
       if (backup === undefined) return;
-      const trouble = scheduleTrouble(backup.schedule);
-      if (trouble !== undefined) state.note()(`backup: ${trouble}; until then there is one a day`);
+      const problem = scheduleTrouble(backup.schedule);
+      if (problem !== undefined) state.note()(`backup: ${problem}; until then a backup is made once a day`);
       last = parseReport(AdminBackupSchema, await readIfThere(file)) ?? {};
       parts.requests.onChange(wakeForRequest);
       wakeForRequest();
-      tell();
+      updateMetrics();
       following = follow(backup);
     },
     stop: async () => {
-      lifetime.abort(new DOMException("the node stops", "AbortError"));
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await following;
     },
   };
@@ -209,10 +209,10 @@ async function attempt(
     const made = { result: "Succeeded", name, available: available.slice(0, LISTED_BACKUPS) } as const;
     logger.info({ damaged: damaged.length }, "the archive is backed up");
     if (damaged.length === 0) return made;
-    const message = `${damaged.length} files of the archive are damaged or gone and not in the backup, such as ${damaged[0]}: send them again, or copy them from a peer`;
+    const message = `${damaged.length} files of the archive are damaged or missing and not in the backup, such as ${damaged[0]}: upload them again, or copy them from a peer`;
     return { ...made, message };
   } catch (error) {
-    if (!signal.aborted) logger.error({ err: error }, "the backup failed; it is tried again within an hour");
+    if (!signal.aborted) logger.error({ err: error }, "the backup failed; will retry within an hour");
     return { result: "Failed", message: messageOf(error) };
   }
 }

@@ -19,7 +19,7 @@ export type BackupErrorCode = keyof BackupErrorDetails;
 
 const MESSAGES: { readonly [C in BackupErrorCode]: (details: BackupErrorDetails[C]) => string } = {
   NO_BACKUP: ({ bucket }) =>
-    `bucket ${bucket} holds no backup: correct bucket or prefix in the Secret, or begin without restoreFrom`,
+    `bucket ${bucket} holds no backup: correct bucket or prefix in the Secret, or start without restoreFrom`,
   SEVERAL_ARCHIVES: ({ bucket, archives }) =>
     `bucket ${bucket} holds backups of other archives only: write the node id of the one to restore into the key archive of the Secret (${archives.join(", ")})`,
   BACKUP_UNKNOWN: ({ bucket, backup, available }) =>
@@ -27,7 +27,7 @@ const MESSAGES: { readonly [C in BackupErrorCode]: (details: BackupErrorDetails[
   RESTORE_RUNNING: () => "another restore is running: wait until it has ended",
   NO_SOURCE: () => "no bucket to restore from: set `backup` in the configuration, or use --from",
   NOT_AS_STORED: ({ key }) =>
-    `${key} of the backup is damaged: delete it from the bucket to begin without it, or restore the bucket`,
+    `${key} of the backup is damaged: delete it from the bucket to start without it, or restore the bucket`,
 };
 
 export const BackupError = errorKind<BackupErrorDetails>("BackupError", MESSAGES);

@@ -7,7 +7,7 @@ const second = "b".repeat(64);
 const line = (hash: string, filename: string) =>
   `${JSON.stringify({ collection: "default", hash, filename, size: 7, receivedAt: "2026-12-01T00:00:00Z" })}\n`;
 
-test("files are found whatever signs are in their names, and wherever the journal is cut into pieces", async () => {
+test("files are found whatever characters their names have, and wherever the journal is split into chunks", async () => {
   const journal = Buffer.from(line(first, "a\u2028b\u2029c\u0085é.warc") + line(second, "plain.warc"));
   const pieces = Array.from(journal, (byte) => Buffer.from([byte]));
   for (const parts of [[journal], pieces]) {
@@ -19,7 +19,7 @@ test("files are found whatever signs are in their names, and wherever the journa
   }
 });
 
-test("an archive with nothing but values that people set has no files to restore", async () => {
+test("an archive with nothing but edits has no files to restore", async () => {
   const edit = { kind: "note", key: "a", value: 1, author: "Ada", editedAt: "2026-12-01T00:00:00Z" };
   const set = `${JSON.stringify(edit)}\n`;
   expect(await namesFiles(Readable.from([set, set]))).toBe(false);

@@ -31,7 +31,7 @@ function archive(held: readonly string[]) {
   };
 }
 
-test("the list is written when half of it has come, and when the node stops", async () => {
+test("the list is saved when half of its files have arrived, and when the node stops", async () => {
   await using folder = await tempDir("lacking");
   const file = join(folder.path, "lacking-files.txt");
   const listed = async () => (await readFile(file, "utf8")).trimEnd().split("\n");
@@ -46,24 +46,24 @@ test("the list is written when half of it has come, and when the node stops", as
       logger: { error: () => expect.unreachable() },
     });
     await component.start(signal);
-    const told = (count: number) => expect.poll(() => state.message, SOON).toContain(`lacks ${count} files`);
-    return { ...component, state, told };
+    const reports = (count: number) => expect.poll(() => state.message, SOON).toContain(`lacks ${count} files`);
+    return { ...component, state, reports };
   };
   const first = await begin();
-  await first.told(7);
+  await first.reports(7);
   come(HASHES[1]);
-  await first.told(6);
+  await first.reports(6);
   expect(await listed()).toEqual(HASHES);
   come(HASHES[2]);
   come(HASHES[3]);
-  await first.told(4);
+  await first.reports(4);
   expect(await listed()).toEqual(HASHES.slice(4));
   come(HASHES[4]);
-  await first.told(3);
+  await first.reports(3);
   await first.stop(signal);
   expect(await listed()).toEqual(HASHES.slice(5));
   const second = await begin();
-  await second.told(3);
+  await second.reports(3);
   for (const hash of HASHES.slice(5)) come(hash);
   await expect.poll(() => second.state.message, SOON).toBe("");
   await second.stop(signal);

@@ -46,12 +46,12 @@ export function createLackingFiles(parts: LackingFilesParts): Component {
       if (lacking.size === 0) return;
       following = follow(parts, lacking, signal).catch((error: unknown) => {
         if (signal.aborted) return;
-        const message = "cannot look for missing files of the restored backup; the next start tries again";
+        const message = "could not check for missing files of the restored backup; will retry at the next start";
         parts.logger.error({ err: error }, message);
       });
     },
     stop: async () => {
-      lifetime.abort(new DOMException("the node stops", "AbortError"));
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await following;
     },
   };
@@ -90,12 +90,12 @@ async function* removals(
   await removeHeld(lacking, holdings, signal);
   for (;;) {
     yield;
-    const news = holdings.nextNews();
+    const changed = holdings.nextNews();
     const files = await offloads.filesAfter(after, FILES_PER_CALL, signal);
     for (const { hash } of files) lacking.delete(hash);
     after = files.at(-1)?.sequence ?? after;
     if (files.length > 0) continue;
-    await unlessAborted(news, signal);
+    await unlessAborted(changed, signal);
     await delay(PAUSE_MS, undefined, { signal });
   }
 }
@@ -114,5 +114,5 @@ async function removeHeld(
 
 function messageOf(count: number, example: string, file: string): string {
   const which = `the restored backup lacks ${count} files, such as ${example}`;
-  return `${which}: send them again, or copy them from a peer; if they are lost, delete ${file} and restart`;
+  return `${which}: upload them again, or copy them from a peer; if they are lost, delete ${file} and restart`;
 }

@@ -18,7 +18,9 @@ test.each([
 });
 
 const NODE = "f".repeat(64);
-const [LOST, FIRST, LATER] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const LOST = "a".repeat(64);
+const FIRST = "b".repeat(64);
+const LATER = "c".repeat(64);
 const journalOf = (...hashes: readonly string[]) =>
   hashes
     .map((hash) => `${JSON.stringify({ collection: "default", hash, size: 1, receivedAt: "2026-12-01T00:00:00Z" })}\n`)
@@ -48,7 +50,7 @@ async function leftOf(
   };
 }
 
-test("with an old backup go the files that no other one needs", async () => {
+test("deleting an old backup deletes the files that no other one needs", async () => {
   const withdrawn = `${JSON.stringify({ collection: "default", hash: FIRST, withdrawnAt: "2026-12-02T00:00:00Z" })}\n`;
   const journals = ["", journalOf(FIRST), journalOf(FIRST, LATER) + withdrawn];
   expect(await leftOf(journals)).toEqual({ backups: [3], files: [LATER] });
@@ -58,18 +60,18 @@ test.each([
   ["is empty", ""],
   ["holds other files", journalOf(LATER)],
   ["has an older state", journalOf(FIRST)],
-])("backups of what was lost stay when the node %s", async (_name, next) => {
+])("backups of lost files are kept when the node %s", async (_name, next) => {
   const { backups, files } = await leftOf([journalOf(FIRST, LOST), next, next]);
   expect(backups).toEqual([1, 3]);
   expect(files).toContain(LOST);
 });
 
-test("nothing is deleted by a list in which the new backup is missing", async () => {
+test("nothing is deleted if the listing lacks the new backup", async () => {
   const { backups, files } = await leftOf([journalOf(FIRST), journalOf(FIRST)], "2026-12-03T00:00:00Z");
   expect({ backups, files: files.length }).toEqual({ backups: [1, 2], files: 3 });
 });
 
-test("backups do not grow old by the name of one that a clock ahead dated", async () => {
+test("a backup dated in the future does not make the others expire", async () => {
   const journals = [journalOf(FIRST), journalOf(FIRST), journalOf(FIRST)];
   const now = { keep: { ageSeconds: 86_400 }, nowMs: Date.parse("2026-12-01T06:00:00Z") };
   expect((await leftOf(journals, undefined, now)).backups).toEqual([1, 2, 3]);

@@ -39,7 +39,7 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   const named = await optionalSetting(from, "archive");
   const backups = await storedBackups(bucket, signal);
   const backup = selectBackup(backups, { named, own: nodeId(), at: config.restoreBackup }, settings.bucket);
-  logger.info({ archive: backup.archive, backupOf: backup.at }, "a backup is restored");
+  logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
   const withdrawals = await laterWithdrawals(backup, backups, (later) => bucket.read(later.journal, signal));
@@ -61,7 +61,7 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   await keepOwnValues(dataDir, draft);
   await rename(draft, journal);
   await syncFolder(dataDir);
-  logger.info({ files: objects.size, missing: missing.size }, "the backup is restored; its files are indexed now");
+  logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
 /** Settings made before the restore take precedence over those in the backup. */

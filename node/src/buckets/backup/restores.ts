@@ -76,7 +76,7 @@ export class Restores implements Component {
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await this.#following;
   }
 

@@ -9,19 +9,19 @@ function backup(archive: string, day: number, sizeBytes = 9): StoredBackup {
 const BACKUPS = [backup("a", 1), backup("a", 2), backup("b", 3)];
 const unnamed = (own: string) => ({ named: undefined, own });
 
-test("an archive is given its own newest backup, or that of the only other one", () => {
+test("an archive selects its own newest backup, or that of the only other one", () => {
   expect(selectBackup(BACKUPS, unnamed("a"), "bucket")).toEqual(BACKUPS[1]);
   expect(selectBackup(BACKUPS.slice(0, 2), unnamed("c"), "bucket")).toEqual(BACKUPS[1]);
 });
 
-test("an archive that a person named is given, and no other in its place", () => {
+test("an explicitly named archive is selected, with no fallback to another", () => {
   expect(selectBackup(BACKUPS, { named: "b", own: "a" }, "bucket")).toEqual(BACKUPS[2]);
   expect(() => selectBackup(BACKUPS.slice(0, 2), { named: "c", own: "a" }, "bucket")).toThrow(
     /other archives only.*\(a\)/,
   );
 });
 
-test("nobody guesses between archives of others", () => {
+test("no backup is selected if several other archives have one", () => {
   expect(() => selectBackup(BACKUPS, unnamed("c"), "bucket")).toThrow(/other archives only.*\(a, b\)/);
   expect(() => selectBackup([], unnamed("c"), "bucket")).toThrow("holds no backup");
 });
@@ -33,7 +33,8 @@ test("an empty archive is restored only when there never was another", () => {
 });
 
 test("the withdrawal of a copy that an older backup knows as freed applies to that backup", async () => {
-  const [older, newer] = [backup("a", 1), backup("a", 2)];
+  const older = backup("a", 1);
+  const newer = backup("a", 2);
   const edit = { kind: "freed-copy", key: "web/a", value: false, author: "", editedAt: "2026-01-02T00:00:00Z" };
   const line = `${JSON.stringify(edit)}\n`;
   const read = () => Readable.from([Buffer.from(line)], { objectMode: false });

@@ -33,12 +33,12 @@ function copiesIn(
   } as unknown as BucketCopiesDeps);
 }
 
-test("a file may leave the volume when the bucket has its bytes and gives them", async () => {
+test("a file may be evicted when the bucket has its bytes and serves them", async () => {
   const mark = { key: `own/${FILE.hash}`, size: FILE.size, etag: ETAG };
   expect(await copiesIn({}).checked(FILE, AbortSignal.timeout(10_000))).toEqual(mark);
 });
 
-test("a file stays when its object is listed and not given", async () => {
+test("a file is kept when its object is listed but cannot be read", async () => {
   const readPart = ({ key }: { readonly key: string }) => Promise.reject(new BucketError("CHANGED", { key }));
   expect(await copiesIn({ readPart }).checked(FILE, AbortSignal.timeout(10_000))).toBeUndefined();
 });

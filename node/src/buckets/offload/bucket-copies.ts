@@ -65,7 +65,7 @@ export class BucketCopies {
       if (object === undefined || !(await this.#isGiven(object, signal))) return undefined;
       const mark = await verifiedMark(bucket, { file, object, localEtag: isSound ? local.etag : undefined }, signal);
       if (mark !== undefined) return mark;
-      logger.error({ hash, key: object.key }, "the bucket has other bytes for a file; its copy on the volume stays");
+      logger.error({ hash, key: object.key }, "a file differs in the bucket; keeping its copy on the volume");
       if (isLast || !isSound) return undefined;
       await bucket.delete(object.key, signal);
     }
@@ -88,7 +88,10 @@ export class BucketCopies {
       return true;
     } catch (error) {
       if (!(error instanceof BucketError) || error.code !== "CHANGED") throw error;
-      this.#deps.logger.warn({ key: object.key }, "the bucket lists an object and does not give it; the file stays");
+      this.#deps.logger.warn(
+        { key: object.key },
+        "the bucket lists an object that cannot be read; keeping the file on the volume",
+      );
       return false;
     }
   }

@@ -12,7 +12,7 @@ export interface BucketProbeParts {
   readonly objectStore: ObjectStoreConfig;
   readonly identity: () => Identity;
   /** Resolves when a file is added or withdrawn; the next probe is due earlier then. */
-  readonly nextNews: () => Promise<void>;
+  readonly nextChange: () => Promise<void>;
   readonly changed: (status: AdminObjectStore) => void;
 }
 
@@ -45,10 +45,10 @@ export class BucketProbe implements Component {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { objectStore, nextNews, changed } = this.#parts;
+    const { objectStore, nextChange, changed } = this.#parts;
     await using bucket = await openReadOnly(objectStore);
     while (!signal.aborted) {
-      const news = nextNews();
+      const fileChange = nextChange();
       let status = await this.#probe(bucket, signal);
       if (status.isWell === false) status = await this.#probe(bucket, signal);
       if (signal.aborted) return;
@@ -56,7 +56,7 @@ export class BucketProbe implements Component {
       changed(status);
       const due = AbortSignal.any([signal, AbortSignal.timeout(INTERVAL.longestMs)]);
       await pause(INTERVAL.shortestMs, undefined, { signal }).catch(() => undefined);
-      if (status.isWell === true) await untilAborted(news, due);
+      if (status.isWell === true) await untilAborted(fileChange, due);
     }
   }
 

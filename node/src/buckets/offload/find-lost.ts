@@ -26,7 +26,7 @@ export async function findLost(
     const size = await stored.sizeOf(hash, signal);
     const mark = size === undefined ? undefined : await copies.checked({ hash, size }, signal);
     if (mark !== undefined) await offloads.offload(hash, mark);
-    lost.looked(hash);
+    lost.markChecked(hash);
     if (isTimeUp()) return lost.waiting.length > 0;
   }
   return false;

@@ -41,7 +41,7 @@ function setUp({ marks = {}, lost = [] }: { marks?: Readonly<Record<string, stri
   return { deps, done, kept };
 }
 
-test("what no collection holds any more is deleted, and what came is sent, each once", async () => {
+test("withdrawn files are deleted and new ones are uploaded, each once", async () => {
   const { deps, done, kept } = setUp();
   const end = await followCommits(deps, START, signal);
   expect(done).toEqual(["deleted x", "sent a", "sent b", "sent c"]);
@@ -52,7 +52,7 @@ test("what no collection holds any more is deleted, and what came is sent, each 
   expect(done).toEqual([]);
 });
 
-test("a failure keeps the place, so that nothing is passed over", async () => {
+test("a failure does not advance the cursor, so that nothing is skipped", async () => {
   const { deps, done, kept } = setUp();
   const failing = { ...deps, copies: { ...deps.copies, ensure: async () => Promise.reject(new Error("away")) } };
   await expect(followCommits(failing, START, signal)).rejects.toThrow("away");
@@ -62,7 +62,7 @@ test("a failure keeps the place, so that nothing is passed over", async () => {
   expect(done).toEqual(["deleted x", "sent a", "sent b", "sent c"]);
 });
 
-test("what is not sent when the time is up is sent by the next call", async () => {
+test("files not uploaded within the time limit are uploaded by the next call", async () => {
   const { deps, done } = setUp();
   const hurried = { ...deps, isTimeUp: () => true };
   let progress = START;

@@ -25,13 +25,13 @@ function volumeWith(files: Readonly<Record<string, number>>, captured: readonly 
   return { deps, left };
 }
 
-test("files that were not read for the longest time leave first, and no more than needed", async () => {
+test("the least recently read files are evicted first, and no more than needed", async () => {
   const { deps, left } = volumeWith({ recent: 9, oldest: 1, old: 2, damaged: 0 });
   expect(await makeRoom(deps, 1.5 * SIZE, signal)).toBe(false);
   expect(left).toEqual(["oldest", "old"]);
 });
 
-test("when the time is up, the rest is for the next call", async () => {
+test("after the time limit, the rest is left for the next call", async () => {
   const { deps, left } = volumeWith({ old: 1, recent: 2, newest: 3 });
   const hurried = { ...deps, isTimeUp: () => true };
   expect(await makeRoom(hurried, 1.5 * SIZE, signal)).toBe(true);

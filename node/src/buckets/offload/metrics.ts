@@ -4,7 +4,7 @@ import { Counter, Gauge, type Registry } from "prom-client";
 export interface OffloadMetrics {
   readonly sent: (bytes: number) => void;
   readonly freed: (bytes: number) => void;
-  readonly looked: (isWell: boolean) => void;
+  readonly checked: (isUp: boolean) => void;
 }
 
 export function createOffloadMetrics(registry: Registry): OffloadMetrics {
@@ -16,7 +16,7 @@ export function createOffloadMetrics(registry: Registry): OffloadMetrics {
   });
   const freed = new Counter({
     name: "archivestream_object_store_freed_bytes_total",
-    help: "Bytes of archived files that left the volume, because the bucket of the object store has them",
+    help: "Bytes of archived files that were removed from the volume because the bucket of the object store has them",
     registers,
   });
   const up = new Gauge({
@@ -27,6 +27,6 @@ export function createOffloadMetrics(registry: Registry): OffloadMetrics {
   return {
     sent: (bytes) => sent.inc(bytes),
     freed: (bytes) => freed.inc(bytes),
-    looked: (isWell) => up.set(isWell ? 1 : 0),
+    checked: (isUp) => up.set(isUp ? 1 : 0),
   };
 }

@@ -42,7 +42,7 @@ export interface Offloading extends Component {
  * Interval between passes when no file arrives: files may have been withdrawn, and other programs use the volume too.
  * Also the time limit for uploading, and for freeing space, in one pass.
  */
-const LOOK_MS = 60_000;
+const INTERVAL_MS = 60_000;
 /** Interval while files that should be evicted are being indexed. */
 const SOON_MS = 2_000;
 /** Retry delay after a failure. */
@@ -63,13 +63,13 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     new BucketProbe({
       objectStore,
       ...parts,
-      nextNews: () => parts.services.holdings.nextNews(),
+      nextChange: () => parts.services.holdings.nextNews(),
       changed: () => measure(),
     });
   const current = (): AdminObjectStore | undefined => (probe?.status.isWell === false ? probe.status : status);
-  const measure = (): void => metrics?.looked(current()?.isWell === true);
+  const measure = (): void => metrics?.checked(current()?.isWell === true);
 
-  const tell = (error: unknown): void => {
+  const reportResult = (error: unknown): void => {
     const message = error === undefined ? undefined : reasonOf(error);
     if (message !== undefined && message !== status?.message) {
       logger.error(
@@ -81,20 +81,20 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     measure();
   };
   const follow = async (place: ObjectStoreConfig, sink: OffloadMetrics): Promise<void> => {
-    let look: Look | undefined;
+    let runPass: OffloadPass | undefined;
     while (!signal.aborted) {
       const next = parts.services.holdings.nextNews();
       let pauseMs = AGAIN_MS;
-      let news = new Promise<void>(() => undefined);
+      let fileChange = new Promise<void>(() => undefined);
       try {
-        look ??= await looksAt(place, { ...parts, sink });
-        pauseMs = (await look(signal)) ? SOON_MS : LOOK_MS;
-        news = next;
-        tell(undefined);
+        runPass ??= await createPass(place, { ...parts, sink });
+        pauseMs = (await runPass(signal)) ? SOON_MS : INTERVAL_MS;
+        fileChange = next;
+        reportResult(undefined);
       } catch (error) {
-        if (!signal.aborted) tell(error);
+        if (!signal.aborted) reportResult(error);
       }
-      await unlessAborted(news, AbortSignal.any([signal, AbortSignal.timeout(pauseMs)])).catch(() => undefined);
+      await unlessAborted(fileChange, AbortSignal.any([signal, AbortSignal.timeout(pauseMs)])).catch(() => undefined);
     }
   };
   return {
@@ -112,7 +112,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
       await probe?.start();
     },
     stop: async () => {
-      lifetime.abort(new DOMException("the node stops", "AbortError"));
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await following;
       await probe?.stop();
     },
@@ -120,11 +120,11 @@ export function createOffloading(parts: OffloadingParts): Offloading {
 }
 
 /** Runs one pass. @returns whether more can be done soon */
-type Look = (signal: AbortSignal) => Promise<boolean>;
+type OffloadPass = (signal: AbortSignal) => Promise<boolean>;
 
 type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
 
-async function looksAt(place: ObjectStoreConfig, parts: PartsWithSink): Promise<Look> {
+async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
   const { config, services, sink } = parts;
   const file = dataFiles(config.dataDir).objectStore;
   let remembered = await rememberedOf(parts);
@@ -147,7 +147,7 @@ async function looksAt(place: ObjectStoreConfig, parts: PartsWithSink): Promise<
     const progress = await followCommits({ ...services, copies, remember, isTimeUp }, remembered, signal);
     if (progress.sent === sent && progress.deleted === deleted) await copies.probe(signal);
     const isMore = isTimeUp() || isMoreLost;
-    const lacking = (await volumeSpace(config.dataDir, place)).lackingBytes;
+    const lacking = (await volumeSpace(config.dataDir, place)).bytesToEvict;
     const deps = { ...services, copies, freed: sink.freed, isTimeUp: clock() };
     return (lacking > 0 && (await makeRoom(deps, lacking, signal))) || isMore;
   };
@@ -172,6 +172,6 @@ async function openCopies(place: ObjectStoreConfig, { services, logger, sink }: 
 
 /** Starts a timer. The result reports whether the pass is out of time. */
 function clock(): () => boolean {
-  const end = AbortSignal.timeout(LOOK_MS);
+  const end = AbortSignal.timeout(INTERVAL_MS);
   return () => end.aborted;
 }

@@ -12,7 +12,7 @@ const moves = [signSuccession(before.privateKey, now.privateKey, Date.UTC(2026, 
 const remembered = { folder: `warcs/${oldId}/`, epoch: "e", sent: 7, deleted: 3 };
 const begun = { folder: `warcs/${nodeId}/`, epoch: "", sent: 0, deleted: 0 };
 
-test("a node that moved to a new identity goes on in the folder that it has", () => {
+test("a node that moved to a new identity keeps using its folder", () => {
   expect(inOwnFolder(remembered, { nodeId, moves })).toEqual(remembered);
 });
 

@@ -21,8 +21,8 @@ export interface Identity {
  * Keeps the folder recorded on the volume if it is this node's. If the volume is a copy of another node's, this node
  * starts in its own folder.
  */
-export function inOwnFolder(remembered: Remembered | undefined, identity: Identity): Remembered {
-  if (remembered !== undefined && possibleFolders(identity).includes(remembered.folder)) return remembered;
+export function inOwnFolder(state: Remembered | undefined, identity: Identity): Remembered {
+  if (state !== undefined && possibleFolders(identity).includes(state.folder)) return state;
   return { folder: folderOf(identity.nodeId), epoch: "", sent: 0, deleted: 0 };
 }
 

@@ -12,7 +12,7 @@ export interface VolumeSpace {
   /** Free beyond that share; negative when less is free. */
   readonly spareBytes: number;
   /** To be evicted; 0 when enough is free. */
-  readonly lackingBytes: number;
+  readonly bytesToEvict: number;
 }
 
 export async function volumeSpace(
@@ -22,6 +22,6 @@ export async function volumeSpace(
   const { blocks, bavail, bsize } = await statfs(dataDir);
   const share = (percent: number): number => (blocks * bsize * percent) / 100;
   const spareBytes = bavail * bsize - share(freePercent);
-  const lackingBytes = spareBytes < 0 ? share(LEEWAY_PERCENT) - spareBytes : 0;
-  return { keptFreeBytes: share(freePercent), spareBytes, lackingBytes };
+  const bytesToEvict = spareBytes < 0 ? share(LEEWAY_PERCENT) - spareBytes : 0;
+  return { keptFreeBytes: share(freePercent), spareBytes, bytesToEvict };
 }

@@ -59,7 +59,7 @@ export class AskedPeers {
    * @param deadline - a peer that has not responded by then counts as having no captures
    */
   ask(query: PeerQuery, deadline: AbortSignal): readonly Promise<PeerCaptureList>[] {
-    return this.#selectPeers(query).map((peer) => this.#askOne(peer, query, deadline));
+    return this.#selectPeers(query).map((peer) => this.#queryOne(peer, query, deadline));
   }
 
   #selectPeers({ audience, url }: PeerQuery): readonly KnownPeer[] {
@@ -69,7 +69,7 @@ export class AskedPeers {
     for (const [nodeId, untilMs] of this.#skipUntilMs) if (untilMs <= nowMs) this.#skipUntilMs.delete(nodeId);
     return directory
       .known()
-      .filter((peer) => mayBeAsked(peer) && !this.#skipUntilMs.has(peer.nodeId))
+      .filter((peer) => mayBeQueried(peer) && !this.#skipUntilMs.has(peer.nodeId))
       .map((peer) => ({ peer, isLikely: hasPagesOf(audience, peer.nodeId, host) }))
       .sort(
         (a, b) =>
@@ -81,7 +81,7 @@ export class AskedPeers {
       .map(({ peer }) => peer);
   }
 
-  async #askOne(peer: KnownPeer, query: PeerQuery, signal: AbortSignal): Promise<PeerCaptureList> {
+  async #queryOne(peer: KnownPeer, query: PeerQuery, signal: AbortSignal): Promise<PeerCaptureList> {
     const { nodeId, isTrusted } = peer;
     const { url, audience, asked, limit } = query;
     const { near, ...others } = asked;
@@ -95,7 +95,7 @@ export class AskedPeers {
         const shown = await this.#withoutWithheld(listed, surt(url), signal);
         const isHidden = near !== undefined && listed.length > 0 && shown.length === 0;
         // The peer's nearest capture is withheld here, but it may have others.
-        if (isHidden) return await this.#askOne(peer, { ...query, asked: others, limit: CAPTURE_LIST.rows }, signal);
+        if (isHidden) return await this.#queryOne(peer, { ...query, asked: others, limit: CAPTURE_LIST.rows }, signal);
         return { peer, nodeId, hasAnswered: true, captures: shown };
       }
     } catch {
@@ -128,7 +128,7 @@ function isTimeout(reason: unknown): boolean {
   return reason instanceof Error && reason.name === "TimeoutError";
 }
 
-function mayBeAsked(peer: KnownPeer): boolean {
+function mayBeQueried(peer: KnownPeer): boolean {
   return maySearch(peer) && peer.isConnected && peer.state !== "dead" && peer.weight > 0;
 }
 

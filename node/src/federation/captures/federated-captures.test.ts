@@ -110,7 +110,7 @@ test("an untrusted peer's capture is shown only if no other archive has the page
   expect(await setUp({ stranger }).open()).toMatchObject({ heldBy: "stranger", status: 999 });
 });
 
-test("a capture that cannot be opened here is shown as a peer has it", async () => {
+test("a capture that cannot be opened here is served from a peer", async () => {
   const own = { ...listed("20200101000000"), digest: MISSING };
   const friend = { has: listed("20100101000000") };
   for (const timestamp of ["2020", own.timestamp]) {
@@ -124,7 +124,7 @@ test("a capture of another URL does not count", async () => {
   expect(await setUp({ liar }).open()).toBeUndefined();
 });
 
-test("a peer that does not answer is left alone for half a minute", async () => {
+test("a peer that does not respond is skipped for half a minute", async () => {
   const { asked, open, wait } = setUp({ silent: { isSilent: true } });
   for (const _ of [1, 2, 3]) expect(await open()).toBeUndefined();
   expect(asked).toHaveLength(1);
@@ -143,7 +143,7 @@ test("peers that are offline or not used for search are not queried", async () =
   expect([await open(), asked]).toEqual([undefined, []]);
 });
 
-test("so many captures are passed on at once, and none that is too large", async () => {
+test("relayed captures are limited in concurrency and size", async () => {
   const { open } = setUp({ peer: { has: listed("20200101000000"), bytes: 101 } });
   const first = await open();
   const second = await open();

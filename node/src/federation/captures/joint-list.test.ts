@@ -41,7 +41,7 @@ test("lists that follow each other have every capture once, however the archives
   );
 });
 
-test("a second that fills a whole list does not end the lists", () => {
+test("paging continues past a second whose captures fill a whole page", () => {
   const crowd = ["a", "b", "c", "d"].map((digest) => at(0, digest));
   const { captures, next } = jointList([part([...crowd, at(1, "z")], undefined, 3)], 3);
   expect([captures.length, next]).toEqual([3, "20200101000001"]);

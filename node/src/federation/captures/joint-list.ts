@@ -2,7 +2,7 @@
 import type { CaptureSearch, ListedCapture } from "../../archive/archive.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 
-type JointList = Pick<CaptureSearch, "captures" | "next">;
+type MergedList = Pick<CaptureSearch, "captures" | "next">;
 
 /**
  * A list that reaches the limit may be truncated, so the merged list ends before the last timestamp of such a list:
@@ -10,7 +10,7 @@ type JointList = Pick<CaptureSearch, "captures" | "next">;
  *
  * @param lists - each at most `limit` long
  */
-export function jointList(lists: readonly (readonly ListedCapture[])[], limit: number): JointList {
+export function jointList(lists: readonly (readonly ListedCapture[])[], limit: number): MergedList {
   const all = lists.flat().sort(byTime);
   const cut = lists.filter(({ length }) => length >= limit);
   const ends = cut.map((list) => list.toSorted(byTime).at(-1)?.timestamp ?? "");
@@ -28,10 +28,10 @@ export function jointList(lists: readonly (readonly ListedCapture[])[], limit: n
  * they displace all others.
  */
 export function withUntrusted(
-  known: JointList,
+  known: MergedList,
   untrusted: readonly (readonly ListedCapture[])[],
   limit: number,
-): JointList {
+): MergedList {
   const { captures, next } = known;
   if (captures.length === 0) return jointList(untrusted, limit);
   const theirs = untrusted.flat().filter(({ timestamp }) => next === undefined || timestamp < next);

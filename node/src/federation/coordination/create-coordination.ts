@@ -26,7 +26,7 @@ export interface CoordinationParts {
 export interface SharedState {
   readonly coordination: Coordination;
   /** A separate store for untrusted callers, so that they can exhaust only this one. */
-  readonly strangers: Pick<Coordination, "useOnce">;
+  readonly untrusted: Pick<Coordination, "useOnce">;
   /** Counts requests over all pods; absent without Redis. */
   readonly counter?: ReturnType<typeof redisCounter>;
   /** Its part of the node's status. */
@@ -41,18 +41,22 @@ const LOSS_REPORTED_MS = 600_000;
 export function createCoordination({ config, nodeId, registry, state, logger }: CoordinationParts): SharedState {
   const ownMemory = () => new OwnMemory(() => performance.now());
   const { redis } = config.coordination ?? {};
-  const strangers = ownMemory();
+  const untrusted = ownMemory();
   if (redis === undefined) {
-    return { coordination: ownMemory(), strangers, status: () => ({}), components: [], watched: [] };
+    return { coordination: ownMemory(), untrusted, status: () => ({}), components: [], watched: [] };
   }
   const note = state.note();
-  let trouble: string | undefined;
-  const told = (now: string | undefined): void => {
-    if (now === trouble) return;
-    trouble = now;
-    note(now && `Redis cannot be used, and what peers sign is refused: ${now}`);
+  let problem: string | undefined;
+  const onStatus = (now: string | undefined): void => {
+    if (now === problem) return;
+    problem = now;
+    note(now && `Redis cannot be used, so signed requests of peers are refused: ${now}`);
     if (now === undefined) logger.info("connected to Redis again");
-    else logger.warn({ trouble }, "Redis cannot be used; what peers sign is refused, and no answers are kept");
+    else
+      logger.warn(
+        { trouble: problem },
+        "Redis cannot be used; signed requests of peers are refused, and responses are not cached",
+      );
   };
   const generation = new RedisGeneration({
     file: dataFiles(config.dataDir).redis,
@@ -69,7 +73,7 @@ export function createCoordination({ config, nodeId, registry, state, logger }: 
     // Several archives may share a Redis. In a cluster, the hash tag keeps the generation on the same server as the keys that it vouches for.
     prefix: (isCluster) => (isCluster ? `archivestream:{${nodeId()}}:` : `archivestream:${nodeId()}:`),
     check: (client, prefix) => generation.check(client, prefix),
-    told,
+    told: onStatus,
     random: Math.random,
   });
   const metrics = createCoordinationMetrics(registry, () => connection.isConnected);
@@ -81,13 +85,13 @@ export function createCoordination({ config, nodeId, registry, state, logger }: 
       // A failover, or a restart from an older dump, loses only the newest keys, which the generation does not show.
       useOnce: async (...use) => (await inRedis.useOnce(...use)) && (await trusted.useOnce(use[0], use[1])),
     },
-    strangers: {
-      useOnce: async (...use) => (await strangers.useOnce(use[0], use[1])) && (await inRedis.useOnce(...use)),
+    untrusted: {
+      useOnce: async (...use) => (await untrusted.useOnce(use[0], use[1])) && (await inRedis.useOnce(...use)),
     },
     counter: redisCounter({ connection, metrics }, () =>
       logger.warn("the Redis user may not run INCR, so each pod counts requests for its own rate limit"),
     ),
-    status: () => ({ redis: statusOf(trouble, generation.completeSinceMs) }),
+    status: () => ({ redis: statusOf(problem, generation.completeSinceMs) }),
     components: [generation, connection],
     watched: [
       {
@@ -98,8 +102,8 @@ export function createCoordination({ config, nodeId, registry, state, logger }: 
   };
 }
 
-function statusOf(trouble: string | undefined, lostAtMs: number): NonNullable<AdminStatus["redis"]> {
-  if (trouble !== undefined) return { state: "Unavailable", message: trouble.slice(0, 1_000) };
+function statusOf(problem: string | undefined, lostAtMs: number): NonNullable<AdminStatus["redis"]> {
+  if (problem !== undefined) return { state: "Unavailable", message: problem.slice(0, 1_000) };
   if (Date.now() >= lostAtMs + LOSS_REPORTED_MS) return { state: "Connected" };
   const message = `Redis was found empty at ${new Date(lostAtMs).toISOString()}, and signed requests of peers were refused for ${SIGNATURES.futureSeconds} s after that; check why it restarted or was flushed`;
   return { state: "DataLost", message };

@@ -16,9 +16,9 @@ export interface CoordinationErrorDetails {
 export type CoordinationErrorCode = keyof CoordinationErrorDetails;
 
 const MESSAGES: { readonly [C in CoordinationErrorCode]: (details: CoordinationErrorDetails[C]) => string } = {
-  FULL: ({ values }) => `${values} values are in use, and no more can be remembered: try again in some minutes`,
+  FULL: ({ values }) => `${values} values are in use, and no more can be stored: try again in a few minutes`,
   NOT_CONNECTED: ({ reason }) => `there is no connection to Redis: ${reason}`,
-  FAILED: ({ reason }) => `Redis did not do what it was asked: ${reason}`,
+  FAILED: ({ reason }) => `a Redis command failed: ${reason}`,
   DATA_LOST: () => "Redis lost its data a moment ago, so a replayed request cannot be recognised: sign it again later",
   BAD_SETTINGS: ({ file, reason }) => `${file}: ${reason}`,
 };

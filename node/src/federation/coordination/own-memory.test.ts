@@ -7,7 +7,7 @@ coordinationCompliance("own memory", async () => {
   return [memory, memory];
 });
 
-test("values that are in use cannot be pushed out by others", async () => {
+test("values that are in use are not evicted", async () => {
   let nowMs = 0;
   const memory = new OwnMemory(() => nowMs, { values: 2 });
   expect([await memory.useOnce("a", 100), await memory.useOnce("b", 100)]).toEqual([true, true]);
@@ -17,7 +17,7 @@ test("values that are in use cannot be pushed out by others", async () => {
   expect(await memory.useOnce("a", 100)).toBe(true);
 });
 
-test("texts have a fixed room, and the oldest ones make place", async () => {
+test("cached texts have a size limit, and the oldest ones are evicted", async () => {
   const memory = new OwnMemory(() => 0, { chars: 10 });
   const kept = () => Promise.all(["a", "b", "c"].map((name) => memory.recall(name)));
   for (const name of ["a", "b"]) memory.keep(name, "12345", 100);

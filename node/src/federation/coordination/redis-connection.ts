@@ -19,7 +19,7 @@ export interface RedisConnectionOptions extends RedisFiles {
   /** Runs for each new connection before it is used, and then regularly. When it throws, the connection ends. */
   readonly check?: (client: RedisClient, prefix: string) => Promise<void>;
   /** Called with the reason when connecting fails, and with `undefined` once connected. */
-  readonly told: (trouble: string | undefined) => void;
+  readonly told: (problem: string | undefined) => void;
   /** Returns 0 to 1, for jitter, so that nodes that lost the same Redis do not all reconnect at once. */
   readonly random: () => number;
 }
@@ -39,7 +39,7 @@ export class RedisConnection implements Component {
   readonly #options: RedisConnectionOptions;
   readonly #stopping = new AbortController();
   #open: Open | undefined;
-  #reason = "it is being made";
+  #reason = "still connecting";
   #running: Promise<void> = Promise.resolve();
 
   constructor(options: RedisConnectionOptions) {

@@ -11,6 +11,6 @@ test.each([
   expect(redisTrouble(new Error(said))).toMatch(new RegExp(`^.+; .*${next}`));
 });
 
-test("a name with several addresses tells what happened at each", () => {
+test("the error for a name with several addresses covers each of them", () => {
   expect(redisTrouble(new AggregateError([new Error("a"), new Error("b")]))).toMatch(/^a, b; /);
 });

@@ -53,7 +53,7 @@ export class AddressBook {
     return Math.min(GOSSIP_LIMITS.probeMs, Math.max(500, next - nowMs));
   }
 
-  async askDue(signal: AbortSignal): Promise<void> {
+  async identifyDue(signal: AbortSignal): Promise<void> {
     const all = this.#all();
     for (const address of this.#dueMs.keys()) if (!all.includes(address)) this.#drop(address);
     const nowMs = this.#parts.clock.nowMs();

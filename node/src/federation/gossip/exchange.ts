@@ -18,7 +18,7 @@ interface Position {
   readonly etag: string | undefined;
   readonly cursor: string | undefined;
   /** Number of the newest local change that was pushed to the peer. */
-  readonly told: number;
+  readonly pushedUpTo: number;
   /** Whether the peer's complete list was read, rather than only its recent changes. */
   readonly isWhole: boolean;
 }
@@ -26,7 +26,7 @@ interface Position {
 /** Compiled, because every exchange brings a page of up to 500 peers. */
 const Page = Compile(PeersPageSchema);
 
-const START: Position = { etag: undefined, cursor: undefined, told: 0, isWhole: true };
+const START: Position = { etag: undefined, cursor: undefined, pushedUpTo: 0, isWhole: true };
 const RECENT_ONLY: Position = { ...START, isWhole: false };
 
 export interface ExchangeParts {
@@ -34,7 +34,7 @@ export interface ExchangeParts {
   /** Monotonic clock. */
   readonly nowMs: () => number;
   /** Processes a page received from a peer. */
-  readonly hear: (source: string, page: PeersPage) => Heard;
+  readonly receive: (source: string, page: PeersPage) => Heard;
   readonly takesPushes: (nodeId: string) => boolean;
   readonly newest: (after: number) => { readonly changed: readonly SignedPeerRecord[]; readonly number: number };
   /** Of this node's own list. */
@@ -83,12 +83,12 @@ export class ListExchange {
     for (let pages = 0; pages < GOSSIP_LIMITS.pagesPerRound && !isToEnd; pages += 1) {
       const response = await this.#requestPage(nodeId, from, signal);
       if (typeof response === "string") return { result: response, isToEnd };
-      const heard = this.#parts.hear(nodeId, response.page);
-      learnt += heard.learnt;
-      if (heard.leftOut > 0) break;
+      const received = this.#parts.receive(nodeId, response.page);
+      learnt += received.learnt;
+      if (received.leftOut > 0) break;
       const { cursor } = response.page;
       isToEnd = isLastPage(response.page, from.cursor);
-      from = { ...from, etag: undefined, cursor, told: response.told };
+      from = { ...from, etag: undefined, cursor, pushedUpTo: response.pushedUpTo };
       // An ETag covers the whole list, so it is sent only if the list was read to its end last time.
       this.#positions.set(nodeId, isToEnd ? { ...from, etag: response.etag } : from);
     }
@@ -100,17 +100,21 @@ export class ListExchange {
     nodeId: string,
     from: Position,
     signal: AbortSignal,
-  ): Promise<{ readonly page: PeersPage; readonly etag: string | undefined; readonly told: number } | PullResult> {
-    const { call, told } = this.#parts.takesPushes(nodeId) ? this.#push(from) : { call: pull(from), told: from.told };
+  ): Promise<
+    { readonly page: PeersPage; readonly etag: string | undefined; readonly pushedUpTo: number } | PullResult
+  > {
+    const { call, pushedUpTo } = this.#parts.takesPushes(nodeId)
+      ? this.#push(from)
+      : { call: pull(from), pushedUpTo: from.pushedUpTo };
     const response = await this.#parts.calls.json(nodeId, call, { maxBytes: PEERS_PAGE.bytes, signal });
     if (response.status === 304) return "unchanged";
     if (response.status !== 200) return "refused";
     if (!Page.Check(response.body)) return "garbage";
-    return { page: response.body, etag: response.headers["etag"], told };
+    return { page: response.body, etag: response.headers["etag"], pushedUpTo };
   }
 
-  #push({ cursor, told, isWhole }: Position): { readonly call: PeerCall; readonly told: number } {
-    const { changed, number } = this.#parts.newest(told);
+  #push({ cursor, pushedUpTo, isWhole }: Position): { readonly call: PeerCall; readonly pushedUpTo: number } {
+    const { changed, number } = this.#parts.newest(pushedUpTo);
     const { departures, suspicions, revocations } = this.#parts.piggyback();
     const records = [...changed, ...departures].slice(0, PEERS_PUSH.records);
     const peers = records.map(({ record, sig }) => ({ node_id: record.node_id, record, sig }));
@@ -118,7 +122,7 @@ export class ListExchange {
     const wanted = cursor === undefined ? list : { since: cursor };
     return {
       call: { method: "POST", path: "/peers", body: { peers, suspicions, revocations, ...wanted } },
-      told: number,
+      pushedUpTo: number,
     };
   }
 

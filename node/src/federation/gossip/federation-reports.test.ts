@@ -46,7 +46,7 @@ test("a discovered node is certified from the moment that it shows a certificate
   const before = reports.discoveries();
   const shows = async (authority: typeof company) => {
     const { cert } = await authority.issue({ commonName: "a.example", usage: "serverAuth" });
-    await trust.meet(signed.record, [new X509Certificate(cert).raw]);
+    await trust.admitVerified(signed.record, [new X509Certificate(cert).raw]);
     return reports.discoveries();
   };
   expect(before.discoveries[0]).not.toHaveProperty("certified");

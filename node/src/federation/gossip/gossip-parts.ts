@@ -33,8 +33,8 @@ export interface GossipParts {
   /** Signature checks. They are injected so that a simulation can verify once for all its nodes. */
   readonly checkRecord: typeof checkPeerRecord;
   readonly isSuspicionSigned: typeof isSuspicionSigned;
-  /** See {@link RelayedRecordsParts.heardOfSelf}. */
-  readonly heardOfSelf?: RelayedRecordsParts["heardOfSelf"];
+  /** See {@link RelayedRecordsParts.onOwnRecord}. */
+  readonly onOwnRecord?: RelayedRecordsParts["onOwnRecord"];
   /** Converts a handshake error to the failure shown in reports. */
   readonly failureOf: (error: unknown) => PeerFailure;
   /** Base URLs given on the command line. */

@@ -73,7 +73,7 @@ export class Gossip implements Component {
     this.#exchange = new ListExchange({
       calls: links,
       nowMs: clock.nowMs,
-      hear: (source, page) => this.hear(source, page),
+      receive: (source, page) => this.hear(source, page),
       takesPushes: (nodeId) => this.#neighbours.offers(nodeId, PEERS_PUSH.feature),
       newest: (after) => this.#view.newest(after, PEERS_PUSH.records / 2),
       digest: () => this.digest,
@@ -135,7 +135,7 @@ export class Gossip implements Component {
       ),
       this.#every(
         () => this.#addresses.pauseMs(clock.nowMs()),
-        (signal) => this.#addresses.askDue(signal),
+        (signal) => this.#addresses.identifyDue(signal),
       ),
     ];
   }
@@ -167,15 +167,15 @@ export class Gossip implements Component {
       this.#version += 1;
       this.#parts.logger.warn({ nodeId: signed.revocation.node_id }, "a node's owner has revoked its identity");
     }
-    const heard = this.#relayedRecords.take(source, peers, this.#parts.clock.epochMs());
-    const isAnyoneSuspected = this.#neighbours.heard(source, suspicions);
+    const received = this.#relayedRecords.take(source, peers, this.#parts.clock.epochMs());
+    const isAnyoneSuspected = this.#neighbours.contacted(source, suspicions);
     // A new peer is contacted immediately, because it is advertised to others only once it has been reached.
     const hasNewcomers = this.#hasNewcomers;
     if (hasNewcomers) this.#updateMembers();
     if (hasNewcomers || isAnyoneSuspected) {
       void this.#neighbours.probeUrgent().catch((error: unknown) => this.#failed(error));
     }
-    return heard;
+    return received;
   };
 
   /** To be called when the node's keys have changed: it may have a new identity. */
@@ -230,7 +230,7 @@ export class Gossip implements Component {
     const { told } = revocations;
     if (told.length === 0) return told;
     const from = Math.floor(random() * told.length);
-    return [...told.slice(from), ...told.slice(0, from)].slice(0, GOSSIP_LIMITS.revocationsTold);
+    return [...told.slice(from), ...told.slice(0, from)].slice(0, GOSSIP_LIMITS.revocationsRelayed);
   }
 
   async #refreshOwnRecord(): Promise<void> {

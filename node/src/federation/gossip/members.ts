@@ -9,18 +9,18 @@ export interface Documents {
 }
 
 /**
- * @param letsIn - whether the trust document allows dialling a node id; never the node itself
+ * @param mayDial - whether the trust document allows dialling a node id; never the node itself
  * @returns node ids that may be dialled: trusted and not suspended, with an address
  */
 export function membersOf(
   { federation }: Documents,
   known: readonly PeerEntry[],
-  letsIn: (nodeId: string) => boolean,
+  mayDial: (nodeId: string) => boolean,
 ): ReadonlySet<string> {
   const members = new Set<string>();
   const authored = federation?.peers ?? [];
-  for (const { nodeID, endpoints } of authored) if (endpoints.length > 0 && letsIn(nodeID)) members.add(nodeID);
-  for (const { nodeId, signed } of known) if (signed !== undefined && letsIn(nodeId)) members.add(nodeId);
+  for (const { nodeID, endpoints } of authored) if (endpoints.length > 0 && mayDial(nodeID)) members.add(nodeID);
+  for (const { nodeId, signed } of known) if (signed !== undefined && mayDial(nodeId)) members.add(nodeId);
   for (const { nodeID, suspend } of authored) if (suspend === true) members.delete(nodeID);
   return members;
 }

@@ -8,7 +8,7 @@ const A = "a";
 const B = "b";
 const rotating = () => 0.5;
 
-test("a missing answer makes suspect, suspicion without one dead, an answer alive; dead for a day is forgotten", () => {
+test("a peer becomes suspect after a missed probe, dead after the suspicion timeout, alive after a response, and is forgotten after a day", () => {
   const seen: string[] = [];
   const members = new Membership(rotating, ({ from, to }) => seen.push(`${from} ${to}`));
   members.keepOnly(new Set([A]), 0);
@@ -33,7 +33,7 @@ test("a peer that was never seen is reported as unknown until it is dead, unless
   const members = new Membership(rotating, () => {});
   members.keepOnly(new Set([A, B]), 0);
   for (const peer of [A, B]) members.missed(peer, 10);
-  members.heard(B, 20);
+  members.contacted(B, 20);
   expect([A, B].map((peer) => members.reportedStateOf(peer))).toEqual(["unknown", "suspect"]);
   members.advance(10 + suspicionMs(2));
   expect(members.reportedStateOf(A)).toBe("dead");
@@ -73,7 +73,7 @@ test("for any sequence of responses and misses, a peer that responded last is al
   );
 });
 
-test.each([1, 3, 12, 24])("each of %d peers is asked within a minute, and suspects in every period", (count) => {
+test.each([1, 3, 12, 24])("each of %d peers is probed within a minute, and suspects in every period", (count) => {
   const members = new Membership(Math.random);
   const ids = Array.from({ length: count }, (_none, at) => `peer ${at}`);
   members.keepOnly(new Set(ids), 0);
@@ -98,26 +98,26 @@ test("a removed peer has no state, and returns as unknown", () => {
   expect(members.keepOnly(new Set([B]), 3)).toEqual([]);
 });
 
-test("answers are waited for by the slowest of the last round trips, and longer by a node in trouble", () => {
-  const patience = new ProbeTimeout();
-  expect(patience.timeoutMs).toBe(3_000);
-  for (let times = 0; times < 100; times += 1) patience.answered(10);
-  expect(patience.timeoutMs).toBe(500);
-  patience.missed();
-  expect(patience.timeoutMs).toBe(1_000);
-  for (let times = 0; times < 20; times += 1) patience.missed();
-  expect(patience.timeoutMs).toBe(4_500);
-  patience.answered(1_000);
-  expect(patience.timeoutMs).toBe(500 * 8);
-  for (let times = 0; times < 8; times += 1) patience.answered(1_000);
-  expect(patience.timeoutMs).toBe(1_500);
+test("the probe timeout follows the slowest recent round trip, and grows on an unhealthy node", () => {
+  const timeout = new ProbeTimeout();
+  expect(timeout.timeoutMs).toBe(3_000);
+  for (let times = 0; times < 100; times += 1) timeout.answered(10);
+  expect(timeout.timeoutMs).toBe(500);
+  timeout.missed();
+  expect(timeout.timeoutMs).toBe(1_000);
+  for (let times = 0; times < 20; times += 1) timeout.missed();
+  expect(timeout.timeoutMs).toBe(4_500);
+  timeout.answered(1_000);
+  expect(timeout.timeoutMs).toBe(500 * 8);
+  for (let times = 0; times < 8; times += 1) timeout.answered(1_000);
+  expect(timeout.timeoutMs).toBe(1_500);
 });
 
-test("patience of a measured length is waited for", () => {
-  const patience = new ProbeTimeout();
-  patience.answered(501.2710456666661);
-  expect(patience.timeoutMs).not.toBe(Math.round(patience.timeoutMs));
-  expect(SYSTEM_CLOCK.within(patience.timeoutMs).aborted).toBe(false);
+test("a probe timeout with a fractional length is accepted by the clock", () => {
+  const timeout = new ProbeTimeout();
+  timeout.answered(501.2710456666661);
+  expect(timeout.timeoutMs).not.toBe(Math.round(timeout.timeoutMs));
+  expect(SYSTEM_CLOCK.within(timeout.timeoutMs).aborted).toBe(false);
 });
 
 test("without confirmations, the suspicion lasts six times as long, unless no peer could confirm", () => {
@@ -134,7 +134,7 @@ test("a suspect that calls is not declared dead, and is alive when others reach 
   members.keepOnly(new Set([A]), 0);
   members.answered(A, 0);
   members.missed(A, 0);
-  members.heard(A, 20_000);
+  members.contacted(A, 20_000);
   members.advance(suspicionMs(1));
   expect(members.stateOf(A)).toBe("suspect");
   members.vouchedFor(A, 40_000);

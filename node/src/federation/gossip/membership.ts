@@ -33,7 +33,7 @@ export class Membership {
   readonly #changed: (transition: Transition) => void;
   /** Peers that are still to be probed before the list is shuffled again. */
   #probeQueue: string[] = [];
-  readonly #urged = new Set<string>();
+  readonly #prioritised = new Set<string>();
   #wanted: ReadonlySet<string> | undefined;
   /** Cached until the next change, because every round needs it. */
   #alive: readonly string[] | undefined;
@@ -73,7 +73,7 @@ export class Membership {
       changed.push(nodeId);
       this.#members.delete(nodeId);
       this.#missing.delete(nodeId);
-      this.#urged.delete(nodeId);
+      this.#prioritised.delete(nodeId);
     }
     if (wanted.size === this.#members.size) return changed;
     for (const nodeId of wanted) {
@@ -136,7 +136,7 @@ export class Membership {
   }
 
   /** The peer has called this node, so it is alive, even if this node cannot reach it. */
-  heard(nodeId: string, nowMs: number): void {
+  contacted(nodeId: string, nowMs: number): void {
     const member = this.#members.get(nodeId);
     if (member === undefined) return;
     this.#members.set(nodeId, { ...member, heardMs: nowMs });
@@ -144,8 +144,8 @@ export class Membership {
   }
 
   /** Makes sure that the peer is probed in the next period. */
-  urge(nodeId: string): void {
-    if (this.#members.has(nodeId)) this.#urged.add(nodeId);
+  prioritise(nodeId: string): void {
+    if (this.#members.has(nodeId)) this.#prioritised.add(nodeId);
   }
 
   /**
@@ -168,10 +168,10 @@ export class Membership {
 
   /** New peers, suspects, and peers that other nodes suspect. */
   urgent(max: number = GOSSIP_LIMITS.urgentProbes): readonly string[] {
-    const urgent = new Set(this.#urged);
+    const urgent = new Set(this.#prioritised);
     for (const nodeId of this.#missing) if (this.stateOf(nodeId) !== "dead") urgent.add(nodeId);
     const chosen = shuffled(urgent, this.#random).slice(0, max);
-    for (const nodeId of chosen) this.#urged.delete(nodeId);
+    for (const nodeId of chosen) this.#prioritised.delete(nodeId);
     return chosen;
   }
 
@@ -179,7 +179,7 @@ export class Membership {
   due(maxUrgent?: number): readonly string[] {
     const chosen = new Set(this.urgent(maxUrgent));
     const max = chosen.size + probesPerPeriod(this.#members.size);
-    for (let looked = 0; looked <= this.#members.size && chosen.size < max; looked += 1) {
+    for (let examined = 0; examined <= this.#members.size && chosen.size < max; examined += 1) {
       const next = this.#nextTurn();
       if (next === undefined) break;
       chosen.add(next);

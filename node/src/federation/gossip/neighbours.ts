@@ -126,10 +126,10 @@ export class Neighbours {
   }
 
   /** Records a call from a peer and the suspicions it carried. @returns whether any peer must be probed now */
-  heard(source: string, suspicions: readonly SignedSuspicion[]): boolean {
-    this.#membership.heard(source, this.#parts.clock.nowMs());
-    const suspected = this.piggyback.hear(suspicions);
-    for (const nodeId of suspected) this.#membership.urge(nodeId);
+  contacted(source: string, suspicions: readonly SignedSuspicion[]): boolean {
+    this.#membership.contacted(source, this.#parts.clock.nowMs());
+    const suspected = this.piggyback.receive(suspicions);
+    for (const nodeId of suspected) this.#membership.prioritise(nodeId);
     return suspected.length > 0;
   }
 

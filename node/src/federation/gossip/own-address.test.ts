@@ -11,8 +11,10 @@ const NOT_FOUND = {
 };
 
 /** Polls until all responses were given, the last one several times. @returns the log and status messages */
-async function told(...answers: readonly Omit<Answer, "headers">[]) {
-  const [asked, logged, noted]: [unknown[], unknown[], (string | undefined)[]] = [[], [], []];
+async function reported(...answers: readonly Omit<Answer, "headers">[]) {
+  const asked: unknown[] = [];
+  const logged: unknown[] = [];
+  const noted: (string | undefined)[] = [];
   const json: OwnAddressParts["links"]["json"] = async (_peer, { body }) => {
     asked.push(body);
     return { headers: {}, ...(answers[asked.length - 1] ?? answers.at(-1)) } as Answer;
@@ -34,15 +36,15 @@ async function told(...answers: readonly Omit<Answer, "headers">[]) {
 }
 
 const NOT_YET_CALLED = { status: 404, body: {} };
-const SAID = { peer: "a peer", reason: "Unproven", detail: "nobody? there" };
+const LOGGED = { peer: "a peer", reason: "Unproven", detail: "nobody? there" };
 const NOTE = expect.stringContaining("correct that address") as string;
 
-test("of peers that do not find it, the log has once what they said, and the status that they do not", async () => {
-  expect(await told(NOT_YET_CALLED, NOT_FOUND)).toEqual({ logged: [SAID], noted: new Set([NOTE]) });
+test("when peers cannot reach the node, their reason is logged once and the status reports it", async () => {
+  expect(await reported(NOT_YET_CALLED, NOT_FOUND)).toEqual({ logged: [LOGGED], noted: new Set([NOTE]) });
 });
 
-test("once a peer has found it, the status says nothing of others that do not", async () => {
-  expect(await told(FOUND)).toEqual({ logged: [], noted: new Set([undefined]) });
-  expect(await told(FOUND, NOT_FOUND)).toEqual({ logged: [SAID], noted: new Set([undefined]) });
-  expect((await told(NOT_FOUND, FOUND)).noted).toEqual(new Set([NOTE, undefined]));
+test("once a peer has reached the node, the status ignores others that cannot", async () => {
+  expect(await reported(FOUND)).toEqual({ logged: [], noted: new Set([undefined]) });
+  expect(await reported(FOUND, NOT_FOUND)).toEqual({ logged: [LOGGED], noted: new Set([undefined]) });
+  expect((await reported(NOT_FOUND, FOUND)).noted).toEqual(new Set([NOTE, undefined]));
 });

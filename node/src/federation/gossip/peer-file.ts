@@ -12,14 +12,14 @@ import type { PeerEntry, PeerTable } from "../peers/peer-table.ts";
 
 const WRITE_AFTER_MS = 5_000;
 
-const KeptPeer = Type.Object({
+const SavedPeer = Type.Object({
   node_id: NodeIdSchema,
   signed: Type.Optional(SignedPeerRecordSchema),
   last_worked: Type.Optional(Type.String({ maxLength: 2048 })),
   level: TrustLevelSchema,
   source: Type.Union([Type.Literal("handshake"), Type.Literal("gossip")]),
 });
-const KeptPeers = Type.Object({ version: Type.Literal(1), peers: Type.Array(KeptPeer) });
+const SavedPeers = Type.Object({ version: Type.Literal(1), peers: Type.Array(SavedPeer) });
 
 /** Loads the saved peers, dropping invalid records. Returns none if the file is missing or invalid. */
 export async function readKeptPeers(dataDir: string, nowMs: number): Promise<readonly PeerEntry[]> {
@@ -31,7 +31,7 @@ export async function readKeptPeers(dataDir: string, nowMs: number): Promise<rea
     return [];
   }
   // An invalid file does not prevent startup, because gossip restores its content.
-  if (!Value.Check(KeptPeers, kept)) return [];
+  if (!Value.Check(SavedPeers, kept)) return [];
   return kept.peers.map(({ node_id, signed, last_worked, level, source }) => {
     const isGood = signed !== undefined && !("refused" in checkPeerRecord(signed, nowMs));
     return {

@@ -12,16 +12,16 @@ test("departures are relayed only for peers that this node has reached", () => {
     clock: { nowMs: () => 0 },
     ownNodeId: () => "own",
   } as unknown as PiggybackParts);
-  const [met, madeUp] = [recordSigner(0), recordSigner(0)].map((signer) => signer.record(1, { leaving: true }));
+  const [verified, madeUp] = [recordSigner(0), recordSigner(0)].map((signer) => signer.record(1, { leaving: true }));
   for (const [signed, level] of [
-    [met, "verified"],
+    [verified, "verified"],
     [madeUp, "proven"],
   ] as const) {
     if (signed === undefined) throw new Error("no record");
     table.learn(signed, level, "gossip");
     piggyback.departed(signed);
   }
-  expect(piggyback.departures).toEqual([met]);
+  expect(piggyback.departures).toEqual([verified]);
 });
 
 test("a suspicion that others have is counted once, and refuted when it is about this node", () => {
@@ -30,7 +30,8 @@ test("a suspicion that others have is counted once, and refuted when it is about
   const other = recordSigner(0);
   const table = new PeerTable(() => false);
   for (const signer of [peer, other]) table.learn(signer.record(1), "verified", "handshake");
-  const [counted, refuted]: [string[], number[]] = [[], []];
+  const counted: string[] = [];
+  const refuted: number[] = [];
   const piggyback = new Piggyback({
     table,
     clock: { nowMs: () => 0, epochMs: () => 0 } as PiggybackParts["clock"],
@@ -45,7 +46,7 @@ test("a suspicion that others have is counted once, and refuted when it is about
   const about = (nodeId: string, incarnation: number) =>
     signSuspicion({ about: nodeId, incarnation, by: peer.nodeId, at: 1 }, peer.serviceKey);
   const said = [about(own.nodeId, 4), about(other.nodeId, 0)];
-  expect([piggyback.hear(said), piggyback.hear(said)]).toEqual([[other.nodeId], []]);
+  expect([piggyback.receive(said), piggyback.receive(said)]).toEqual([[other.nodeId], []]);
   piggyback.suspect(other.nodeId);
   expect([counted, refuted]).toEqual([["refuted", "heard", "made"], [4]]);
 });

@@ -60,7 +60,7 @@ export class Piggyback {
   }
 
   /** @returns the peers to probe now because others suspect them */
-  hear(suspicions: readonly SignedSuspicion[]): readonly string[] {
+  receive(suspicions: readonly SignedSuspicion[]): readonly string[] {
     const { clock, ownNodeId, refute, suspected } = this.#parts;
     const fresh = suspicions.filter((signed) => this.#suspicions.take(signed, clock.nowMs()));
     for (const { suspicion } of fresh) suspected(suspicion.about === ownNodeId() ? "refuted" : "heard");
@@ -101,7 +101,7 @@ export class Piggyback {
   }
 
   get suspicions(): readonly SignedSuspicion[] {
-    return this.#suspicions.told();
+    return this.#suspicions.toRelay();
   }
 
   expire(): void {

@@ -6,7 +6,7 @@ import { PeerTable } from "../peers/peer-table.ts";
 import { RelayedRecords } from "./relayed-records.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
-test("an entry without a record teaches nothing, however it says that there is none", () => {
+test("an entry without a record is ignored, however the absence is encoded", () => {
   const table = new PeerTable(() => false);
   const relayedRecords = new RelayedRecords({ table, ownNodeId: () => "own", checkRecord: checkPeerRecord });
   const peers = [undefined, null].map((record) => ({ node_id: "ab".repeat(32), record }));
@@ -17,12 +17,12 @@ test("a forgotten peer is restored by a newer record, but not by old records fro
   const table = new PeerTable(() => false);
   const relayedRecords = new RelayedRecords({ table, ownNodeId: () => "own", checkRecord: checkPeerRecord });
   const peer = recordSigner(0);
-  const tell = (seq: number, nowMs: number) => {
+  const relay = (seq: number, nowMs: number) => {
     const { record, sig } = peer.record(seq);
     return relayedRecords.take("source", [{ node_id: peer.nodeId, record, sig }], nowMs).learnt;
   };
-  expect(tell(5, 0)).toBe(1);
+  expect(relay(5, 0)).toBe(1);
   relayedRecords.addTombstone(peer.nodeId, 5, 0);
   table.forget(peer.nodeId);
-  expect([tell(4, 1), tell(5, GOSSIP_LIMITS.tombstoneMs - 1), tell(6, 1)]).toEqual([0, 0, 1]);
+  expect([relay(4, 1), relay(5, GOSSIP_LIMITS.tombstoneMs - 1), relay(6, 1)]).toEqual([0, 0, 1]);
 });

@@ -20,7 +20,7 @@ export interface RelayedRecordsParts {
   readonly ownNodeId: () => string;
   readonly checkRecord: typeof checkPeerRecord;
   /** Called with unverified records that claim to be this node's own. */
-  readonly heardOfSelf?: ((entry: PeersPage["peers"][number]) => void) | undefined;
+  readonly onOwnRecord?: ((entry: PeersPage["peers"][number]) => void) | undefined;
 }
 
 export class RelayedRecords {
@@ -40,12 +40,12 @@ export class RelayedRecords {
   }
 
   take(source: string, peers: PeersPage["peers"], nowMs: number): Heard {
-    const heard = { learnt: 0, refused: 0, leftOut: 0 };
+    const counts = { learnt: 0, refused: 0, leftOut: 0 };
     for (const entry of peers) {
       const result = this.#takeOne(source, entry, nowMs);
-      if (result !== "known") heard[result] += 1;
+      if (result !== "known") counts[result] += 1;
     }
-    return heard;
+    return counts;
   }
 
   /** Adds a tombstone, so that an old record does not bring back a forgotten peer. */
@@ -58,7 +58,7 @@ export class RelayedRecords {
     const { node_id, record, sig } = entry;
     if (record === undefined || record === null) return "known";
     if (node_id === this.#parts.ownNodeId()) {
-      this.#parts.heardOfSelf?.(entry);
+      this.#parts.onOwnRecord?.(entry);
       return "known";
     }
     const seq = (record as { readonly seq?: unknown }).seq;

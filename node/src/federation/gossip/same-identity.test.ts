@@ -15,15 +15,15 @@ test("a newer record that this node did not issue is reported once; an older one
     logger: { error: () => {} },
     note: (message) => notes.push(message),
   });
-  const hear = async (seq: number) => {
+  const receive = async (seq: number) => {
     const { record, sig } = signer.record(seq);
-    watch.heard({ node_id: signer.nodeId, record, sig });
+    watch.onOwnRecord({ node_id: signer.nodeId, record, sig });
     await new Promise((resolve) => setImmediate(resolve));
   };
-  await hear(startedMs + 5);
-  await hear(startedMs + 10);
+  await receive(startedMs + 5);
+  await receive(startedMs + 10);
   expect(notes).toEqual([]);
-  await hear(startedMs + 20);
-  await hear(startedMs + 30);
+  await receive(startedMs + 20);
+  await receive(startedMs + 30);
   expect(notes).toEqual([expect.stringContaining("another node runs with the same identity")]);
 });

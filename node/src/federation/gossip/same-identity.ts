@@ -35,7 +35,7 @@ export class SameIdentity {
   }
 
   /** Never throws. */
-  readonly heard = (entry: PeersPage["peers"][number]): void => {
+  readonly onOwnRecord = (entry: PeersPage["peers"][number]): void => {
     const seq = (entry.record as { readonly seq?: unknown }).seq;
     if (typeof seq !== "number" || seq <= this.#newestSeq) return;
     this.#check(entry).catch(() => undefined);
@@ -52,8 +52,6 @@ export class SameIdentity {
     if (seq <= mine.seq || issuedMs < this.#startedMs || endpoint === this.#endpoint) return;
     this.#endpoint = endpoint;
     logger.error({ endpoint, own: mine.endpoint }, `another node runs with the same identity. ${REMEDY}`);
-    note(
-      `another node runs with the same identity, at ${endpoint}: peers reach sometimes one, sometimes the other. ${REMEDY}`,
-    );
+    note(`another node runs with the same identity, at ${endpoint}: peers may reach either of them. ${REMEDY}`);
   }
 }

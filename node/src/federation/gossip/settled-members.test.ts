@@ -7,8 +7,8 @@ import { Trust } from "../peers/trust.ts";
 import { SettledMembers } from "./settled-members.ts";
 
 const NOW = new Date("2026-12-01T00:00:00Z");
-const met = recordSigner(NOW.getTime());
-const heard = recordSigner(NOW.getTime());
+const reached = recordSigner(NOW.getTime());
+const relayed = recordSigner(NOW.getTime());
 const OPEN = firstTrustDocument("n", NOW, "Public");
 
 function following(first: TrustDocument) {
@@ -23,40 +23,40 @@ function following(first: TrustDocument) {
     table,
     documents: () => now,
     ownNodeId: () => now.ownNodeId,
-    letsIn: (nodeId) => trust.mayMeet(nodeId),
+    letsIn: (nodeId) => trust.mayDial(nodeId),
   });
   return { now, table, members: () => settled.current };
 }
 
-test("the set stays the same until a peer, a document or the node's own identity is another", () => {
+test("the set stays the same until a peer, a document or the node's own identity changes", () => {
   const { now, table, members } = following(OPEN);
   const none = members();
   expect([none.size, members()]).toEqual([0, none]);
-  table.restore([{ ...unreached, nodeId: met.nodeId, signed: met.record(1) }]);
-  expect([...members()]).toEqual([met.nodeId]);
-  table.learn(heard.record(1), "proven", "gossip");
+  table.restore([{ ...unreached, nodeId: reached.nodeId, signed: reached.record(1) }]);
+  expect([...members()]).toEqual([reached.nodeId]);
+  table.learn(relayed.record(1), "proven", "gossip");
   const both = members();
-  expect([...both]).toEqual([met.nodeId, heard.nodeId]);
-  table.worked(heard.nodeId, "https://heard.example");
+  expect([...both]).toEqual([reached.nodeId, relayed.nodeId]);
+  table.worked(relayed.nodeId, "https://heard.example");
   expect(members()).toBe(both);
-  now.trust = { ...OPEN, revoked: [met.nodeId] };
-  expect([...members()]).toEqual([heard.nodeId]);
-  now.ownNodeId = heard.nodeId;
+  now.trust = { ...OPEN, revoked: [reached.nodeId] };
+  expect([...members()]).toEqual([relayed.nodeId]);
+  now.ownNodeId = relayed.nodeId;
   expect([...members()]).toEqual([]);
   now.ownNodeId = "own";
   now.trust = OPEN;
-  const suspended = { nodeID: met.nodeId, endpoints: ["https://met.example"], suspend: true };
+  const suspended = { nodeID: reached.nodeId, endpoints: ["https://met.example"], suspend: true };
   now.federation = { ...now.federation, peers: [suspended] };
-  expect([...members()]).toEqual([heard.nodeId]);
-  table.forget(heard.nodeId);
+  expect([...members()]).toEqual([relayed.nodeId]);
+  table.forget(relayed.nodeId);
   expect([...members()]).toEqual([]);
 });
 
-test("a peer that is trusted for some time is left when that time is over", () => {
-  const entry = { nodeID: met.nodeId, pins: [], notAfter: new Date(NOW.getTime() + 1_000).toISOString() };
+test("a peer is removed when its trust expires", () => {
+  const entry = { nodeID: reached.nodeId, pins: [], notAfter: new Date(NOW.getTime() + 1_000).toISOString() };
   const { now, table, members } = following({ ...OPEN, entries: [entry] });
-  table.learn(met.record(1), "proven", "gossip");
-  expect([...members()]).toEqual([met.nodeId]);
+  table.learn(reached.record(1), "proven", "gossip");
+  expect([...members()]).toEqual([reached.nodeId]);
   now.ms += 1_000;
   expect([...members()]).toEqual([]);
 });

@@ -35,7 +35,7 @@ export interface ViewPage {
 
 /** Bytes reserved beside the entries: suspicions and revocations, each with its comma, and a kibibyte for the rest. */
 const ENVELOPE_BYTES =
-  1024 + (GOSSIP_LIMITS.suspicionsTold + GOSSIP_LIMITS.revocationsTold) * (ASFP_LIMITS.statementBytes + 1);
+  1024 + (GOSSIP_LIMITS.suspicionsRelayed + GOSSIP_LIMITS.revocationsRelayed) * (ASFP_LIMITS.statementBytes + 1);
 
 export interface ViewParts {
   /** Random, so that cursors from a previous process are ignored. */

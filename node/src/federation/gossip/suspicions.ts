@@ -74,13 +74,13 @@ export class Suspicions {
   }
 
   /** The suspicions to relay: per peer, no more than are needed for confirmation. */
-  told(): readonly SignedSuspicion[] {
-    const told = [...this.#open].flatMap((about) =>
+  toRelay(): readonly SignedSuspicion[] {
+    const toRelay = [...this.#open].flatMap((about) =>
       [...(this.#bySuspect.get(about)?.values() ?? [])]
         .filter((stored) => this.#counts(stored))
         .slice(0, GOSSIP_LIMITS.confirmations + 1),
     );
-    return told.slice(-GOSSIP_LIMITS.suspicionsTold).map(({ signed }) => signed);
+    return toRelay.slice(-GOSSIP_LIMITS.suspicionsRelayed).map(({ signed }) => signed);
   }
 
   /** Deletes expired suspicions. */

@@ -31,8 +31,8 @@ export const GOSSIP_LIMITS = {
   suspicionKeptMs: 600_000,
   /** Maximum number of concurrent suspicions accepted from one node. */
   suspicionsPerAccuser: 16,
-  suspicionsTold: 32,
-  revocationsTold: 8,
+  suspicionsRelayed: 32,
+  revocationsRelayed: 8,
   /** Minimum interval between indirect probes of the same peer. */
   askOthersMs: 20_000,
   /** How long a peer's departure is relayed. */

@@ -12,7 +12,7 @@ const hash = (text: string) => createHash("sha256").update(text, "utf8").digest(
 export class AccessToken {
   readonly #file: string;
   #expected: Buffer | undefined;
-  #trouble: string | undefined;
+  #problem: string | undefined;
 
   /** Matches nothing until the file has been read. */
   constructor(file: string) {
@@ -21,7 +21,7 @@ export class AccessToken {
 
   /** Why no token is accepted, and what to do; `undefined` when one is. */
   get trouble(): string | undefined {
-    return this.#trouble;
+    return this.#problem;
   }
 
   /** Digest of the accepted token, from which the token cannot be recovered. */
@@ -41,11 +41,11 @@ export class AccessToken {
   async takeFile(): Promise<void> {
     try {
       this.#expected = hash(await readToken(this.#file));
-      this.#trouble = undefined;
+      this.#problem = undefined;
     } catch (error) {
       this.#expected = undefined;
       if (!(error instanceof IdentityError)) throw error;
-      this.#trouble = `no access token is accepted: ${error.message}`;
+      this.#problem = `no access token is accepted: ${error.message}`;
     }
   }
 }

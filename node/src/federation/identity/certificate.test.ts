@@ -4,7 +4,7 @@ import { selfSigned } from "./certificate.ts";
 
 const YEAR_2051 = new Date("2051-02-03T04:05:06Z");
 
-test("the certificate says what was asked for, is signed by its own key, and vouches for itself alone", async () => {
+test("the certificate has the requested fields, is signed by its own key, and vouches for itself alone", async () => {
   const dnsNames = ["localhost", `${"long-".repeat(20)}name.example.org`];
   const { key, certificate } = await selfSigned({
     commonName: "Bücherei",

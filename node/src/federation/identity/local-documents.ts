@@ -96,11 +96,11 @@ export async function openLocalDocuments(dataDir: string, name: string, now: () 
  * own.
  */
 export async function hasOthersDocuments(dataDir: string): Promise<boolean> {
-  const isThere = (file: string) =>
+  const exists = (file: string) =>
     access(file).then(
       () => true,
       () => false,
     );
   const { trust, keys } = dataFiles(dataDir);
-  return (await isThere(trust)) && !(await isThere(keys));
+  return (await exists(trust)) && !(await exists(keys));
 }

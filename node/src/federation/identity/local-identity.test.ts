@@ -15,7 +15,7 @@ afterEach(() => rm(folder, { recursive: true }));
 
 const ensure = (now: Date) => ensureLocalIdentity({ keys: folder, accessTokenFile: join(folder, "access-token") }, now);
 
-test("is made once, and left alone until two thirds of its 90 days are over", async () => {
+test("is created once, and not renewed before two thirds of its 90 days have passed", async () => {
   const start = new Date();
   expect(await ensure(start)).toBe(true);
   const first = await readNodeKeys(folder);

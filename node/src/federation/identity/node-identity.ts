@@ -40,7 +40,7 @@ export interface IdentityListeners {
   readonly keysChanged: (keys: NodeKeys) => void;
   readonly adminTlsChanged: (tls: AdminTls) => void;
   /** @param trouble - why no token is accepted any more */
-  readonly tokenChanged: (trouble: string | undefined) => void;
+  readonly tokenChanged: (problem: string | undefined) => void;
 }
 
 /** Where a node without an operator keeps its token. */

@@ -19,7 +19,7 @@ afterEach(() => rm(folder, { recursive: true }));
 const first = firstTrustDocument("n", new Date("2026-11-24T00:00:00Z"));
 const holder = () => new DocumentHolder<TrustDocument>(TrustDocumentSchema, join(folder, "trust.json"));
 
-test("the digest is of the content alone: sequence and time of issue do not move it", () => {
+test("the digest covers only the content, not the sequence or the time of issue", () => {
   expect(documentDigest({ ...first, sequence: 9, issuedAt: "2030-01-01T00:00:00Z" })).toBe(first.digest);
   expect(documentDigest({ ...first, mode: "Public" })).not.toBe(first.digest);
 });
@@ -61,7 +61,7 @@ test.each([
   await expect(holder().offer({ ...first, beyond })).rejects.toMatchObject({ code: "BAD_DOCUMENT" });
 });
 
-test("an edit is the next issue with its digest, kept; one that says the same is none", async () => {
+test("an edit saves the next version with its digest; an edit without changes does not", async () => {
   const one = holder();
   await expect(one.edit((held) => held, new Date())).rejects.toMatchObject({ code: "BAD_DOCUMENT" });
   await one.offer(first);

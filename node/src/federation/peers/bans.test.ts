@@ -4,7 +4,7 @@ import { Bans, type PeerFault } from "./bans.ts";
 const HOUR_MS = 3_600_000;
 const PEER = "a".repeat(64);
 
-test("two wrong files within a day are a ban for a day; one file counts once, and a restart changes nothing", () => {
+test("two wrong files within a day cause a ban for a day; one file counts once, and a restart changes nothing", () => {
   let nowMs = Date.UTC(2026, 11, 1);
   let kept: readonly PeerFault[] = [];
   const parts = {

@@ -70,7 +70,7 @@ export class Breaker {
   }
 
   /** The peer has called this node, so it may be called again at once. */
-  encourage(nowMs: number): void {
+  resetBackoff(nowMs: number): void {
     this.#failures = Math.min(this.#failures, FAILURES - 1);
     if (this.#openUntilMs !== undefined && !this.#isProbing) this.#openUntilMs = nowMs;
   }

@@ -9,8 +9,12 @@ const HERE = "https://archive.example:8445/api/v1/federation";
 const ELSEWHERE = "https://victim.example:8445/api/v1/federation";
 const NETWORKS = ["10.0.0.0/8"];
 
-function ruleOf(told: string | undefined, peer: Partial<Omit<MetPeer, "record">> = {}, features = ["token", "mtls"]) {
-  const record = { features, ...(told === undefined ? {} : { mtls_endpoint: told }) } as PeerRecord;
+function ruleOf(
+  advertised: string | undefined,
+  peer: Partial<Omit<MetPeer, "record">> = {},
+  features = ["token", "mtls"],
+) {
+  const record = { features, ...(advertised === undefined ? {} : { mtls_endpoint: advertised }) } as PeerRecord;
   const at = { endpoint: "https://archive.example/api/v1/federation", rule: { kind: "learnt", allowed: [] } } as const;
   return certificateTarget({ record, at, authored: [], isNamed: false, ...peer }, NETWORKS)?.rule;
 }
@@ -25,13 +29,13 @@ test("a trusted peer may advertise another host, which must pass the address fil
   expect(ruleOf(ELSEWHERE, { isNamed: true, authored: [ELSEWHERE] })).toEqual({ kind: "authored" });
 });
 
-test("a peer that does not offer it is called by its session", () => {
+test("a peer that does not offer it is called with its session token", () => {
   expect(ruleOf(undefined)).toBeUndefined();
   expect(ruleOf("https://")).toBeUndefined();
   expect(ruleOf(HERE, {}, ["token"])).toBeUndefined();
 });
 
-test("a peer that did not know the certificate yet is asked again, later each time", async () => {
+test("a peer that did not know the certificate yet is retried with backoff", async () => {
   let nowMs = 0;
   let trials = 0;
   let known = "somebody else";
@@ -40,7 +44,7 @@ test("a peer that did not know the certificate yet is asked again, later each ti
     trials += 1;
     return { status: 200, headers: { [CERTIFICATE_PROFILE.callerHeader]: known }, body };
   };
-  const calls = new CertificateCalls({ widen: () => {}, request } as unknown as Channel, "me", () => nowMs);
+  const calls = new CertificateCalls({ usePool: () => {}, request } as unknown as Channel, "me", () => nowMs);
   const trialsAt = async (seconds: number) => {
     nowMs = seconds * 1_000;
     await calls.request({ method: "GET", path: "/peers", headers: {} }, AbortSignal.timeout(1_000));

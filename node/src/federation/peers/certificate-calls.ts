@@ -31,7 +31,7 @@ export class CertificateCalls {
   #pauseMs = FIRST_PAUSE_MS;
 
   constructor(channel: Channel, ownNodeId: string, nowMs: () => number) {
-    channel.widen();
+    channel.usePool();
     this.#channel = channel;
     this.#ownNodeId = ownNodeId;
     this.#nowMs = nowMs;

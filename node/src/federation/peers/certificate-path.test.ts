@@ -76,7 +76,7 @@ const vouched = async (chain: readonly Issued[], authorities: readonly Issued[])
     )
   ).length;
 
-test("an authority vouches along a path that is whole, and another of its name does not", async () => {
+test("a CA validates a complete chain, and another CA with the same name does not", async () => {
   const own = await leaf(middle);
   expect(await vouched([own, middle], [namesake, root])).toBe(1);
   expect(await vouched([own, middle, root], [root])).toBe(1);

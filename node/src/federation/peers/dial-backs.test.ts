@@ -9,7 +9,7 @@ function calls(atMs: { now: number }) {
   return (endpoint: string, address = "203.0.113.7") => {
     try {
       const call = dialBacks.begin("stranger", endpoint);
-      call.goesTo([address]);
+      call.onResolved([address]);
       return call;
     } catch (error) {
       expect(error).toMatchObject({ code: "UNPROVEN" });
@@ -31,8 +31,9 @@ test("an unverified address is called once in ten minutes, then in twenty, which
 test("of calls that begin at once for several nodes, one is made", () => {
   const dialBacks = new DialBacks(() => 0);
   const begun = [0, 1, 2].map(() => dialBacks.begin("stranger", "https://victim.example"));
-  begun[0]?.goesTo(["203.0.113.7"]);
-  for (const call of begun.slice(1)) expect(() => call.goesTo(["203.0.113.7"])).toThrow("no node has been verified");
+  begun[0]?.onResolved(["203.0.113.7"]);
+  for (const call of begun.slice(1))
+    expect(() => call.onResolved(["203.0.113.7"])).toThrow("no node has been verified");
 });
 
 test("many names of one network get three calls a minute, and all addresses together twenty", () => {
@@ -46,21 +47,22 @@ test("many names of one network get three calls a minute, and all addresses toge
 test("the endpoint of a node reached at a configured address is called without a limit", () => {
   const dialBacks = new DialBacks(() => 0);
   dialBacks.vouch("seed", "https://seed.example/federation");
-  for (let times = 0; times < 30; times += 1) dialBacks.begin("seed", "https://seed.example").goesTo(["203.0.113.7"]);
+  for (let times = 0; times < 30; times += 1)
+    dialBacks.begin("seed", "https://seed.example").onResolved(["203.0.113.7"]);
   // Unknown peers that name the same address are subject to the usual limits.
-  dialBacks.begin("stranger", "https://seed.example").goesTo(["203.0.113.7"]);
+  dialBacks.begin("stranger", "https://seed.example").onResolved(["203.0.113.7"]);
   expect(() => dialBacks.begin("another", "https://seed.example")).toThrow("no node has been verified");
-  dialBacks.begin("stranger", "https://other.example").goesTo(["203.0.113.7"]);
+  dialBacks.begin("stranger", "https://other.example").onResolved(["203.0.113.7"]);
   expect(() => dialBacks.begin("stranger", "https://other.example")).toThrow("no node has been verified");
 });
 
 test("successful calls are not counted: hundreds of nodes of one network are reached in sequence", () => {
   const call = calls({ now: 0 });
   for (let at = 0; at < 300; at += 1) {
-    const met = call(`https://archive-${at}.example`);
-    expect(met).toBeDefined();
-    met?.proven();
+    const dialBack = call(`https://archive-${at}.example`);
+    expect(dialBack).toBeDefined();
+    dialBack?.proven();
     // Further connections to a node's proven address are not checked again.
-    met?.goesTo(["198.51.100.1"]);
+    dialBack?.onResolved(["198.51.100.1"]);
   }
 });

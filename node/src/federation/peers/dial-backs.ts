@@ -22,12 +22,12 @@ export interface DialBack {
    * Call with the resolved addresses before connecting. Later connections of the same call are not counted.
    * @throws {PeerError} `UNPROVEN`
    */
-  readonly goesTo: (addresses: readonly string[]) => void;
+  readonly onResolved: (addresses: readonly string[]) => void;
   /** Call when the node was found at the address. The call then no longer counts. */
   readonly proven: () => void;
 }
 
-const UNLIMITED: DialBack = { goesTo: () => {}, proven: () => {} };
+const UNLIMITED: DialBack = { onResolved: () => {}, proven: () => {} };
 
 export class DialBacks {
   readonly #nowMs: () => number;
@@ -68,7 +68,7 @@ export class DialBacks {
     let state: "waiting" | "called" | "proven" = "waiting";
     let end = () => {};
     return {
-      goesTo: (addresses) => {
+      onResolved: (addresses) => {
         if (state !== "waiting") return;
         // Another call may have begun while the name was looked up.
         mustBeDue();

@@ -4,7 +4,7 @@ import { recordSigner } from "../../../../test/testkit/signed-records.ts";
 import type { PeerFailure } from "../../contract/federation-reports.ts";
 import { endpointFinding } from "./endpoint-finding.ts";
 
-const told = (endpoint: string, reason: PeerFailure["reason"], isTrusted: boolean) => {
+const findingFor = (endpoint: string, reason: PeerFailure["reason"], isTrusted: boolean) => {
   const { record, sig } = recordSigner(Date.now()).record(1);
   const entry = { failure: { reason, message: "as the log has it" }, signed: { record: { ...record, endpoint }, sig } };
   const finding = endpointFinding(entry, isTrusted);
@@ -13,13 +13,16 @@ const told = (endpoint: string, reason: PeerFailure["reason"], isTrusted: boolea
 
 test("an untrusted peer cannot distinguish closed ports, other services and internal names", () => {
   for (const reason of ["DialFailed", "TLSFailed", "IdentityMismatch", "AddressForbidden"] as const) {
-    expect(told("https://vault.internal.example", reason, false)).toEqual(["endpoint-unreachable", "Unproven"]);
+    expect(findingFor("https://vault.internal.example", reason, false)).toEqual(["endpoint-unreachable", "Unproven"]);
   }
-  expect(told("https://10.0.0.1:8443", "AddressForbidden", false)).toEqual(["endpoint-forbidden", "AddressForbidden"]);
+  expect(findingFor("https://10.0.0.1:8443", "AddressForbidden", false)).toEqual([
+    "endpoint-forbidden",
+    "AddressForbidden",
+  ]);
 });
 
 test("a trusted peer gets the reason, and a reachable peer gets no finding", () => {
-  expect(told("https://a.example", "TLSFailed", true)).toEqual(["endpoint-unreachable", "TLSFailed"]);
-  expect(told("https://a.example", "AddressForbidden", true)).toEqual(["endpoint-forbidden", "AddressForbidden"]);
-  expect(told("https://a.example", "NotAdmitted", true)).toBeUndefined();
+  expect(findingFor("https://a.example", "TLSFailed", true)).toEqual(["endpoint-unreachable", "TLSFailed"]);
+  expect(findingFor("https://a.example", "AddressForbidden", true)).toEqual(["endpoint-forbidden", "AddressForbidden"]);
+  expect(findingFor("https://a.example", "NotAdmitted", true)).toBeUndefined();
 });

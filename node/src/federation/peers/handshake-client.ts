@@ -42,7 +42,7 @@ export interface HandshakeClientParts {
   readonly certificate: (roomChars: number) => ShownCertificate | undefined;
   readonly own: OwnRecord;
   /** Called when a different node than the expected one is found at an endpoint. */
-  readonly metAnother: (found: SignedPeerRecord, at: DialTarget) => void;
+  readonly onOtherNode: (found: SignedPeerRecord, at: DialTarget) => void;
   readonly nowMs: () => number;
 }
 
@@ -79,14 +79,14 @@ export async function handshake(
   const channel = new outgoing.Channel(target);
   channel.accept(checkKey);
   try {
-    return await meet(parts, { channel, target }, expected, signal);
+    return await runHandshake(parts, { channel, target }, expected, signal);
   } catch (error) {
     await channel.destroy();
     throw error;
   }
 }
 
-async function meet(
+async function runHandshake(
   parts: HandshakeClientParts,
   { channel, target }: { readonly channel: Channel; readonly target: DialTarget },
   expected: string | undefined,
@@ -106,14 +106,14 @@ async function meet(
     record,
     ...(certificate === undefined ? {} : { certificate }),
   };
-  const answer = checkedAnswer<FirstAnswer>(FirstAnswerSchema, await post(channel, first, signal, 200));
+  const answer = checkedResponse<FirstAnswer>(FirstAnswerSchema, await post(channel, first, signal, 200));
   const answeredMs = parts.nowMs();
   if (answer.node_id === first.node_id) throw new PeerError("OWN_NODE", { endpoint });
   const connection = channel.onlyConnection;
   if (connection === undefined) throw new PeerError("UNREACHABLE", { endpoint, reason: "the connection broke" });
-  const { signed, meeting } = provenMeeting(first, answer, { channel, connection }, parts.nowMs());
+  const { signed, meeting } = provenContext(first, answer, { channel, connection }, parts.nowMs());
   if (expected !== undefined && expected !== answer.node_id) {
-    parts.metAnother(signed, target);
+    parts.onOtherNode(signed, target);
     throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual: answer.node_id });
   }
   if (!supportsOurMajorVersion(answer.versions))
@@ -126,7 +126,7 @@ async function meet(
   return { nodeId: answer.node_id, signed, spki, chain, channel, clockAheadMs, admission };
 }
 
-function meetingOf(first: FirstRound, answer: FirstAnswer, channel: Channel, connection: Secured): Meeting {
+function contextOf(first: FirstRound, answer: FirstAnswer, channel: Channel, connection: Secured): Meeting {
   const { authority } = channel;
   return {
     from: first.node_id,
@@ -142,7 +142,7 @@ function meetingOf(first: FirstRound, answer: FirstAnswer, channel: Channel, con
  * The server must prove its key for this connection before this node sends its own proof. If a proxy terminates its
  * TLS, it proves instead that the presented certificate is its own: its signed record must list the key.
  */
-function provenMeeting(
+function provenContext(
   first: FirstRound,
   answer: FirstAnswer,
   { channel, connection }: { readonly channel: Channel; readonly connection: Secured },
@@ -153,7 +153,7 @@ function provenMeeting(
   const checked = checkPeerRecord(answer.record, nowMs);
   if ("refused" in checked) throw new PeerError("BAD_ANSWER", { reason: `its record: ${checked.refused}` });
   const { record, signed, serviceKey } = checked;
-  const direct = meetingOf(first, answer, channel, connection);
+  const direct = contextOf(first, answer, channel, connection);
   const proxied = { ...direct, channel: keyChannel(connection.spki) };
   const isProven = (meeting: Meeting, proof: string) =>
     record.node_id === answer.node_id &&
@@ -169,7 +169,7 @@ function provenMeeting(
 
 async function admissionOf(channel: Channel, second: object, signal: AbortSignal): Promise<Met["admission"]> {
   try {
-    const accepted = checkedAnswer<Accepted>(AcceptedSchema, await post(channel, second, signal, 200));
+    const accepted = checkedResponse<Accepted>(AcceptedSchema, await post(channel, second, signal, 200));
     return { session: accepted.session };
   } catch (error) {
     if (error instanceof PeerError && error.code === "NOT_ADMITTED") return { refusal: error };
@@ -211,7 +211,7 @@ function retryAfterMsOf(retryAfter: string | undefined): number {
   return seconds > 0 && seconds < 3_600 ? seconds * 1_000 : 5_000;
 }
 
-function checkedAnswer<T>(schema: TSchema & { readonly static?: T }, value: unknown): T {
+function checkedResponse<T>(schema: TSchema & { readonly static?: T }, value: unknown): T {
   if (Value.Check(schema, value)) return value as T;
   const members = typeof value === "object" && value !== null ? value : {};
   const isDocumentOnly = "challenge" in members && !("proof" in members) && !("session" in members);

@@ -124,7 +124,7 @@ export class HandshakeService {
     const { nodeId, serviceKey, own } = this.#parts;
     const record = await own.current();
     const [proof, proxyProof] = this.#channels(call).map((channel) => {
-      const transcript = transcriptOfAnswerer(this.#meeting(message, call, channel), message.nonce, record);
+      const transcript = transcriptOfAnswerer(this.#context(message, call, channel), message.nonce, record);
       return proveAnswer(transcript, serviceKey());
     });
     const body: FirstAnswer = {
@@ -148,7 +148,7 @@ export class HandshakeService {
     if (follows(record)) table.learn(message.record, "proven", "handshake");
     const { certificate } = message;
     const chain = certificate && (provenChain(certificate, nodeId, record.tls_spki) ?? []);
-    const admission = await trust.meet(record, chain);
+    const admission = await trust.admitVerified(record, chain);
     if (admission.kind === "refused") {
       throw new HandshakeError("NOT_WHITELISTED", { reason: REFUSALS[admission.reason] });
     }
@@ -184,7 +184,7 @@ export class HandshakeService {
     if ("refused" in checked) throw bad(`record: ${checked.refused}`);
     if (checked.record.node_id !== message.node_id) throw bad("record: it belongs to another node");
     const isProven = this.#channels(call).some((channel) => {
-      const transcript = transcriptOfCaller(this.#meeting(message, call, channel), message.challenge, checked.signed);
+      const transcript = transcriptOfCaller(this.#context(message, call, channel), message.challenge, checked.signed);
       return provesCall(transcript, message.proof, checked.serviceKey);
     });
     if (!isProven) {
@@ -199,7 +199,7 @@ export class HandshakeService {
     return key === undefined ? [channel] : [channel, keyChannel(key)];
   }
 
-  #meeting(message: FirstRound, { authority }: HandshakeCall, channel: Uint8Array): Meeting {
+  #context(message: FirstRound, { authority }: HandshakeCall, channel: Uint8Array): Meeting {
     return { from: message.node_id, to: this.#parts.nodeId(), authority, offered: message, answered: OURS, channel };
   }
 

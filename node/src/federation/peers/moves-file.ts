@@ -5,7 +5,7 @@ import { SignedMoveSchema } from "../../contract/moves.ts";
 import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
 import type { KeptMoves } from "./moves.ts";
 
-const KeptSchema = Type.Object({
+const SavedSchema = Type.Object({
   moves: Type.Array(SignedMoveSchema),
   recoveryKeys: Type.Record(Type.String(), Type.String()),
 });
@@ -16,7 +16,7 @@ export async function readMoves(file: string): Promise<KeptMoves> {
   const text = await readIfThere(file);
   try {
     const kept: unknown = JSON.parse(text ?? "");
-    return Value.Check(KeptSchema, kept) ? kept : NONE;
+    return Value.Check(SavedSchema, kept) ? kept : NONE;
   } catch {
     return NONE;
   }

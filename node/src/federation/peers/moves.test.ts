@@ -30,8 +30,8 @@ test("a peer that was offline during three moves finds the node, and refuses eac
   const keys = [newKey(), newKey(), newKey(), newKey()] as const;
   const [first, second, third, last] = keys;
   const moves = remembers(first);
-  const told = [succession(first, second), succession(second, third), succession(third, last)];
-  expect(moves.learn(recordOf(last, { moves: told }))).toBe("moved");
+  const chain = [succession(first, second), succession(second, third), succession(third, last)];
+  expect(moves.learn(recordOf(last, { moves: chain }))).toBe("moved");
   expect(moves.current(idOf(first))).toBe(idOf(last));
   expect(moves.former).toEqual([first, second, third].map(idOf));
 });
@@ -96,7 +96,7 @@ test("an identity that declared no recovery key cannot be recovered", () => {
   expect(moves.current(idOf(lost))).toBe(idOf(lost));
 });
 
-test("a node that goes back to an id that it had is not followed in a ring", () => {
+test("a node that goes back to an id that it had does not cause a cycle", () => {
   const first = newKey();
   const second = newKey();
   const moves = remembers(first);

@@ -74,7 +74,7 @@ export class Moves {
   }
 
   /** The node's next id, if this id's key signed the move; none if that key may be compromised. */
-  heir(nodeId: string): string | undefined {
+  successor(nodeId: string): string | undefined {
     const move = this.#byOld.get(nodeId);
     return move === undefined || isRecovery(move) || this.#parts.isRevoked(nodeId) ? undefined : endsOf(move).new;
   }
@@ -141,9 +141,9 @@ export class Moves {
   #dropForgotten(): void {
     if (Math.max(this.#byOld.size, this.#recoveryKeys.size) <= this.#maxStored) return;
     const followed = this.#followed();
-    const isOver = (nodeId: string) => !followed.has(nodeId) && !this.#parts.isWritten(nodeId);
+    const isObsolete = (nodeId: string) => !followed.has(nodeId) && !this.#parts.isWritten(nodeId);
     for (const held of [this.#byOld, this.#recoveryKeys])
-      for (const nodeId of held.keys()) if (isOver(nodeId)) held.delete(nodeId);
+      for (const nodeId of held.keys()) if (isObsolete(nodeId)) held.delete(nodeId);
   }
 }
 

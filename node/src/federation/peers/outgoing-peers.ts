@@ -57,7 +57,7 @@ export class OutgoingPeers implements PeerLinks {
   }
 
   encourage(nodeId: string): void {
-    this.#links.get(nodeId)?.encourage();
+    this.#links.get(nodeId)?.resetBackoff();
   }
 
   async identify(endpoint: string, isAuthored: boolean, signal: AbortSignal): Promise<IdentifiedPeer> {
@@ -67,11 +67,11 @@ export class OutgoingPeers implements PeerLinks {
     const timeout = AbortSignal.timeout(IDENTIFY_MS);
     const within = AbortSignal.any([signal, timeout]);
     try {
-      const met = await handshake(this.#parts, target, undefined, () => undefined, within);
-      await met.channel.destroy();
-      table.learn(met.signed, "verified", "handshake");
+      const result = await handshake(this.#parts, target, undefined, () => undefined, within);
+      await result.channel.destroy();
+      table.learn(result.signed, "verified", "handshake");
       handshakeEnded("identified");
-      const { admission, nodeId, signed } = met;
+      const { admission, nodeId, signed } = result;
       if (isAuthored && URL.canParse(signed.record.endpoint)) dialBacks.vouch(nodeId, signed.record.endpoint);
       if ("session" in admission) return { nodeId, signed, endpoint, admission: "accepted" };
       const { status } = admission.refusal.details;
@@ -86,7 +86,7 @@ export class OutgoingPeers implements PeerLinks {
   /** Closes the links to peers that are no longer admitted. */
   async endRefused(): Promise<void> {
     await Promise.all([...this.#links].map(([nodeId, link]) => this.#follow(nodeId, link)));
-    await this.#end([...this.#links.keys()].filter((nodeId) => !this.#parts.trust.letsIn(nodeId)));
+    await this.#end([...this.#links.keys()].filter((nodeId) => !this.#parts.trust.isAdmitted(nodeId)));
   }
 
   async close(): Promise<void> {
@@ -111,12 +111,12 @@ export class OutgoingPeers implements PeerLinks {
    * replaces any link to the new node id that has no session yet.
    */
   async #follow(nodeId: string, link: PeerLink): Promise<void> {
-    const heir = this.#parts.heirOf(nodeId);
-    if (heir === undefined || this.isConnected(heir) || !this.#parts.trust.letsIn(heir)) return;
-    const replaced = this.#links.get(heir);
+    const successor = this.#parts.successorOf(nodeId);
+    if (successor === undefined || this.isConnected(successor) || !this.#parts.trust.isAdmitted(successor)) return;
+    const replaced = this.#links.get(successor);
     this.#links.delete(nodeId);
-    this.#links.set(heir, link);
-    link.follow(heir);
+    this.#links.set(successor, link);
+    link.follow(successor);
     await replaced?.destroy();
   }
 
@@ -143,7 +143,7 @@ export class OutgoingPeers implements PeerLinks {
     if (held !== undefined) return held;
     const link = new PeerLink(nodeId, this.#parts);
     // No link is kept for a peer that is not admitted, because anyone can invent any number of node ids.
-    if (this.#parts.trust.mayMeet(nodeId)) this.#links.set(nodeId, link);
+    if (this.#parts.trust.mayDial(nodeId)) this.#links.set(nodeId, link);
     return link;
   }
 }

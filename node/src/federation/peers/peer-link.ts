@@ -37,7 +37,7 @@ export interface PeerLinkParts extends HandshakeClientParts, CertificateCallsPar
   readonly dialBacks: DialBacks;
   readonly handshakeEnded: (result: string) => void;
   /** See `Moves`. */
-  readonly heirOf: (nodeId: string) => string | undefined;
+  readonly successorOf: (nodeId: string) => string | undefined;
 }
 
 export class PeerLink {
@@ -75,9 +75,9 @@ export class PeerLink {
     return [...this.#roundTripsMs].sort((a, b) => a - b)[this.#roundTripsMs.length >> 1];
   }
 
-  encourage(): void {
+  resetBackoff(): void {
     this.#pause = undefined;
-    this.#breaker.encourage(this.#parts.nowMs());
+    this.#breaker.resetBackoff(this.#parts.nowMs());
   }
 
   /** Switches the link to the peer's new node id, keeping the session. */
@@ -150,7 +150,7 @@ export class PeerLink {
     signal.throwIfAborted();
     const { trust, nowMs } = this.#parts;
     const admission = trust.admits(this.#nodeId);
-    if (!trust.mayMeet(this.#nodeId) && (admission.kind === "refused" || admission.kind === "pending")) {
+    if (!trust.mayDial(this.#nodeId) && (admission.kind === "refused" || admission.kind === "pending")) {
       const reason = admission.kind === "pending" ? "it has not been added as a peer" : `refused (${admission.reason})`;
       throw new PeerError("NOT_TRUSTED", { nodeId: this.#nodeId, reason });
     }
@@ -171,7 +171,7 @@ export class PeerLink {
     const { nowMs, table } = this.#parts;
     if (!(error instanceof PeerError)) {
       const isLate = error instanceof Error && error.name === "TimeoutError";
-      if (isLate) this.#breaker.failed(nowMs(), "no answer in time");
+      if (isLate) this.#breaker.failed(nowMs(), "the request timed out");
       else this.#breaker.left();
       return;
     }
@@ -191,7 +191,7 @@ export class PeerLink {
   async #opened(signal: AbortSignal): Promise<OutgoingSession> {
     const nowMs = this.#parts.nowMs();
     const open = this.#open;
-    if (open !== undefined && nowMs < open.endsAtMs && this.#parts.trust.letsIn(this.#nodeId)) {
+    if (open !== undefined && nowMs < open.endsAtMs && this.#parts.trust.isAdmitted(this.#nodeId)) {
       if (nowMs > open.endsAtMs - RENEW_BEFORE_MS)
         this.#openOnce().catch((error: unknown) => this.#recordFailure(error));
       return open;
@@ -238,19 +238,19 @@ export class PeerLink {
     const rule: AddressRule = isAuthored ? { kind: "authored" } : { kind: "learnt", allowed: allowedNetworks };
     const isKnown = isAuthored || trust.isNamed(this.#nodeId) || table.get(this.#nodeId)?.lastWorked === endpoint;
     const dialBack = isKnown ? undefined : dialBacks.begin(this.#nodeId, endpoint);
-    const target = { endpoint, rule, goesTo: dialBack?.goesTo, ...(lookup === undefined ? {} : { lookup }) };
+    const target = { endpoint, rule, onResolved: dialBack?.onResolved, ...(lookup === undefined ? {} : { lookup }) };
     const timeout = AbortSignal.timeout(HANDSHAKE_MS);
     try {
       const signal = AbortSignal.any([timeout, this.#closed.signal]);
-      const met = await handshake(this.#parts, target, this.#nodeId, (spki) => this.#pinned(endpoint, spki), signal);
+      const result = await handshake(this.#parts, target, this.#nodeId, (spki) => this.#pinned(endpoint, spki), signal);
       dialBack?.proven();
-      table.learn(met.signed, "verified", "handshake");
-      const refused = await this.#refusalOf(met, endpoint);
+      table.learn(result.signed, "verified", "handshake");
+      const refused = await this.#refusalOf(result, endpoint);
       if (refused !== undefined) {
-        await met.channel.destroy();
+        await result.channel.destroy();
         throw refused;
       }
-      const open = await this.#admitted(met, target);
+      const open = await this.#admitted(result, target);
       table.worked(this.#nodeId, endpoint);
       handshakeEnded("accepted");
       return open;
@@ -268,15 +268,15 @@ export class PeerLink {
   async #refusalOf({ signed: { record }, chain, spki }: Met, endpoint: string): Promise<PeerError | undefined> {
     const [leaf] = chain;
     const isOwn = leaf !== undefined && isOfNode(new X509Certificate(leaf), record.node_id, record.tls_spki);
-    const admission = await this.#parts.trust.meet(record, isOwn ? chain : []);
+    const admission = await this.#parts.trust.admitVerified(record, isOwn ? chain : []);
     if (needsCertificate(admission)) return new PeerError("CERTIFICATE_REFUSED", { endpoint });
     if (admission.kind === "refused" && admission.reason === "version")
       return new PeerError("VERSION_UNSUPPORTED", { versions: record.versions });
     return this.#pinned(endpoint, spki);
   }
 
-  async #admitted(met: Met, at: DialTarget): Promise<OutgoingSession> {
-    const { channel, admission, signed, spki, clockAheadMs } = met;
+  async #admitted(result: Met, at: DialTarget): Promise<OutgoingSession> {
+    const { channel, admission, signed, spki, clockAheadMs } = result;
     if ("refusal" in admission) {
       await channel.destroy();
       throw admission.refusal;
@@ -284,7 +284,7 @@ export class PeerLink {
     const known = new Set([spki, ...signed.record.tls_spki]);
     const keyOn = (on: Channel) => (offered: string) => this.#keyOfSession(on, known, offered);
     channel.accept(keyOn(channel));
-    channel.widen();
+    channel.usePool();
     const endsAtMs = this.#parts.nowMs() + admission.session.expires_in_ms;
     const { endpoint } = channel;
     const { authored, trust } = this.#parts;

@@ -10,7 +10,7 @@ import { isRevocationSigned, type SignedRevocation, SignedRevocationSchema } fro
 
 /** Anyone can create and revoke identities, so only revocations of known nodes are kept, up to this limit. */
 const MAX_REVOCATIONS = 1_000;
-const KeptSchema = Type.Array(SignedRevocationSchema);
+const SavedSchema = Type.Array(SignedRevocationSchema);
 
 export interface RevocationsParts {
   /** Writes all of them to disk. */
@@ -93,7 +93,7 @@ export async function readRevocations(file: string): Promise<readonly SignedRevo
   const text = await readIfThere(file);
   try {
     const kept: unknown = JSON.parse(text ?? "[]");
-    return Value.Check(KeptSchema, kept) ? kept.filter(isRevocationSigned) : [];
+    return Value.Check(SavedSchema, kept) ? kept.filter(isRevocationSigned) : [];
   } catch {
     return [];
   }

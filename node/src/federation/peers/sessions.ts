@@ -52,7 +52,7 @@ export class PeerSessions {
    */
   endRefused(hasMoved: (nodeId: string) => boolean): void {
     for (const [nodeId, connections] of this.#connections) {
-      if (this.#trust.letsIn(nodeId) || hasMoved(nodeId)) continue;
+      if (this.#trust.isAdmitted(nodeId) || hasMoved(nodeId)) continue;
       for (const connection of [...connections]) connection.destroy();
     }
   }

@@ -18,7 +18,7 @@ function replica(
   coordination: SignedCallsParts["coordination"],
   nodeId = SELF,
   { nowMs = NOW_MS, isTrusted = false } = {},
-  strangers = coordination,
+  untrusted = coordination,
 ): SignedCalls {
   const table = new PeerTable(() => true);
   table.learn(PEER.record(1), "proven", "handshake");
@@ -29,7 +29,7 @@ function replica(
     () => nodeId,
     () => nowMs,
   );
-  return new SignedCalls({ nodeId: () => nodeId, table, trust, coordination, strangers, nowMs: () => nowMs });
+  return new SignedCalls({ nodeId: () => nodeId, table, trust, coordination, untrusted, nowMs: () => nowMs });
 }
 
 function signed(to = SELF, aheadMs = 0) {
@@ -91,7 +91,7 @@ test("the stored form of a nonce is short, however long the nonce is", async () 
   expect(used.map(({ length }) => length)).toEqual([43]);
 });
 
-test("a service key speaks for its node no longer than the identity key said", async () => {
+test("a service key is valid only until its delegation expires", async () => {
   const laterMs = 93 * 24 * 3_600_000;
   const late = replica(new OwnMemory(() => 0), SELF, { nowMs: NOW_MS + laterMs });
   await expect(late.callerOf(signed(SELF, laterMs))).rejects.toMatchObject({ code: "BAD_SIGNATURE" });

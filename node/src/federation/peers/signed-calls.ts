@@ -15,7 +15,7 @@ export interface SignedCallsParts {
   readonly trust: Trust;
   readonly coordination: Pick<Coordination, "useOnce">;
   /** A separate nonce store for untrusted peers, so that they cannot exhaust that of trusted peers. */
-  readonly strangers: Pick<Coordination, "useOnce">;
+  readonly untrusted: Pick<Coordination, "useOnce">;
   readonly nowMs: () => number;
 }
 
@@ -33,7 +33,7 @@ export class SignedCalls {
    * @throws {SignatureRefusal}
    */
   async callerOf(request: PlainRequest): Promise<PeerCaller> {
-    const { nodeId, table, trust, nowMs, coordination, strangers } = this.#parts;
+    const { nodeId, table, trust, nowMs, coordination, untrusted } = this.#parts;
     if (request.headers[SIGNATURES.toHeader] !== nodeId()) {
       throw new SignatureRefusal("BAD_SIGNATURE", { reason: "it is addressed to another node" });
     }
@@ -48,7 +48,7 @@ export class SignedCalls {
     if (kind !== "trusted" && kind !== "open") {
       throw new SignatureRefusal("BAD_SIGNATURE", { reason: "this node does not admit its signer" });
     }
-    await this.#isFresh(by, kind === "trusted" ? coordination : strangers);
+    await this.#isFresh(by, kind === "trusted" ? coordination : untrusted);
     return { kind: "peer", nodeId: by.nodeId, isTrusted: kind === "trusted" };
   }
 

@@ -55,9 +55,9 @@ export class Successions {
 
   /** Processes a verified record. @returns whether a document lists the node under a former id */
   learn(record: PeerRecord): boolean {
-    const news = this.#moves.learn(record);
-    if (news !== "nothing") this.#parts.keep(() => this.#moves.kept);
-    if (news === "moved") {
+    const result = this.#moves.learn(record);
+    if (result !== "nothing") this.#parts.keep(() => this.#moves.kept);
+    if (result === "moved") {
       this.#invalidate();
       this.#parts.moved();
     }
@@ -76,8 +76,8 @@ export class Successions {
   }
 
   /** See `Moves`. */
-  heir(nodeId: string): string | undefined {
-    return this.#moves.heir(nodeId);
+  successor(nodeId: string): string | undefined {
+    return this.#moves.successor(nodeId);
   }
 
   /** The node's id if a document lists it, or else the newest of its former ids that one does. */

@@ -96,7 +96,7 @@ test("the newest document determines the expiry, which may be extended, shortene
   expect([alice.isKnown(), clock.waiting]).toEqual([true, 0]);
 });
 
-test("a time beyond what timers take is waited for, and a machine that slept over it finds out soon", () => {
+test("an expiry beyond the timer limit is handled, and noticed soon after a system suspend", () => {
   const { clock, change, entry, ends, expiry } = nodeTrusting();
   change(entry(ALICE, 40 * DAY_MS));
   clock.advance(39 * DAY_MS);

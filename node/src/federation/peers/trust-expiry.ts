@@ -30,7 +30,7 @@ export class TrustExpiry {
   readonly #document: () => TrustDocument | undefined;
   readonly #expired: () => void;
   readonly #clock: ExpiryClock;
-  #callOff: (() => void) | undefined;
+  #cancel: (() => void) | undefined;
 
   constructor(document: () => TrustDocument | undefined, expired: () => void, clock: ExpiryClock) {
     this.#document = document;
@@ -44,15 +44,15 @@ export class TrustExpiry {
     const nowMs = this.#clock.nowMs();
     const dueMs = nextExpiryMs(this.#document(), nowMs);
     if (dueMs === undefined) return;
-    this.#callOff = this.#clock.after(Math.min(LONGEST_WAIT_MS, dueMs - nowMs), () => {
-      this.#callOff = undefined;
+    this.#cancel = this.#clock.after(Math.min(LONGEST_WAIT_MS, dueMs - nowMs), () => {
+      this.#cancel = undefined;
       if (this.#clock.nowMs() >= dueMs) this.#expired();
       this.watch();
     });
   }
 
   stop(): void {
-    this.#callOff?.();
-    this.#callOff = undefined;
+    this.#cancel?.();
+    this.#cancel = undefined;
   }
 }

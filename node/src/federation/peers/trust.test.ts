@@ -5,7 +5,9 @@ import type { TrustDocument } from "../../contract/documents.ts";
 import { certificateDigest } from "./certificate-path.ts";
 import { type Admission, admission, type Shown } from "./trust.ts";
 
-const [NAMED, STRANGER, NARROWED] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const NAMED = "a".repeat(64);
+const STRANGER = "b".repeat(64);
+const NARROWED = "c".repeat(64);
 const company = (await testAuthority("company")).ca;
 const partner = (await testAuthority("partner")).ca;
 const digests = (...pems: readonly string[]) => new Set(pems.map((pem) => certificateDigest(pem) ?? ""));
@@ -65,7 +67,7 @@ test("a CA that is removed from the document no longer validates any node", () =
   expect(asked({ revoked: [STRANGER] })(STRANGER, byCompany)).toBe("revoked");
 });
 
-test("a peer that speaks older versions only is kept out", () => {
+test("a peer that supports only older versions is refused", () => {
   const speaking = (...versions: readonly string[]) => asked({})(NARROWED, { ...byPartner, versions });
   expect([speaking("1.0", "1.1"), speaking("1.0", "1.10"), speaking("2.0")]).toEqual(["version", "trusted", "trusted"]);
 });

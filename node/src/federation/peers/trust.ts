@@ -188,7 +188,7 @@ export class Trust {
    * @param chain - DER of the certificate that it owns, and its intermediates. Empty if the presented certificate is
    * not its own; absent if it presented none, in which case the previous one still counts
    */
-  async meet(
+  async admitVerified(
     { node_id: nodeId, tls_spki: spkis, versions }: PeerRecord,
     chain?: readonly Uint8Array[],
   ): Promise<Admission> {
@@ -217,17 +217,17 @@ export class Trust {
   /** Whether a globally trusted CA validates the node's certificate. */
   isVouched(nodeId: string): boolean {
     const document = this.#document();
-    return document !== undefined && isSignedByOne(indexOf(document).authorities, this.#shownBy(nodeId));
+    return document !== undefined && isSignedByOne(indexOf(document).authorities, this.#presentedBy(nodeId));
   }
 
   /** A node is never its own peer. */
   admits(nodeId: string, shown: Omit<Shown, "authorities"> = {}): Admission {
     if (nodeId === this.#ownNodeId()) return { kind: "refused", reason: "own" };
-    return admission(this.#document(), nodeId, this.#nowMs(), { ...shown, ...this.#shownBy(nodeId) });
+    return admission(this.#document(), nodeId, this.#nowMs(), { ...shown, ...this.#presentedBy(nodeId) });
   }
 
   /** Whether it may call and be called now. */
-  letsIn(nodeId: string): boolean {
+  isAdmitted(nodeId: string): boolean {
     const { kind } = this.admits(nodeId);
     return kind === "trusted" || kind === "open";
   }
@@ -236,12 +236,12 @@ export class Trust {
    * Whether to dial the node. Includes listed nodes that still need a certificate, which they present only when
    * dialled.
    */
-  mayMeet(nodeId: string): boolean {
+  mayDial(nodeId: string): boolean {
     const admission = this.admits(nodeId);
     return admission.kind === "refused" ? admission.reason === "certificate" : admission.kind !== "pending";
   }
 
-  #shownBy(nodeId: string): Pick<Shown, "authorities"> {
+  #presentedBy(nodeId: string): Pick<Shown, "authorities"> {
     const nowMs = this.#nowMs();
     const valid = (this.#vouchers.get(nodeId) ?? []).filter(({ untilMs }) => nowMs < untilMs);
     return { authorities: new Set(valid.map(({ authority }) => authority)) };

@@ -27,10 +27,10 @@ const MESSAGES: { readonly [C in SyncErrorCode]: (details: SyncErrorDetails[C]) 
   PEER_SILENT: ({ afterMs }) => `the peer sent little or no data for ${Math.round(afterMs / 1000)} s: will retry`,
   CUT_OFF: ({ received }) => `the connection closed after ${received} bytes: the download will resume later`,
   REFUSED: ({ status }) =>
-    `the peer answered ${status}: ask its operator to trust this node, or to share the collection`,
-  NOT_THERE: ({ status }) => `the peer answered ${status} for a file that it had listed: ask its operator`,
-  PEER_BUSY: ({ status }) => `the peer answered ${status}: will retry after the delay it requested`,
-  UNEXPECTED_STATUS: ({ status }) => `the peer answered ${status}: ask its operator to check its log`,
+    `the peer responded with ${status}: ask its operator to trust this node, or to share the collection`,
+  NOT_THERE: ({ status }) => `the peer responded with ${status} for a file that it had listed: ask its operator`,
+  PEER_BUSY: ({ status }) => `the peer responded with ${status}: will retry after the delay it requested`,
+  UNEXPECTED_STATUS: ({ status }) => `the peer responded with ${status}: ask its operator to check its log`,
   BAD_LIST: ({ reason }) => `the peer's list cannot be read (${reason}): ask its operator which version it runs`,
   TOO_LARGE: ({ size, limit }) =>
     `the file has ${size} bytes, the limit is ${limit}: raise maxItemBytes of the policy or limits.uploadBytes`,

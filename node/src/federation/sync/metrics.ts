@@ -24,9 +24,9 @@ export interface SyncMetrics {
   readonly sent: MovedFiles;
   readonly received: MovedFiles;
   readonly ran: (result: RunResult) => void;
-  readonly learnt: (way: ListLayer) => void;
+  readonly discovered: (method: ListLayer) => void;
   /** Called with the number of files announced to a peer. */
-  readonly told: (files: number) => void;
+  readonly announced: (files: number) => void;
   /** Called when a peer is proven to have sent bad data for a file. */
   readonly blamed: (fault: Fault) => void;
   readonly audited: (outcome: AuditOutcome) => void;
@@ -65,10 +65,10 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
   const lists = count(
     "sync_lists_total",
     "How files of peers were discovered: the peer's changes, a comparison of both collections, its whole list, or its announcements (offers)",
-    "way",
+    "method",
     LAYERS,
   );
-  const told = count("sync_announced_files_total", "New files announced to peers, counted per peer");
+  const announced = count("sync_announced_files_total", "New files announced to peers, counted per peer");
   const faults = count(
     "sync_peer_faults_total",
     "Proven faults of peers: the peer signed a wrong piece list, sent a wrong piece or a wrong file, or listed a file with a wrong size",
@@ -83,8 +83,8 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
     sent: moved("sent"),
     received: moved("received"),
     ran: (result) => runs.inc({ result }),
-    learnt: (way) => lists.inc({ way }),
-    told: (files) => told.inc(files),
+    discovered: (method) => lists.inc({ method }),
+    announced: (files) => announced.inc(files),
     blamed: (fault) => faults.inc({ fault }),
     scrubbed: (outcome) => damaged.inc({ outcome }),
     ...gauges(registry),
@@ -158,7 +158,7 @@ function missingFiles(registry: Registry): SyncMetrics["watchMissing"] {
       for (const reason of REASONS) this.set({ reason }, count(reason));
     },
   });
-  return (asked) => {
-    count = asked;
+  return (collect) => {
+    count = collect;
   };
 }

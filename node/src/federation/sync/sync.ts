@@ -196,7 +196,7 @@ function createAnnouncements({ signer, archive, calls, shown, metrics, logger }:
     holdings: archive.holdings,
     shown,
     logger,
-    told: metrics.told,
+    announced: metrics.announced,
     random: () => Math.random(),
   });
 }
@@ -257,7 +257,7 @@ function createPuller(parts: PullerParts): Puller {
     logger,
     maxBytes: config.limits.uploadBytes,
     ran: metrics.ran,
-    learnt: metrics.learnt,
+    discovered: metrics.discovered,
     monotonicMs,
     store,
     own: () => ({ nodeId: parts.signer().nodeId, collections: [...access.keys()] }),

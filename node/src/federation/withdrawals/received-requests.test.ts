@@ -30,7 +30,11 @@ function received(isHeld = true): ReceivedRequests {
 
 const requestOf = (at: number, more: Partial<WithdrawalRequest> = {}): WithdrawalRequest => ({
   id: at.toString(16).padStart(32, "0"),
-  ...{ from: PEER, to: SELF, at, reason: "privacy", address: "http://example.org/" },
+  from: PEER,
+  to: SELF,
+  at,
+  reason: "privacy",
+  address: "http://example.org/",
   ...more,
 });
 

@@ -88,10 +88,10 @@ export class SentRequests implements Component {
   }
 
   /** Durable when it resolves; the peers are asked afterwards. @returns how many are asked */
-  async send(asked: AskedWithdrawal, author: string): Promise<number> {
+  async send(withdrawal: AskedWithdrawal, author: string): Promise<number> {
     const { edits, peers, signer, nowMs } = this.#parts;
     const requests = peers().map((to) => {
-      const request = { id: randomBytes(16).toString("hex"), from: signer().nodeId, to, at: nowMs(), ...asked };
+      const request = { id: randomBytes(16).toString("hex"), from: signer().nodeId, to, at: nowMs(), ...withdrawal };
       return { kind: KIND, key: request.id, value: { request }, author };
     });
     if (requests.length > 0) await edits.write(...requests);
@@ -104,12 +104,12 @@ export class SentRequests implements Component {
     this.#round = this.#round.then(async () => {
       for (const sent of this.all()) {
         if (this.#stopped.signal.aborted) return;
-        if (isOpen(sent, this.#parts.nowMs())) await this.#ask(sent);
+        if (isOpen(sent, this.#parts.nowMs())) await this.#send(sent);
       }
     });
   }
 
-  async #ask({ request, author, answer: before }: SentRequest): Promise<void> {
+  async #send({ request, author, answer: before }: SentRequest): Promise<void> {
     const { calls, signer, edits, logger } = this.#parts;
     const { id, to } = request;
     const { nodeId, serviceKey } = signer();
@@ -126,7 +126,7 @@ export class SentRequests implements Component {
     } catch (error) {
       if (this.#stopped.signal.aborted) return;
       this.#errors.set(id, error instanceof Error ? error.message : String(error));
-      logger.info({ peer: to, err: error }, "a withdrawal request has no answer yet");
+      logger.info({ peer: to, err: error }, "a withdrawal request has no response yet");
     }
   }
 }
@@ -137,7 +137,7 @@ function isOpen({ request, answer }: SentRequest, nowMs: number): boolean {
 
 /** @throws {Error} that explains why the response is unusable */
 function answerIn({ status, body }: { readonly status: number; readonly body: unknown }): WithdrawalAnswer {
-  if (UNSUPPORTED.has(status)) throw new Error("its version does not take withdrawal requests");
+  if (UNSUPPORTED.has(status)) throw new Error("its version does not support withdrawal requests");
   if (status !== 200 || !Value.Check(WithdrawalAnswerSchema, body)) throw new Error(`it answers ${status}`);
   return { state: body.state, ...(body.note === undefined ? {} : { note: body.note }) };
 }

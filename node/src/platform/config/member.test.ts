@@ -9,7 +9,7 @@ test("a member that is not the configured primary is a read replica", () => {
   expect(memberOf({ primary }, "library-01")).toBe("replica");
 });
 
-test("a process that has no name among the members takes files, as does an archive that knows no members", () => {
+test("a process without a member name ingests files, as does an archive without members", () => {
   expect(memberOf({ primary }, undefined)).toBe("primary");
   expect(memberOf({ primary }, "")).toBe("primary");
   expect(memberOf({}, "library-1")).toBeUndefined();

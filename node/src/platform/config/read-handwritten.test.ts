@@ -66,7 +66,7 @@ const WRITTEN: readonly (readonly [string, string | Uint8Array])[] = [
   ["a byte order mark", `\ufeff${JSON_TEXT}`],
   ["UTF-16, as PowerShell writes it", Buffer.from(`\ufeff${JSON_TEXT}`, "utf16le")],
 ];
-test.each(WRITTEN)("a file with %s is read as it is meant", async (_name, content) => {
+test.each(WRITTEN)("a file with %s is parsed as intended", async (_name, content) => {
   expect(await loaded(content)).toMatchObject(PLAIN);
 });
 

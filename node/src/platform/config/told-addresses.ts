@@ -13,7 +13,7 @@ export interface AddressSources {
 }
 
 export function toldAddresses({ options, document, boundTo }: AddressSources) {
-  const endpoint = () => options.advertise ?? document()?.advertised ?? whereBound(boundTo("federation"));
+  const endpoint = () => options.advertise ?? document()?.advertised ?? listenUrl(boundTo("federation"));
   const mtlsEndpoint = () => {
     const bound = boundTo("mtls");
     if (bound === undefined) return undefined;
@@ -23,7 +23,7 @@ export function toldAddresses({ options, document, boundTo }: AddressSources) {
 }
 
 /** The listen address, with the host name in place of a wildcard address. */
-function whereBound(bound = ""): string {
+function listenUrl(bound = ""): string {
   const { host, port } = parseHostPort(bound, "listen.federation");
   const isEverywhere = host === "0.0.0.0" || host === "::";
   return `https://${formatHostPort({ host: isEverywhere ? hostname() : host, port })}${FEDERATION_PATH}`;

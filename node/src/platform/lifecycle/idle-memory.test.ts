@@ -4,14 +4,14 @@ import { IdleMemory } from "./idle-memory.ts";
 const MB = 1024 ** 2;
 const MINUTE_MS = 60_000;
 
-test("memory is given back once a thread is idle, and again only after it has grown and some time has passed", () => {
+test("memory is released once a thread is idle, and again only after it has grown and some time has passed", () => {
   let collections = 0;
   const memory = new IdleMemory(() => {
     collections += 1;
     return 30 * MB;
   });
   const after = (minutes: number, utilization: number, megabytes: number) => {
-    memory.look({ atMs: minutes * MINUTE_MS, utilization, heapBytes: megabytes * MB });
+    memory.check({ atMs: minutes * MINUTE_MS, utilization, heapBytes: megabytes * MB });
     return collections;
   };
   expect(after(0, 0.9, 60)).toBe(0);

@@ -32,7 +32,7 @@ export class IdleMemory {
     this.#collect = collect;
   }
 
-  look({ atMs, utilization, heapBytes }: Sample): void {
+  check({ atMs, utilization, heapBytes }: Sample): void {
     const { atMs: lastMs, heapBytes: leftBytes } = this.#settled;
     if (utilization > BUSY || atMs < lastMs + PAUSE_MS) return;
     if (heapBytes < leftBytes + GROWTH_BYTES || heapBytes > MAX_HEAP_BYTES) return;
@@ -44,13 +44,13 @@ export class IdleMemory {
 export function releaseMemoryWhenIdle(): void {
   const memory = new IdleMemory(collect);
   let before = performance.eventLoopUtilization();
-  const look = () => {
+  const check = () => {
     const now = performance.eventLoopUtilization();
     const { utilization } = performance.eventLoopUtilization(now, before);
     before = now;
-    memory.look({ atMs: performance.now(), utilization, heapBytes: getHeapStatistics().total_heap_size });
+    memory.check({ atMs: performance.now(), utilization, heapBytes: getHeapStatistics().total_heap_size });
   };
-  setInterval(look, CHECK_MS).unref();
+  setInterval(check, CHECK_MS).unref();
 }
 
 /**

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeState } from "./node-state.ts";
 
-test("is degraded while any trouble lasts, and says each; a note degrades nothing", () => {
+test("is degraded while any problem lasts, and reports each; a note does not degrade it", () => {
   const state = new NodeState();
   const volume = state.trouble();
   const index = state.trouble();

@@ -29,8 +29,8 @@ export class NodeState {
 
   /** `Degraded` while a serving node has any trouble. */
   get phase(): NodePhase {
-    const isTroubled = this.#entries.some(({ degrades, message }) => degrades && message !== undefined);
-    return this.#phase === "Serving" && isTroubled ? "Degraded" : this.#phase;
+    const hasProblem = this.#entries.some(({ degrades, message }) => degrades && message !== undefined);
+    return this.#phase === "Serving" && hasProblem ? "Degraded" : this.#phase;
   }
 
   /** The causes of `Degraded`, followed by other notes; empty if there are none. */

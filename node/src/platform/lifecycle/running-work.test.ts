@@ -3,7 +3,7 @@ import { RunningWork } from "./running-work.ts";
 
 const never = new AbortController().signal;
 
-test("is finished when all that ran is over, whatever began since", async () => {
+test("is finished when the running work has ended, whatever started since", async () => {
   const work = new RunningWork();
   const ends = [work.begin(), work.begin()];
   const finished = work.finished(never);
@@ -12,7 +12,7 @@ test("is finished when all that ran is over, whatever began since", async () => 
   expect(await finished).toBe(true);
 });
 
-test("says that something still runs when the wait is over", async () => {
+test("reports work that is still running after the wait", async () => {
   const work = new RunningWork();
   work.begin();
   expect(await work.finished(AbortSignal.abort())).toBe(false);

@@ -31,13 +31,13 @@ test("starts in order, stops in reverse", async () => {
   expect(events).toEqual(["start a", "start b", "start c", "stop c", "stop b", "stop a"]);
 });
 
-test("a failed start stops what was started and says why", async () => {
+test("a failed start stops the started components and reports the cause", async () => {
   const { supervisor, events } = setUp({ failStart: "c" });
   await expect(supervisor.start(never(), 1_000)).rejects.toThrow("c does not start");
   expect(events).toEqual(["start a", "start b", "stop b", "stop a"]);
 });
 
-test("one that does not stop does not keep the others up", async () => {
+test("a component that fails to stop does not block the others", async () => {
   const { supervisor, events } = setUp({ failStop: "b" });
   await supervisor.start(never(), 1_000);
   await supervisor.stop(1_000);

@@ -2,14 +2,14 @@ import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
 import { aborted, unlessAborted } from "./unless-aborted.ts";
 
-test("work that ends first is what counts, and leaves no listener", async () => {
+test("work that ends first gives the result, and leaves no listener", async () => {
   const { signal } = new AbortController();
   expect(await unlessAborted(Promise.resolve(5), signal)).toBe(5);
   await expect(unlessAborted(Promise.reject(new Error("broken")), signal)).rejects.toThrow("broken");
   expect(getEventListeners(signal, "abort")).toEqual([]);
 });
 
-test("an abort ends the wait with its reason, also when it was before", async () => {
+test("an abort ends the wait with its reason, also if it happened earlier", async () => {
   const ending = new AbortController();
   const never = new Promise<void>(() => {});
   const waiting = unlessAborted(never, ending.signal);

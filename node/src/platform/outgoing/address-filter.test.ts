@@ -54,13 +54,13 @@ test.each([
   "ip6-localhost",
   "kubernetes.default.svc",
   "metadata.google.internal",
-])("%s is judged by what it is looked up to", async (name) => {
+])("%s is checked by its resolved address", async (name) => {
   const lookup = vi.fn(answering("127.0.0.1", "::1"));
   expect(await refusal(`https://${name}:8443/`, lookup)).toContain("(loopback)");
   expect(lookup.mock.calls).toEqual([[name.toLowerCase()]]);
 });
 
-test("the system's look-up of localhost is judged too", async () => {
+test("the system's resolution of localhost is checked too", async () => {
   const dialled = dial({ endpoint: "https://localhost:8443/", rule: LEARNT });
   await expect(dialled).rejects.toMatchObject({ code: "ADDRESS_FORBIDDEN" });
   expect(connects).not.toHaveBeenCalled();

@@ -75,7 +75,7 @@ export class Channel {
   }
 
   /** Switches to a connection pool for concurrent requests. */
-  widen(): void {
+  usePool(): void {
     const first = this.#requests;
     this.#requests = new Pool(this.#origin, { ...this.#options, connections: CONNECTIONS });
     first.close().catch(() => undefined);
@@ -100,16 +100,16 @@ export class Channel {
   /** @throws {PeerError} @throws the signal's reason */
   async request(request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingAnswer> {
     const { method, headers, body, isFile = false } = request;
-    const asked = {
+    const outgoing = {
       method,
       headers,
       path: `${this.#basePath}${request.path}`,
       ...(body === undefined ? {} : { body }),
     };
     try {
-      const file = isFile ? await this.#files.ask(asked, signal) : undefined;
+      const file = isFile ? await this.#files.request(outgoing, signal) : undefined;
       if (file !== undefined) return file;
-      const response = await this.#requests.request({ ...asked, signal, highWaterMark: BUFFERED_BYTES });
+      const response = await this.#requests.request({ ...outgoing, signal, highWaterMark: BUFFERED_BYTES });
       return { status: response.statusCode, headers: singleHeaders(response.headers), body: response.body };
     } catch (error) {
       throw this.failure(error, signal);

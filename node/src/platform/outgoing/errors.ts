@@ -42,9 +42,9 @@ const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) 
     `${endpoint}: its certificate is not from an authority that this node trusts for it; ask its operator for another certificate, or trust its authority too`,
   ADDRESS_FORBIDDEN: ({ endpoint, reason, remedy }) => `connecting to ${endpoint} is not allowed: ${reason}; ${remedy}`,
   UNPROVEN: ({ endpoint, retryAfterMs }) =>
-    `${endpoint} is not tried again for ${retryAfterMs} ms, because no node has been verified there; add it to the peer's own entry`,
+    `${endpoint} will not be retried for ${retryAfterMs} ms, because no node has been verified there; add it to the peer's own entry`,
   VERSION_UNSUPPORTED: ({ versions }) =>
-    `the peer speaks versions ${versions.join(", ") || "unknown"}; upgrade whichever node is older`,
+    `the peer supports versions ${versions.join(", ") || "unknown"}; upgrade whichever node is older`,
   NOT_ADMITTED: ({ status, reason }) =>
     status === "pending"
       ? `the peer has not admitted this node yet: ${reason}; its operator must add or approve this node`
@@ -55,7 +55,8 @@ const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) 
   ANSWER_TOO_LARGE: ({ maxBytes }) => `the peer's response exceeds ${maxBytes} bytes; request less at once`,
   BAD_ANSWER: ({ reason }) => `the peer's response is invalid: ${reason}; check the peer's version and log`,
   TOO_MANY: ({ retryAfterMs }) => `the peer is limiting handshakes; retry in ${retryAfterMs} ms`,
-  BREAKER_OPEN: ({ retryAfterMs, last }) => `not tried for ${retryAfterMs} ms after failures; the last: ${last}`,
+  BREAKER_OPEN: ({ retryAfterMs, last }) =>
+    `calls are paused for ${retryAfterMs} ms after failures; last error: ${last}`,
 };
 
 export const PeerError = errorKind<PeerErrorDetails>("PeerError", MESSAGES);
@@ -92,11 +93,11 @@ const REASONS: { readonly [C in PeerErrorCode]: PeerFailure["reason"] | undefine
 export function peerFailure(error: PeerError): PeerFailure | undefined {
   const reason = REASONS[error.code];
   if (reason === undefined) return undefined;
-  const isNewer = error.code === "VERSION_UNSUPPORTED" && error.details.versions.some(isAfterOurs);
+  const isNewer = error.code === "VERSION_UNSUPPORTED" && error.details.versions.some(isNewerThanOurs);
   return { reason: isNewer ? "ProtocolTooNew" : reason, message: peerText(error.message) };
 }
 
-const isAfterOurs = (version: string) => Number(version.split(".")[0]) > 1;
+const isNewerThanOurs = (version: string) => Number(version.split(".")[0]) > 1;
 
 /** Sanitises a peer's text for logs, reports and errors: replaces control characters and truncates it. */
 export function peerText(text: string): string {

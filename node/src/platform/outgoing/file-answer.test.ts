@@ -148,12 +148,12 @@ test("a connection that delivered more than announced is not reused", async () =
 test.each([
   ["/spaces", "malformed"],
   ["/long-header", "too long"],
-])("%s: a header that is made to keep this node busy is refused", async (path, reason) => {
+])("%s: a header crafted to keep this node busy is refused", async (path, reason) => {
   await expect(ask(path)).rejects.toThrow(reason);
 });
 
 test.each(["/whole", "/silent"])(
-  "%s: an answer that is dropped keeps this node busy neither with its length nor with silence",
+  "%s: a discarded response that is long or stalls does not keep this node busy",
   async (path) => {
     const fresh = new Channel({ endpoint, rule: { kind: "authored" } });
     expect(await dropped(fresh, path, "/refused")).toBe(2);

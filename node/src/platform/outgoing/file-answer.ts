@@ -50,7 +50,7 @@ export class FileConnections {
    * @returns `undefined` when the response has no `Content-Length`
    * @throws what the connection throws; the signal's reason
    */
-  async ask(request: FileRequest, signal: AbortSignal): Promise<FileAnswer | undefined> {
+  async request(request: FileRequest, signal: AbortSignal): Promise<FileAnswer | undefined> {
     const text = requestText(request, this.#authority);
     const connection = await this.#acquire();
     const listening = addAbortListener(signal, () => {
@@ -58,7 +58,7 @@ export class FileConnections {
       // Nothing else would release a response that was never read.
       this.#release(connection, false);
     });
-    const timeout = setTimeout(() => connection.destroy(new Error(`no answer within ${SILENCE_MS} ms`)), SILENCE_MS);
+    const timeout = setTimeout(() => connection.destroy(new Error(`no response within ${SILENCE_MS} ms`)), SILENCE_MS);
     const end = (isReusable: boolean) => {
       listening[Symbol.dispose]();
       this.#release(connection, isReusable);

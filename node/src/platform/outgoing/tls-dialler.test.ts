@@ -139,7 +139,7 @@ test("every further connection to an endpoint is looked up and checked as the fi
   expect([good.seen(), forbidden.seen()]).toEqual([2, 0]);
 });
 
-test("the next address of a name is tried when one does not answer; a name without any is unreachable", async () => {
+test("the next address of a name is tried when one does not respond; a name without any is unreachable", async () => {
   const good = await serve("127.0.0.1");
   const endpoint = `https://peer.example.:${good.port}/`;
   const socket = await dialled(endpoint, AUTHORED, flipping(["127.0.0.2", "127.0.0.1"]));
@@ -150,7 +150,7 @@ test("the next address of a name is tried when one does not answer; a name witho
   await expect(dialled(endpoint, AUTHORED, flipping([]))).rejects.toMatchObject({ code: "UNREACHABLE" });
 });
 
-test("a certificate that Node shows only once is known as often as it is asked for", async () => {
+test("a certificate that Node.js returns only once stays available", async () => {
   const server = await serve("127.0.0.1");
   const socket = await dialled(`https://127.0.0.1:${server.port}/`);
   // Control case: without it the rest of the test proves nothing.
@@ -158,7 +158,7 @@ test("a certificate that Node shows only once is known as often as it is asked f
   expect([securedBy(socket).spki, securedBy(socket).spki]).toEqual([server.spki, server.spki]);
 });
 
-test("a channel checks the key of a connection, and still knows it after the first answer", async () => {
+test("a channel checks the key of a connection, and still knows it after the first response", async () => {
   const server = await serve("127.0.0.1");
   const channel = new Channel({ endpoint: `https://127.0.0.1:${server.port}`, rule: AUTHORED });
   stops.push(() => channel.destroy());

@@ -28,7 +28,7 @@ export interface DialTarget {
   readonly endpoint: string;
   readonly rule: AddressRule;
   /** Called with the resolved addresses before connecting. If it throws, the attempt is aborted. */
-  readonly goesTo?: ((addresses: readonly string[]) => void) | undefined;
+  readonly onResolved?: ((addresses: readonly string[]) => void) | undefined;
   /** Replaces the system resolver. */
   readonly lookup?: Lookup;
   /** PEM, both: the client certificate. */
@@ -100,7 +100,7 @@ async function checkedAddresses(host: string, port: number, target: DialTarget, 
     const reason = forbidden(address, port, rule);
     if (reason !== undefined) throw new PeerError("ADDRESS_FORBIDDEN", { endpoint, reason, remedy });
   }
-  target.goesTo?.(found);
+  target.onResolved?.(found);
   return found;
 }
 
@@ -138,7 +138,7 @@ function secureConnection(
     socket.destroy();
     reject(dialError(cause, endpoint, isConnected));
   };
-  const listening = addAbortListener(deadline, () => fail(new Error(`no answer within ${connectMs} ms`)));
+  const listening = addAbortListener(deadline, () => fail(new Error(`no response within ${connectMs} ms`)));
   socket.once("connect", () => {
     isConnected = true;
   });
@@ -146,7 +146,7 @@ function secureConnection(
   socket.once("close", () => fail(new Error("the connection was closed")));
   socket.once("secureConnect", () => {
     try {
-      secured.set(socket, readSecured(socket));
+      secured.set(socket, readTlsDetails(socket));
       socket.removeListener("error", fail);
       resolve(socket);
     } catch (error) {
@@ -166,10 +166,10 @@ function dialError(cause: unknown, endpoint: string, isConnected: boolean): Peer
 }
 
 /** A resumed TLS session presents no certificate, so its key cannot be checked and the connection is rejected. */
-function readSecured(socket: TLSSocket): Secured {
-  if (socket.isSessionReused()) throw new Error("the session was resumed, so that no certificate was shown");
+function readTlsDetails(socket: TLSSocket): Secured {
+  if (socket.isSessionReused()) throw new Error("the session was resumed, so no certificate was presented");
   const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) throw new Error("no certificate was shown");
+  if (certificate === undefined) throw new Error("no certificate was presented");
   const channel = socket.exportKeyingMaterial(CHANNEL.bytes, CHANNEL.label, Buffer.alloc(0));
   return { spki: spkiDigest(certificate), chain: chainOf(certificate), channel };
 }

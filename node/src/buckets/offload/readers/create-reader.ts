@@ -39,8 +39,8 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   const metrics = createOffloadMetrics(parts.registry);
   const probe = new BucketProbe({
     ...parts,
-    nextNews: () => services.holdings.nextNews(),
-    changed: ({ isWell }) => metrics.looked(isWell === true),
+    nextChange: () => services.holdings.nextNews(),
+    changed: ({ isWell }) => metrics.checked(isWell === true),
   });
   const lock = new KeyedLock();
   const exclusively = async <T>(change: () => Promise<T>): Promise<T> => {
@@ -63,7 +63,7 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   const restore = startStep("index snapshot", async (signal) => {
     await restoreSnapshot({ ...parts, note }, signal);
     await memory.load();
-    isNew = !memory.wasCurrent;
+    isNew = !memory.hasCaughtUp;
   });
   const withdrawnText = startStep("removal of withdrawn text", async (signal) => {
     if (isNew) await untilTextIsRemoved(services, signal);

@@ -55,7 +55,7 @@ export class FileCache implements Component {
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await this.#running;
   }
 
@@ -87,8 +87,8 @@ export class FileCache implements Component {
 
   async #evict(objects: VerifiedObjects, signal: AbortSignal): Promise<boolean> {
     const { dataDir, objectStore, services, freed } = this.#parts;
-    const { lackingBytes } = await volumeSpace(dataDir, objectStore);
-    if (lackingBytes === 0) return false;
+    const { bytesToEvict } = await volumeSpace(dataDir, objectStore);
+    if (bytesToEvict === 0) return false;
     const end = AbortSignal.timeout(TURN_MS);
     const deps = {
       ...services,
@@ -97,7 +97,7 @@ export class FileCache implements Component {
       freed,
       isTimeUp: () => end.aborted,
     };
-    await makeRoom(deps, lackingBytes, signal);
+    await makeRoom(deps, bytesToEvict, signal);
     return true;
   }
 
@@ -116,7 +116,7 @@ export class FileCache implements Component {
           logger.warn({ err: error, hash }, "neither the bucket nor the primary has a file of this read replica");
         });
       }
-      lost.looked(hash);
+      lost.markChecked(hash);
     }
     return false;
   }

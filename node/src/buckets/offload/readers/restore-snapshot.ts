@@ -55,11 +55,11 @@ export async function restoreSnapshot(parts: RestoreSnapshotParts, signal: Abort
         logger.info({ snapshot: snapshot.id }, "index snapshot restored");
         break;
       }
-      note(`this read replica waits for an index snapshot of the primary: ${response.message}`);
+      note(`this read replica is waiting for an index snapshot of the primary: ${response.message}`);
     } catch (error) {
       signal.throwIfAborted();
       if (isDamage(error)) unusable = snapshot?.id;
-      note(`this read replica could not restore an index snapshot, and retries: ${reasonOf(error)}`);
+      note(`this read replica could not restore an index snapshot, and will retry: ${reasonOf(error)}`);
       logger.warn({ err: error }, "could not restore an index snapshot");
       await discardUnfinished(dataDir);
     }

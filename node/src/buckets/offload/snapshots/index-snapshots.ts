@@ -100,7 +100,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await this.#running;
   }
 

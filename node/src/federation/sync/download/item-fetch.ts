@@ -19,7 +19,7 @@ import { type FetchedFile, fetchFile, type TransferDeps } from "./transfer.ts";
 
 export interface ItemFetchDeps {
   readonly transfer: TransferDeps;
-  readonly pieces: Omit<PieceFetchDeps, keyof TransferDeps | "slots" | "mostPerPeer" | "random"> &
+  readonly pieces: Omit<PieceFetchDeps, keyof TransferDeps | "slots" | "maxPerPeer" | "random"> &
     Pick<PieceFetchDeps, "calls">;
   /** Peers from which the file may currently be fetched. */
   readonly holders: (collection: string, hash: string) => Promise<readonly Holder[]>;
@@ -141,7 +141,7 @@ export class ItemFetch {
     if (size < PIECES_FROM_BYTES || size > PIECES_TO_BYTES) return undefined;
     const holders = () => holdersOf(collection, hash);
     if ((await holders()).length < 2 && !(await hasPieces(transfer.folder, hash))) return undefined;
-    const deps = { ...transfer, ...pieces, slots, random, mostPerPeer: MAX_TRANSFERS.perPeer };
+    const deps = { ...transfer, ...pieces, slots, random, maxPerPeer: MAX_TRANSFERS.perPeer };
     return fetchPieces(deps, { hash, collection, peer, maxBytes, progress, holders }, signal);
   }
 
@@ -161,9 +161,9 @@ export class ItemFetch {
 
 function groupsOf({ peer, policy }: Pick<ItemRequest, "peer" | "policy">): readonly SlotGroup[] {
   return [
-    { name: "all", most: MAX_TRANSFERS.overall },
-    { name: `peer ${peer}`, most: MAX_TRANSFERS.perPeer },
-    { name: `policy ${policy.name}`, most: policy.maxTransfers ?? DEFAULT_MAX_TRANSFERS },
+    { name: "all", limit: MAX_TRANSFERS.overall },
+    { name: `peer ${peer}`, limit: MAX_TRANSFERS.perPeer },
+    { name: `policy ${policy.name}`, limit: policy.maxTransfers ?? DEFAULT_MAX_TRANSFERS },
   ];
 }
 

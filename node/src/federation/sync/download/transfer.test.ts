@@ -47,7 +47,7 @@ function fetched(calls: Pick<ReturnType<typeof peer>, "stream">, windowMs = 60_0
   return fetchFile(deps, request, AbortSignal.timeout(60_000));
 }
 
-test("whichever byte arrives wrong, the file is refused, nothing of it stays, and the next attempt is whole", async () => {
+test("whichever byte arrives wrong, the file is refused, nothing of it is kept, and the next attempt starts from the beginning", async () => {
   for (let at = 0; at < FILE.length; at += 1) {
     const flipped = Buffer.from(FILE);
     flipped[at] = (flipped[at] ?? 0) ^ 1;
@@ -59,7 +59,7 @@ test("whichever byte arrives wrong, the file is refused, nothing of it stays, an
   await rm(file.path);
 });
 
-test("after whichever byte the connection ends, the next attempt asks for the rest alone", async () => {
+test("wherever the connection ends, the next attempt requests only the rest", async () => {
   for (let at = 1; at < FILE.length; at += 1) {
     await expect(fetched(peer(FILE, at)), `byte ${at}`).rejects.toMatchObject({ code: "CUT_OFF" });
     const rest = peer(FILE);

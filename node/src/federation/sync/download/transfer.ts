@@ -84,8 +84,8 @@ async function attempt(
   try {
     const range = { range: `bytes=${part.size}-`, "if-range": `"${hash}"` };
     const headers = { "accept-encoding": "identity", ...(part.size > 0 ? range : {}) };
-    const asked = { method: "GET", path: `/blob/${hash}`, headers, isFile: true } as const;
-    const response = await deps.calls.stream(request.peer, asked, call);
+    const peerCall = { method: "GET", path: `/blob/${hash}`, headers, isFile: true } as const;
+    const response = await deps.calls.stream(request.peer, peerCall, call);
     const total = await expectedSize(response, request, part);
     filename = nameFromHeader(response.headers[BLOB_NAME_HEADER]);
     await receive(deps, response.body, { part, total, request, signal });

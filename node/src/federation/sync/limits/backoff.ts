@@ -9,7 +9,7 @@ const ITEM_RETRY = { firstMs: 5 * SECOND_MS, capMs: 60 * 60 * SECOND_MS };
  * Backoff while the volume is full. It is short, because the check is local and copying should resume soon after space
  * is freed.
  */
-const ROOM_RETRY = { firstMs: 5 * SECOND_MS, capMs: 30 * SECOND_MS };
+const DISK_FULL_RETRY = { firstMs: 5 * SECOND_MS, capMs: 30 * SECOND_MS };
 
 export interface RetryPace {
   readonly failures: number;
@@ -35,5 +35,5 @@ export function itemRetryMs(pace: RetryPace): number {
 }
 
 export function diskFullRetryMs({ failures, random }: RetryPace): number {
-  return retryMs(ROOM_RETRY, { failures, random });
+  return retryMs(DISK_FULL_RETRY, { failures, random });
 }

@@ -38,7 +38,7 @@ export class DayQuota {
     this.#savedBytes = this.#bytes;
   }
 
-  get isSpent(): boolean {
+  get isExhausted(): boolean {
     this.#resetOnNewDay();
     return this.#bytes >= this.#parts.maxBytes;
   }

@@ -58,7 +58,7 @@ test("a transfer waiting under a low limit continues when the limit changes, wit
   await Promise.all([first, second]);
 });
 
-test("transfers that run follow another document at once", async () => {
+test("a changed limit applies to running transfers immediately", async () => {
   let limits: FederationDocument["limits"] = { serve: { maxBytesPerSecond: 1_000 } };
   const document = () => ({ limits }) as FederationDocument;
   const { serve } = nodeThrottles(document, { nowMs: () => 0, monotonicMs: () => 0 });

@@ -10,8 +10,8 @@ function setUp() {
     slots
       .take(
         [
-          { name: "all", most: 3 },
-          { name: peer, most: 2 },
+          { name: "all", limit: 3 },
+          { name: peer, limit: 2 },
         ],
         signal,
       )

@@ -7,7 +7,7 @@ import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 
 export interface SlotGroup {
   readonly name: string;
-  readonly most: number;
+  readonly limit: number;
 }
 
 interface Waiting {
@@ -34,7 +34,7 @@ export class TransferSlots {
   }
 
   #isFree(groups: readonly SlotGroup[]): boolean {
-    return groups.every(({ name, most }) => (this.#running.get(name) ?? 0) < most);
+    return groups.every(({ name, limit }) => (this.#running.get(name) ?? 0) < limit);
   }
 
   async #waitForSlot(groups: readonly SlotGroup[], signal: AbortSignal): Promise<void> {

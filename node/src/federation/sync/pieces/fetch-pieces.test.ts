@@ -132,7 +132,7 @@ async function fetched(
     slots,
     nodeId: idOf("self"),
     partial: new PartialFiles(),
-    mostPerPeer: 8,
+    maxPerPeer: 8,
     random: Math.random,
     sleep: (_: number, until: AbortSignal) => delay(1, undefined, { signal: until }),
     blamed: (_: string, { peer, fault }: { peer: string; fault: string }) => blamed.push(`${nameOf(peer)}: ${fault}`),
@@ -144,7 +144,7 @@ async function fetched(
   return { isWhole: file !== undefined && FILE.equals(await readFile(file.path)), blamed, left, sent, bytes };
 }
 
-test("three holders give it together, and hardly a byte twice", async () => {
+test("three holders serve the file together, with almost no duplicate bytes", async () => {
   const { isWhole, blamed, sent, bytes } = await fetched({ a: {}, b: {}, c: { signs: "nothing" } });
   expect([isWhole, blamed, [...sent.keys()].toSorted()]).toEqual([true, [], ["a", "b", "c"]]);
   expect(bytes - FILE.length).toBeLessThanOrEqual(MIB);
@@ -169,12 +169,12 @@ test.each<[string, Readonly<Record<string, Peer>>, readonly string[], readonly s
     ["a: size"],
     [],
   ],
-])("a peer that %s costs nothing but its name", async (_, peers, certain, possible) => {
+])("a peer that %s is blamed, and the download succeeds", async (_, peers, certain, possible) => {
   const { isWhole, blamed } = await fetched(peers);
   expect([isWhole, blamed.filter((one) => !possible.includes(one))]).toEqual([true, certain]);
 });
 
-test("a peer that has not what it lists, and one that dies, are left, not blamed", async () => {
+test("a peer that lacks what it lists, and one that dies, are dropped but not blamed", async () => {
   const dies = (start: number) => {
     if (start > 0) throw gone();
     return MIB + 10;
@@ -183,7 +183,7 @@ test("a peer that has not what it lists, and one that dies, are left, not blamed
   expect([isWhole, blamed, new Set(left)]).toEqual([true, [], new Set(["b"])]);
 });
 
-test("a peer that falls silent in the middle of every piece holds up nothing, and is not blamed", async () => {
+test("a peer that stalls in the middle of every piece does not block the download, and is not blamed", async () => {
   // Long before the peer's own timeout. The transfer's clock runs faster to keep the test short.
   const signal = AbortSignal.timeout(20_000);
   const monotonicMs = () => performance.now() * 50;
@@ -267,14 +267,14 @@ test("a piece list survives a restart, and is used while its signer is offline",
   expect([isWhole, sent.get("b")]).toEqual([true, FILE.length - 5 * MIB]);
 });
 
-test("it needs no more than the place at its peer that it has", async () => {
+test("the download needs no more than the transfer slot that it already has", async () => {
   const slots = new TransferSlots();
   const signal = AbortSignal.timeout(20_000);
-  for (let taken = 0; taken < 8; taken += 1) await slots.take([{ name: `peer ${idOf("a")}`, most: 8 }], signal);
+  for (let taken = 0; taken < 8; taken += 1) await slots.take([{ name: `peer ${idOf("a")}`, limit: 8 }], signal);
   expect((await fetched({ a: {} }, { slots, signal })).isWhole).toBe(true);
 });
 
-test("without a signed list it is left to one peer", async () => {
+test("without a signed list, the file is fetched from one peer", async () => {
   const { isWhole, bytes } = await fetched({ a: { signs: "nothing" }, b: { signs: "nothing" } });
   expect([isWhole, bytes, await readdir(folder)]).toEqual([false, 0, []]);
 });

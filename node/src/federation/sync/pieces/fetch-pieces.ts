@@ -31,7 +31,7 @@ export interface PieceFetchDeps extends ListSourceDeps {
   readonly checkRoom: (bytes: number) => Promise<void>;
   readonly slots: Pick<TransferSlots, "take">;
   /** Maximum concurrent requests to one peer, across all files. */
-  readonly mostPerPeer: number;
+  readonly maxPerPeer: number;
   readonly random: () => number;
   /** Called when the hash of the complete file proves that a peer sent bad data. */
   readonly blamed: (hash: string, blamed: Blamed) => void;
@@ -45,7 +45,7 @@ const MAX_FAILURES = 4;
 const FIRST_RETRY_MS = 500;
 /** Free disk space is rechecked after this many bytes, because there are other writers. */
 const ROOM_BYTES = 64 * 1024 ** 2;
-const OWN_SLOT = { name: "own", most: 1 };
+const OWN_SLOT = { name: "own", limit: 1 };
 const TRANSIENT_CODES: ReadonlySet<unknown> = new Set(["CUT_OFF", "PEER_SILENT", "PEER_BUSY"]);
 
 /** Whether an earlier attempt left pieces of the file. */
@@ -226,7 +226,7 @@ class PieceFetch {
    * for a shared slot could deadlock.
    */
   async #slotAt(peer: string, signal: AbortSignal): Promise<Disposable> {
-    const group = { name: `peer ${peer}`, most: this.#deps.mostPerPeer };
+    const group = { name: `peer ${peer}`, limit: this.#deps.maxPerPeer };
     if (peer !== this.#request.peer) return this.#deps.slots.take([group], signal);
     const taken = new AbortController();
     const either = AbortSignal.any([signal, taken.signal]);

@@ -76,8 +76,8 @@ export class ListSource {
   /** @returns `undefined` when the holder has no usable list */
   async #listOf({ peer, size }: Holder, signal: AbortSignal): Promise<VouchedList | undefined> {
     const { hash, maxBytes } = this.#request;
-    const asked = { hash, peer, size: size ?? maxBytes };
-    const list = await this.#withRetries(peer, signal, () => listOfPeer(this.#deps, asked, signal)).catch(
+    const query = { hash, peer, size: size ?? maxBytes };
+    const list = await this.#withRetries(peer, signal, () => listOfPeer(this.#deps, query, signal)).catch(
       (error: unknown) => {
         signal.throwIfAborted();
         // Thrown if no other holder helps either, so that the downloaded pieces are kept.

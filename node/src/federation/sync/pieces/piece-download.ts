@@ -48,7 +48,7 @@ const MAX_PARTIAL_SOURCES = 12;
  * Limit of concurrent requests across all sources. More would only queue at the peers and reserve pieces that others
  * could send.
  */
-const REQUESTS = { name: "all", most: 16 };
+const REQUESTS = { name: "all", limit: 16 };
 /** The transfer fails after this many consecutive polls without a new piece or a request in flight. */
 const MAX_IDLE_POLLS = 6;
 /**

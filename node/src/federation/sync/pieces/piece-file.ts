@@ -49,7 +49,7 @@ export class PieceFile implements AsyncDisposable {
         if (isMarked === 0) continue;
         signal.throwIfAborted();
         const digest = hash("sha256", await opened.#read(piece), "buffer");
-        if (opened.#isRight(piece, digest)) continue;
+        if (opened.#isValid(piece, digest)) continue;
         here[piece] = 0;
         refuted(piece, digest);
       }
@@ -81,7 +81,7 @@ export class PieceFile implements AsyncDisposable {
   /** Writes a piece if it matches the list. @returns its digest if it does not */
   async write(piece: number, content: Uint8Array): Promise<Uint8Array | undefined> {
     const found = hash("sha256", content, "buffer");
-    if (!this.#isRight(piece, found)) return found;
+    if (!this.#isValid(piece, found)) return found;
     const { start, end } = this.bytesOf({ first: piece, count: 1 });
     await writeAt(this.#file, [content], start);
     await writeAt(this.#file, [HERE], this.#list.size + piece);
@@ -97,8 +97,8 @@ export class PieceFile implements AsyncDisposable {
    */
   read(start: number, end: number): AsyncIterable<Uint8Array> | undefined {
     const pieceBytes = pieceBytesOf(this.#list.size);
-    const asked = this.#here.subarray(Math.floor(start / pieceBytes), Math.floor(end / pieceBytes) + 1);
-    return asked.includes(0) ? undefined : readChunks(this.path, start, end);
+    const inRange = this.#here.subarray(Math.floor(start / pieceBytes), Math.floor(end / pieceBytes) + 1);
+    return inRange.includes(0) ? undefined : readChunks(this.path, start, end);
   }
 
   /**
@@ -124,7 +124,7 @@ export class PieceFile implements AsyncDisposable {
     return buffer.subarray(0, bytesRead);
   }
 
-  #isRight(piece: number, digest: Uint8Array): boolean {
+  #isValid(piece: number, digest: Uint8Array): boolean {
     return Buffer.compare(digest, this.#list.digests.subarray(piece * DIGEST_BYTES, (piece + 1) * DIGEST_BYTES)) === 0;
   }
 

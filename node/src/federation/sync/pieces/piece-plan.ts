@@ -89,7 +89,7 @@ export class PiecePlan {
   }
 
   /** Chooses the next run for a holder and marks it as requested; `undefined` if there is none right now. */
-  next(holder: string, mostPieces: number): Run | undefined {
+  next(holder: string, maxPieces: number): Run | undefined {
     if (!this.#holders.has(holder)) return undefined;
     const pieces = this.#holders.get(holder);
     const isDivided = pieces === undefined && this.#share !== undefined;
@@ -97,10 +97,10 @@ export class PiecePlan {
     if (isDivided && own === undefined && this.#requested.size > 0) return this.#duplicate(holder, 0);
     const first = own ?? this.#rarest(pieces);
     if (first === undefined) return this.#duplicate(holder, this.#duplicatesLeft);
-    const most = Math.min(mostPieces, this.#runLength());
+    const maxCount = Math.min(maxPieces, this.#runLength());
     const wanted = own === undefined ? pieces : this.#share;
     let count = 1;
-    while (count < most && this.#open[first + count] === 1 && holds(wanted, first + count)) count += 1;
+    while (count < maxCount && this.#open[first + count] === 1 && holds(wanted, first + count)) count += 1;
     for (let piece = first; piece < first + count; piece += 1) this.#requested.set(piece, [holder]);
     this.#open.fill(0, first, first + count);
     return { first, count };
@@ -163,14 +163,14 @@ export class PiecePlan {
    *
    * @param most - how many more pieces may be duplicated, not counting late ones
    */
-  #duplicate(holder: string, most: number): Run | undefined {
+  #duplicate(holder: string, maxCount: number): Run | undefined {
     const pieces = this.#holders.get(holder);
-    for (const [piece, asked] of this.#requested) {
-      if (asked.includes(holder) || !holds(pieces, piece)) continue;
+    for (const [piece, requestedFrom] of this.#requested) {
+      if (requestedFrom.includes(holder) || !holds(pieces, piece)) continue;
       const isLate = this.#late.delete(piece);
-      if (!isLate && (asked.length > 1 || most === 0)) continue;
+      if (!isLate && (requestedFrom.length > 1 || maxCount === 0)) continue;
       if (!isLate) this.#duplicatesLeft -= 1;
-      asked.push(holder);
+      requestedFrom.push(holder);
       return { first: piece, count: 1 };
     }
     return undefined;

@@ -24,7 +24,7 @@ export interface AnnouncementsParts {
   /** Names of the collections whose files trusted peers may copy. */
   readonly shown: readonly string[];
   /** Called with the number of files announced to a peer. */
-  readonly told: (files: number) => void;
+  readonly announced: (files: number) => void;
   readonly random: () => number;
   readonly logger: Pick<Logger, "info">;
 }
@@ -136,6 +136,6 @@ class Announcement {
       { maxBytes: SYNC_LIMITS.requestBytes, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) },
     );
     if (status !== 200) throw statusError(status, headers["retry-after"]);
-    this.#parts.told(have.length);
+    this.#parts.announced(have.length);
   }
 }

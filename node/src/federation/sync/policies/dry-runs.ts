@@ -109,7 +109,11 @@ export class DryRuns implements PolicyRunner {
     const { replication } = policy;
     const copied = replication === undefined ? files.all : await placed(replication, files.all, read);
     const bytes = copied.reduce((sum, { size }) => sum + size, 0);
-    return { files: Math.round(copied.length / files.share), bytes: Math.round(bytes / files.share), isComplete };
+    return {
+      files: Math.round(copied.length / files.sampleRate),
+      bytes: Math.round(bytes / files.sampleRate),
+      isComplete,
+    };
   }
 
   /** Files of the peer that a real run would fetch. */
@@ -161,7 +165,7 @@ const DIGITS = 8;
 export class DryRunFiles {
   readonly #maxFiles: number;
   #files = new Map<string, DryRunFile & { readonly peers: string[] }>();
-  #share = 1;
+  #sampleRate = 1;
 
   /** @param maxFiles - maximum number of files kept in memory */
   constructor(maxFiles: number) {
@@ -169,8 +173,8 @@ export class DryRunFiles {
   }
 
   /** The sampling rate: a file is kept if its hash, read as a fraction, is below this value. */
-  get share(): number {
-    return this.#share;
+  get sampleRate(): number {
+    return this.#sampleRate;
   }
 
   get all(): readonly DryRunFile[] {
@@ -178,14 +182,14 @@ export class DryRunFiles {
   }
 
   add(file: Omit<DryRunFile, "peers">, peer: string): void {
-    if (fractionOf(file.hash) >= this.#share) return;
+    if (fractionOf(file.hash) >= this.#sampleRate) return;
     const key = `${file.collection} ${file.hash}`;
     const known = this.#files.get(key);
     if (known === undefined) this.#files.set(key, { ...file, peers: [peer] });
     else known.peers.push(peer);
     while (this.#files.size > this.#maxFiles) {
-      this.#share /= 2;
-      this.#files = new Map([...this.#files].filter(([, { hash }]) => fractionOf(hash) < this.#share));
+      this.#sampleRate /= 2;
+      this.#files = new Map([...this.#files].filter(([, { hash }]) => fractionOf(hash) < this.#sampleRate));
     }
   }
 }

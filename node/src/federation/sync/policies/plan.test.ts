@@ -49,7 +49,7 @@ test("targets of a suspended peer are planned separately, so that their data is 
   expect(suspendedTargets(input).map(({ peer, collection }) => [peer, collection])).toEqual([[id("a"), "web"]]);
 });
 
-test("a suspended peer is left alone, also by a policy that names it", () => {
+test("a suspended peer is skipped, also by a policy that names it", () => {
   expect(plan([policy("p", { include: ["web"] })], [id("a")])).toEqual(["p:b/web!"]);
   expect(plan([policy("p", { peers: [id("a")] })], [id("a")])).toEqual([]);
 });

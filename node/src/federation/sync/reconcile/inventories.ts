@@ -26,7 +26,7 @@ export type InventoryCalls = {
     readonly message: Uint8Array;
   }) => { readonly message: Uint8Array; readonly cpuMs: number } | undefined;
   /** Processes a reply on the initiator's side; `undefined` if the reply is invalid. */
-  readonly hear: (input: { readonly collection: string; readonly message: Uint8Array }) => Heard | undefined;
+  readonly processReply: (input: { readonly collection: string; readonly message: Uint8Array }) => Heard | undefined;
 };
 
 /** The position in the change feed up to which a set is complete. */

@@ -38,7 +38,7 @@ const calls: InventoryCalls = {
       const { user, system } = process.threadCpuUsage(before);
       return { message: reply, cpuMs: (user + system) / 1_000 };
     }),
-  hear: ({ collection, message }) => unlessInvalid(() => hear(setOf(collection), message, messageBytes)),
+  processReply: ({ collection, message }) => unlessInvalid(() => hear(setOf(collection), message, messageBytes)),
 };
 
 answerCalls(() => calls, { name: "reconciliation" });

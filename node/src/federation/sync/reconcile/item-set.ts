@@ -75,7 +75,7 @@ export class ItemSet {
   }
 
   /** Index of the first item from `from` on that is not before the bound. */
-  placeOf(bound: Bound, from: number): number {
+  lowerBound(bound: Bound, from: number): number {
     let low = from;
     let high = this.size;
     while (low < high) {

@@ -20,15 +20,15 @@ const hex = (bytes: Uint8Array | undefined): string | null =>
   bytes === undefined ? null : Buffer.from(bytes).toString("hex");
 
 /** Exchanges messages until the initiator knows the difference. */
-function reconcile(asking: ItemSet, answering: ItemSet, maxBytes = MOST_BYTES) {
+function reconcile(initiator: ItemSet, responder: ItemSet, maxBytes = MOST_BYTES) {
   const theirs: string[] = [];
   let ours = 0;
   let rounds = 0;
-  for (let message: Uint8Array | undefined = firstMessage(asking); message !== undefined; rounds += 1) {
-    const heard = hear(asking, answer(answering, message, maxBytes), maxBytes);
-    theirs.push(...heard.theirs);
-    ours += heard.ours;
-    message = heard.reply;
+  for (let message: Uint8Array | undefined = firstMessage(initiator); message !== undefined; rounds += 1) {
+    const result = hear(initiator, answer(responder, message, maxBytes), maxBytes);
+    theirs.push(...result.theirs);
+    ours += result.ours;
+    message = result.reply;
   }
   return { theirs: theirs.toSorted(), ours, rounds };
 }
@@ -43,7 +43,7 @@ const sidesArbitrary = fc.array(
   { maxLength: 600, size: "max" },
 );
 
-test("whatever both hold, the asking side learns what only the other has, also in small messages", () => {
+test("whatever both hold, the initiator learns what only the other has, also in small messages", () => {
   fc.assert(
     fc.property(sidesArbitrary, fc.constantFrom(4_096, MOST_BYTES), (told, maxBytes) => {
       const sides = new Map<string, { readonly item: Item; readonly side: string }>();
@@ -86,30 +86,31 @@ test.each([0, 1, 31, 32, 33, 5_000])("%i items: every message is the one that no
   storage.seal();
   const maxBytes = 8_192;
   const reference = new nip77.Negentropy(storage, maxBytes);
-  const asking = setOf(own);
-  const answering = setOf(others);
-  let message: Uint8Array | undefined = firstMessage(asking);
+  const initiator = setOf(own);
+  const responder = setOf(others);
+  let message: Uint8Array | undefined = firstMessage(initiator);
   expect(hex(message)).toBe(reference.initiate());
-  const [have, need]: [string[], string[]] = [[], []];
+  const have: string[] = [];
+  const need: string[] = [];
   const theirs: string[] = [];
   while (message !== undefined) {
-    const told = answer(answering, message, maxBytes);
+    const told = answer(responder, message, maxBytes);
     expect(told.length).toBeLessThanOrEqual(maxBytes);
-    const heard = hear(asking, told, maxBytes);
+    const result = hear(initiator, told, maxBytes);
     const expected = reference.reconcile(
       Buffer.from(told).toString("hex"),
       (id) => have.push(id),
       (id) => need.push(id),
     );
-    expect(hex(heard.reply)).toBe(expected);
-    theirs.push(...heard.theirs);
-    message = heard.reply;
+    expect(hex(result.reply)).toBe(expected);
+    theirs.push(...result.theirs);
+    message = result.reply;
   }
   expect([have.length, need.length]).toEqual([40, 300]);
   expect(theirs.toSorted()).toEqual(need.toSorted());
 });
 
-test("fingerprints are answered as nostr-tools answers them", () => {
+test("responses to fingerprints match those of nostr-tools", () => {
   const items = (name: string, size: number) =>
     Array.from({ length: size }, (_, at): Item => [1_600_000_000 + at, idOf(`${at < 900 ? "" : name}${at}`)]);
   const storage = new nip77.NegentropyStorageVector();

@@ -77,7 +77,7 @@ function respond(set: ItemSet, message: Uint8Array, { maxBytes, compare }: Role)
   let isSkipping = false;
   for (const range of parseRanges(message)) {
     const begun = out.length;
-    let items: ItemRange = { from, to: set.placeOf(range.upper, from), upper: range.upper };
+    let items: ItemRange = { from, to: set.lowerBound(range.upper, from), upper: range.upper };
     const isSettled = settle(set, range, items, compare);
     if (!isSettled) {
       if (isSkipping) out.skip(before);

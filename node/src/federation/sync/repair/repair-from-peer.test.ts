@@ -47,7 +47,7 @@ async function* endless(): AsyncGenerator<Uint8Array, void> {
   for (;;) yield Buffer.alloc(1_000);
 }
 
-test("a peer that sends digests without end is left, and its answer is ended", async () => {
+test("a peer that sends endless digests is dropped, and its response is closed", async () => {
   const { outcome, calls } = await mended(endless);
   expect(outcome).toMatchObject({ code: "BAD_LIST" });
   expect(calls).toEqual(["ended"]);

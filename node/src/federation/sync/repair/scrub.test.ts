@@ -59,6 +59,6 @@ test.each([
 test.each([
   ["does not have it", async () => false],
   ["is away", lost],
-])("peers are asked when the bucket %s", async (_, fromBucket) => {
+])("peers are tried when the bucket %s", async (_, fromBucket) => {
   expect(await onePass(damaged, fromBucket)).toEqual({ asked: ["bucket", "peers"], found: "damaged" });
 });

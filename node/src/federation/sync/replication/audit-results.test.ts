@@ -28,7 +28,7 @@ function passing(from: AuditFindings, audits: number, days: number, firstMs: num
   );
 }
 
-test("a hundred passed audits in three weeks, and neither alone", () => {
+test("vetting needs both a hundred passed audits and three weeks", () => {
   const nowMs = 21 * DAY_MS;
   expect(isVetted(passing(UNKNOWN, 100, 21, 0), nowMs)).toBe(true);
   expect(isVetted(passing(UNKNOWN, 99, 21, 0), nowMs)).toBe(false);

@@ -8,7 +8,9 @@ import type { AuditOutcome } from "./audit-peer.ts";
 import { AuditResults } from "./audit-results.ts";
 import { Audits, type AuditsParts } from "./audits.ts";
 
-const [PEER, LOST, OTHER] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const PEER = "a".repeat(64);
+const LOST = "b".repeat(64);
+const OTHER = "c".repeat(64);
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -72,7 +74,7 @@ test("a file that was lost here after a peer was asked for it does not end all a
   expect(asked.slice(0, 3)).toEqual([LOST, LOST, OTHER]);
 });
 
-test("a peer that answers wrongly each time has this node read one whole file a day", async () => {
+test("a peer that fails every audit makes this node read at most one whole file a day", async () => {
   await using dir = await tempDir("audits");
   const hash = createHash("sha256").update(Buffer.alloc(8)).digest("hex");
   let turns = 0;

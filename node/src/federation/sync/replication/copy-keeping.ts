@@ -120,8 +120,8 @@ export class CopyKeeping {
       promises: this.#promises,
       peers: () => shuffled(peers(), random),
       isTrusted,
-      secure: (peer: string) => this.#secure(peer, { collection, hash, size }, signal),
-      letGo: async (holders: readonly string[]) => {
+      obtainPromise: (peer: string) => this.#obtainPromise(peer, { collection, hash, size }, signal),
+      deleteCopy: async (holders: readonly string[]) => {
         // Recorded first, so that a crash between the two steps does not lose track of who keeps the file.
         const copy = { collection, hash, size, atMs: nowMs(), holders, onlyCopy: maxCopies !== undefined };
         if (!(await store.call("freed", copy))) throw new CopyError("SENT_HERE", { hash });
@@ -208,7 +208,7 @@ export class CopyKeeping {
   }
 
   /** See `FreeCopyParts`. */
-  async #secure(peer: string, file: AuditedFile, signal: AbortSignal): Promise<boolean> {
+  async #obtainPromise(peer: string, file: AuditedFile, signal: AbortSignal): Promise<boolean> {
     const { calls, serviceKeyOf, signer, nowMs } = this.#parts;
     const outcome = await this.#audits.ask(peer, file, signal);
     if (outcome === "absent") return false;
@@ -217,9 +217,9 @@ export class CopyKeeping {
     const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
     const { status, body } = await calls.json(peer, call, { maxBytes: RETAIN.answerBytes, signal: waiting });
     if (status !== 200) throw new Error(`it does not promise to keep it (${status})`);
-    const asked = { hash: file.hash, holder: peer, for: signer().nodeId, days: RETAIN.days, nowMs: nowMs() };
+    const expected = { hash: file.hash, holder: peer, for: signer().nodeId, days: RETAIN.days, nowMs: nowMs() };
     const key = serviceKeyOf(peer);
-    if (key === undefined || !isPromised(body, asked, key)) {
+    if (key === undefined || !isPromised(body, expected, key)) {
       throw new Error("its promise has an invalid signature, or the clocks differ by days");
     }
     return true;
@@ -228,7 +228,7 @@ export class CopyKeeping {
 
 const AUDIT_FAILURES: Readonly<Record<Exclude<AuditOutcome, "passed" | "absent">, string>> = {
   wrong: "its copy differs",
-  late: "it did not answer in time",
+  late: "it did not respond in time",
   offline: "it cannot be reached",
   unclear: "it could not prove that it has it",
 };

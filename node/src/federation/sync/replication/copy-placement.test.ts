@@ -7,7 +7,9 @@ import { TargetFiles } from "../target/target-files.ts";
 import { WantedStore } from "../wanted/store.ts";
 import { CopyPlacement, type CopyPlacementParts } from "./copy-placement.ts";
 
-const [A, B, HASH] = ["a", "b", "f"].map((digit) => digit.repeat(64)) as [string, string, string];
+const A = "a".repeat(64);
+const B = "b".repeat(64);
+const HASH = "f".repeat(64);
 const POLICY = {
   name: "counting",
   intervalSeconds: 1,

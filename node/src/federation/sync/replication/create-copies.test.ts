@@ -10,7 +10,9 @@ import { type CopiesParts, createCopies } from "./create-copies.ts";
 
 const BYTES = Buffer.from("a stored file");
 const HASH = createHash("sha256").update(BYTES).digest("hex");
-const [SELF, B, C] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const SELF = "a".repeat(64);
+const B = "b".repeat(64);
+const C = "c".repeat(64);
 const { privateKey, publicKey } = generateKeyPairSync("ed25519");
 const DAYS_MS = 30 * 24 * 3_600_000;
 
@@ -87,7 +89,7 @@ async function node({
 
 const signal = AbortSignal.timeout(30_000);
 
-test("as many have to keep a file as the policy says, also before anything is copied by it", async () => {
+test("minCopies applies even before the policy has copied anything", async () => {
   const { keeping } = await node({ minCopies: 3 });
   const freeing = keeping.free("default", HASH, signal);
   await expect(freeing).rejects.toMatchObject({ code: "TOO_FEW_COPIES", details: { needed: 3, found: 2 } });
@@ -112,7 +114,8 @@ test("a copy counts as freed until the file is withdrawn", async () => {
 
 test("members that share only the journal agree on whether a copy was freed or withdrawn", async () => {
   const journal = new Map<string, NewEdit>();
-  const [former, promoted] = [await node({ journal }), await node({ journal })];
+  const former = await node({ journal });
+  const promoted = await node({ journal });
   const left = async ({ keeping }: typeof former) => [...(await keeping.leftToPeers("default", [HASH]))];
   await former.keeping.free("default", HASH, signal);
   expect(await left(promoted)).toEqual([HASH]);

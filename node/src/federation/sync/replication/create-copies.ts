@@ -82,7 +82,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     logger,
     lifetime: parts.lifetime,
     random: clocks.random,
-    noteMore: (signal) => noteExcess(excess, signal),
+    markExcess: (signal) => noteExcess(excess, signal),
   });
   const placement: CopyPlacement = new CopyPlacement({
     ...clocks,
@@ -92,7 +92,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     targets,
     isVetted: (peer) => auditResults.isVetted(peer),
     wake: () => copying().wake(),
-    changed: () => spare.look(),
+    changed: () => spare.check(),
   });
   return { store, placement, keeping, spare };
 }

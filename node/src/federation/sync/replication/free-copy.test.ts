@@ -11,8 +11,8 @@ async function freeing(peers: readonly string[]): Promise<readonly string[]> {
     promises: { leave: async () => ({ [Symbol.dispose]: () => {} }) },
     peers: () => peers,
     isTrusted: () => true,
-    secure: async () => true,
-    letGo: async (holders: readonly string[]) => void gone.push(holders),
+    obtainPromise: async () => true,
+    deleteCopy: async (holders: readonly string[]) => void gone.push(holders),
   };
   const holders = await freeCopy(parts, { hash: HASH, minCopies: 2 }, new AbortController().signal);
   expect(gone).toEqual([holders]);

@@ -19,9 +19,9 @@ export interface FreeCopyParts {
    * @returns false if it does not have the file
    * @throws {Error} with a message that explains why the peer does not count
    */
-  readonly secure: (peer: string, hash: string, signal: AbortSignal) => Promise<boolean>;
+  readonly obtainPromise: (peer: string, hash: string, signal: AbortSignal) => Promise<boolean>;
   /** Deletes the local copy and records the peers that keep the file. */
-  readonly letGo: (holders: readonly string[]) => Promise<void>;
+  readonly deleteCopy: (holders: readonly string[]) => Promise<void>;
 }
 
 const REASON_CHARS = 120;
@@ -32,7 +32,7 @@ const REASON_CHARS = 120;
  * @throws {CopyError} {@link StorageError} the signal's reason
  */
 export async function freeCopy(
-  { promises, peers, isTrusted, secure, letGo }: FreeCopyParts,
+  { promises, peers, isTrusted, obtainPromise, deleteCopy }: FreeCopyParts,
   { hash, minCopies }: { readonly hash: string; readonly minCopies: number },
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -44,7 +44,7 @@ export async function freeCopy(
   for (const peer of new Set(peers().filter(isTrusted))) {
     if (holders.length >= minCopies) break;
     try {
-      if (await secure(peer, hash, signal)) holders.push(peer);
+      if (await obtainPromise(peer, hash, signal)) holders.push(peer);
       else reasons.push(`${peer.slice(0, 12)}: it does not have it`);
     } catch (error) {
       signal.throwIfAborted();
@@ -56,6 +56,6 @@ export async function freeCopy(
   if (holders.length < minCopies) {
     throw new CopyError("TOO_FEW_COPIES", { hash, needed: minCopies, found: holders.length, unclear, reasons });
   }
-  await letGo(holders);
+  await deleteCopy(holders);
   return holders;
 }

@@ -38,7 +38,7 @@ function decisions(all: readonly OtherSite[], holding: number, asked: CopyCounts
 }
 const copying = (made: ReturnType<typeof decisions>) => made.filter(({ kind }) => kind === "copy");
 
-test("nodes that know the same make as many copies as are missing, never more", () => {
+test("nodes with the same view make as many copies as are missing, never more", () => {
   const property = fc.property(sites(20), fc.nat(13), counts, (all, held, asked) => {
     const holding = 1 + (held % (all.length - 1));
     const missing = Math.min(all.length - holding, Math.max(0, asked.targetCopies - holding));
@@ -47,7 +47,7 @@ test("nodes that know the same make as many copies as are missing, never more", 
   fc.assert(property);
 });
 
-test("the least number of copies lies with as many different owners as there are", () => {
+test("the minimum number of copies is spread over as many owners as possible", () => {
   const property = fc.property(sites(4), counts, (all, asked) => {
     const groups = [all[0], ...copying(decisions(all, 1, asked)).map(({ self }) => self)].map((one) => one?.group);
     const owners = new Set(all.map(({ group }) => group)).size;

@@ -7,7 +7,7 @@ import { SpareCopies } from "./spare-copies.ts";
 const collection = "default";
 const hash = "a".repeat(64);
 
-test("a copy that is too many goes, also while a peer does not say what it has", async () => {
+test("an excess copy is freed, also while a peer's list is unavailable", async () => {
   await using folder = await tempDir("spare-copies");
   await using closing = new AsyncDisposableStack();
   const store = closing.adopt(new WantedStore(join(folder.path, "sync.db"), () => expect.unreachable()), (one) =>
@@ -27,10 +27,10 @@ test("a copy that is too many goes, also while a peer does not say what it has",
     maxCopiesOf: () => 1,
     lifetime: signal,
     random: () => 0,
-    noteMore: () => Promise.reject(new Error("the peer refuses its list")),
+    markExcess: () => Promise.reject(new Error("the peer refuses its list")),
     logger: { info: () => undefined, error: () => undefined },
   });
-  copies.look();
+  copies.check();
   await copies.ended();
   expect(freed).toEqual([hash]);
 });

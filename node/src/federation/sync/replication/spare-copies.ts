@@ -16,7 +16,7 @@ export interface SpareCopiesParts {
   /** How many nodes may hold a file of the collection; `undefined` when no policy limits that any more. */
   readonly maxCopiesOf: (collection: string) => number | undefined;
   /** Marks the copies that became excess through a policy change. */
-  readonly noteMore: (signal: AbortSignal) => Promise<void>;
+  readonly markExcess: (signal: AbortSignal) => Promise<void>;
   /** Aborts work in progress. */
   readonly lifetime: AbortSignal;
   readonly logger: Pick<Logger, "info" | "error">;
@@ -44,7 +44,7 @@ export class SpareCopies {
   }
 
   /** Starts a check of the copies in the background. */
-  look(): void {
+  check(): void {
     this.#isDueAgain = true;
     this.#running ??= this.#run().finally(() => {
       this.#running = undefined;
@@ -58,11 +58,11 @@ export class SpareCopies {
   }
 
   async #run(): Promise<void> {
-    const { lifetime, noteMore } = this.#parts;
+    const { lifetime, markExcess } = this.#parts;
     while (this.#isDueAgain && !lifetime.aborted) {
       this.#isDueAgain = false;
       // Copies that are already marked can be freed even while a peer's list is unavailable.
-      await this.#logErrors(() => noteMore(lifetime));
+      await this.#logErrors(() => markExcess(lifetime));
       await this.#logErrors(() => this.#round());
     }
   }
@@ -73,7 +73,7 @@ export class SpareCopies {
       await work();
     } catch (error) {
       if (!lifetime.aborted)
-        logger.error({ err: error }, "copies beyond maxCopies cannot be deleted now; the next try is within an hour");
+        logger.error({ err: error }, "copies beyond maxCopies cannot be deleted now; will retry within an hour");
     }
   }
 
@@ -98,7 +98,7 @@ export class SpareCopies {
   #scheduleRetry(): void {
     clearTimeout(this.#timer);
     const pauseMs = itemRetryMs({ failures: this.#postponedRounds, random: this.#parts.random });
-    this.#timer = setTimeout(() => this.look(), pauseMs);
+    this.#timer = setTimeout(() => this.check(), pauseMs);
     this.#timer.unref();
   }
 
@@ -144,12 +144,12 @@ export async function noteExcess(parts: ExcessCopiesParts, signal: AbortSignal):
   const { store, collections, maxCopiesOf } = parts;
   for (const collection of collections) {
     const before = await store.call("allowance", collection);
-    const most = maxCopiesOf(collection);
-    if (before === most) continue;
+    const maxCopies = maxCopiesOf(collection);
+    if (before === maxCopies) continue;
     const hasCopies = await store.call("beginCount", collection);
-    const isLower = most !== undefined && (before === undefined || most < before);
+    const isLower = maxCopies !== undefined && (before === undefined || maxCopies < before);
     if (hasCopies && isLower && !(await count(parts, collection, signal))) continue;
-    await store.call("endCount", { collection, most });
+    await store.call("endCount", { collection, maxCopies });
   }
 }
 

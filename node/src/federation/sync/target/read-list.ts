@@ -34,7 +34,7 @@ export interface ListReading extends LocalCollection {
   /** True if changes may have been missed, in which case the collections are reconciled. */
   readonly needsComparison: boolean;
   /** Called with the method by which files were discovered. */
-  readonly learnt: (layer: ListLayer) => void;
+  readonly discovered: (method: ListLayer) => void;
 }
 
 /** @throws {SyncError} those of `PeerLists`; {@link StorageError}; what the calls throw; the signal's reason */
@@ -51,13 +51,13 @@ export async function readList(reading: ListReading, signal: AbortSignal): Promi
 }
 
 /** @returns false if the peer no longer accepts the cursor */
-async function readPages(reading: ListReading, layer: ListLayer, signal: AbortSignal): Promise<boolean> {
-  const { lists, files, peer, collection, learnt } = reading;
+async function readPages(reading: ListReading, method: ListLayer, signal: AbortSignal): Promise<boolean> {
+  const { lists, files, peer, collection, discovered } = reading;
   for (;;) {
     const page = await lists.changes(peer, collection, files.cursor, signal);
     if (page === undefined) return false;
     const isUnchanged = page.next === files.cursor;
-    if (!isUnchanged) learnt(layer);
+    if (!isUnchanged) discovered(method);
     await applyPage(reading, page, signal);
     if (!page.more || isUnchanged) return true;
     if (files.missing >= MAX_WANTED) throw new SyncError("BAD_LIST", { reason: `more than ${MAX_WANTED} files` });
@@ -66,7 +66,7 @@ async function readPages(reading: ListReading, layer: ListLayer, signal: AbortSi
 
 /** @returns false if the peer cannot reconcile, or reconciliation did not finish; its list is read instead */
 async function compare(reading: ListReading, signal: AbortSignal): Promise<boolean> {
-  const { files, learnt } = reading;
+  const { files, discovered } = reading;
   const difference = await differenceTo(reading, signal).catch((error: unknown) => {
     if (error instanceof SyncError && error.code === "BAD_LIST") return undefined;
     throw error;
@@ -83,7 +83,7 @@ async function compare(reading: ListReading, signal: AbortSignal): Promise<boole
   }
   const items = wanted.map((hash) => ({ hash, size: undefined, filename: undefined, reason: "queued" as const }));
   await files.replace(cursor, held, items);
-  learnt("comparison");
+  discovered("comparison");
   return true;
 }
 
@@ -117,7 +117,12 @@ async function differenceTo(
     const reply = await lists.reconcile(peer, collection, message, signal);
     if (reply === undefined) return undefined;
     cursor ??= reply.cursor;
-    const { value: result } = await inventories.ask("hear", collection, { collection, message: reply.message }, signal);
+    const { value: result } = await inventories.ask(
+      "processReply",
+      collection,
+      { collection, message: reply.message },
+      signal,
+    );
     if (result === undefined) throw new SyncError("BAD_LIST", { reason: "invalid reconciliation message" });
     theirs.push(...result.theirs);
     ours += result.ours;

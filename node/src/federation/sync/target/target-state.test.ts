@@ -13,7 +13,7 @@ const viewOf = (counts: Partial<Record<MissingReason, number>>, rest: Partial<Ta
   ...rest,
 });
 
-test("every file has one reason: what is being fetched, what keeps all out, or what was remembered", () => {
+test("every file has one reason: its transfer phase, what blocks the target, or the stored reason", () => {
   const active = [{ storedReason: "queued", phase: "transferring" }] as const;
   const view = viewOf({ queued: 3, corrupt: 1 }, { active, blocked: "holder-offline" });
   const shown = shownCounts(view);
@@ -21,7 +21,7 @@ test("every file has one reason: what is being fetched, what keeps all out, or w
   expect(shown.total).toBe(4);
 });
 
-test("a wider collection and a policy that never runs let nothing in, whatever else is the matter", () => {
+test("wider access and a policy that never runs block all files, whatever their own reasons", () => {
   for (const blocked of ["access-wider", "bad-schedule"] as const) {
     for (const reason of REASONS) expect(shownReason(reason, blocked)).toBe(blocked);
   }
@@ -38,7 +38,7 @@ test("a file whose transfer was cut off shows that its peer refuses, once the pe
 
 test.each([
   ["nothing missing", viewOf({}), { state: "Synced" }],
-  ["no look has ended", viewOf({}, { hasEnded: false }), { state: "Pending" }],
+  ["no run has ended", viewOf({}, { hasEnded: false }), { state: "Pending" }],
   [
     "something comes",
     viewOf({ queued: 1 }, { active: [{ storedReason: "queued", phase: "verifying" }] }),
@@ -54,7 +54,7 @@ test.each([
   expect(stateOf(view)).toEqual(expected);
 });
 
-test("each reason alone is the gravest, but for files that are where the policy wants them", () => {
+test("each reason alone is reported, except for files that are placed elsewhere", () => {
   for (const reason of REASONS) {
     const expected = reason === "placed-elsewhere" ? { state: "Synced" } : { state: "Incomplete", reason };
     expect(stateOf(viewOf({ [reason]: 1 }))).toEqual(expected);

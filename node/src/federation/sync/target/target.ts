@@ -40,11 +40,11 @@ export interface TargetDeps extends Placing {
   readonly logger: Logger;
   readonly ran: (result: RunResult) => void;
   readonly inventories: Pick<Inventories, "ask">;
-  readonly learnt: (layer: ListLayer) => void;
+  readonly discovered: (layer: ListLayer) => void;
   /** Rate limit of the policy's transfers; absent while the peer is suspended. */
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   /** The policy's daily quota, if it has one. */
-  readonly quota: Pick<DayQuota, "isSpent" | "renewedMs"> | undefined;
+  readonly quota: Pick<DayQuota, "isExhausted" | "renewedMs"> | undefined;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
   readonly random: () => number;
@@ -129,17 +129,17 @@ export class Target implements ReportedTarget {
   /** The local reason why no transfer starts now. */
   get #pause(): MissingReason | undefined {
     if (this.#isBanned) return "banned";
-    if (this.#isQuotaSpent) return "quota";
+    if (this.#isQuotaExhausted) return "quota";
     return this.#clock.isOpen ? undefined : "window-closed";
   }
 
-  get #isQuotaSpent(): boolean {
-    return this.#deps.quota?.isSpent === true;
+  get #isQuotaExhausted(): boolean {
+    return this.#deps.quota?.isExhausted === true;
   }
 
   /** Whether the peer may be asked for another file now. */
   get #mayFetch(): boolean {
-    return this.#blocked === undefined && !this.#isBanned && !this.#isQuotaSpent;
+    return this.#blocked === undefined && !this.#isBanned && !this.#isQuotaExhausted;
   }
 
   /**
@@ -177,7 +177,7 @@ export class Target implements ReportedTarget {
     const items = wanted.map((hash): NewItem => ({ hash, size: undefined, filename: undefined, reason: "queued" }));
     if (this.#hasFeed === true) this.#clock.runEarly();
     else await this.#files.add(items);
-    this.#deps.learnt("offers");
+    this.#deps.discovered("offers");
     // The peer has just called this node, so it is not offline.
     if (this.#blocked === "holder-offline") this.#blocked = undefined;
     this.wake();
@@ -266,7 +266,7 @@ export class Target implements ReportedTarget {
   }
 
   async #readList(signal: AbortSignal): Promise<void> {
-    const { lists, inventories, learnt, nowMs } = this.#deps;
+    const { lists, inventories, discovered, nowMs } = this.#deps;
     const { peer } = this.planned;
     const needsComparison = this.#needsComparison || nowMs() - this.#comparedMs >= COMPARE_MS;
     await readList(
@@ -274,7 +274,7 @@ export class Target implements ReportedTarget {
         ...this.#local,
         lists,
         inventories,
-        learnt,
+        discovered,
         files: this.#files,
         peer,
         needsComparison,
@@ -397,7 +397,7 @@ export class Target implements ReportedTarget {
   async #sleep(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     const dueMs = this.#blocked === undefined && !this.#isBanned ? await this.#files.nextDue() : undefined;
-    const renewedMs = this.#isQuotaSpent ? this.#deps.quota?.renewedMs : undefined;
+    const renewedMs = this.#isQuotaExhausted ? this.#deps.quota?.renewedMs : undefined;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.wake = resolve;
     const timer = setTimeout(resolve, this.#clock.idleMs(dueMs && Math.max(dueMs, renewedMs ?? 0), RETRY_MS));

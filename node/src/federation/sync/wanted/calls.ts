@@ -197,8 +197,8 @@ export type WantedCalls = {
   readonly beginCount: (collection: string) => boolean;
   /** Counts one more peer that has these files. */
   readonly countListed: (input: { readonly collection: string; readonly hashes: readonly string[] }) => void;
-  /** Ends the count, and marks the files that at least `most` peers have as spare. */
-  readonly endCount: (input: { readonly collection: string; readonly most: number | undefined }) => void;
+  /** Ends the count, and marks the files that at least `maxCopies` peers have as spare. */
+  readonly endCount: (input: { readonly collection: string; readonly maxCopies: number | undefined }) => void;
   /** Copies to free once enough peers have them, in random order. */
   readonly listSpare: (limit: number) => readonly CopyName[];
   /** Unmarks a spare copy that is kept or already freed. */

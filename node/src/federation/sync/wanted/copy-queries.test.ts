@@ -30,7 +30,7 @@ test("a copied file that is also uploaded here never counts as an excess copy", 
   expect(spare()).toEqual([]);
   expect(calls.beginCount(collection)).toBe(true);
   for (let peers = 0; peers < 3; peers += 1) calls.countListed({ collection, hashes: [SENT, COPIED] });
-  calls.endCount({ collection, most: 1 });
+  calls.endCount({ collection, maxCopies: 1 });
   expect(spare()).toEqual([COPIED]);
   expect([SENT, COPIED].map((hash) => calls.freed({ ...freed, collection, hash }))).toEqual([false, true]);
   expect(calls.beginCount(collection)).toBe(false);

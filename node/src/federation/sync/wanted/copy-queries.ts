@@ -45,8 +45,8 @@ export function copiedQueries(
           "UPDATE copied SET listed = listed + 1 WHERE collection = ? AND listed >= 0 AND hash IN (SELECT value FROM json_each(?))",
         )
         .run(collection, JSON.stringify(hashes)),
-    endCount: ({ collection, most }) => {
-      if (most === undefined) {
+    endCount: ({ collection, maxCopies }) => {
+      if (maxCopies === undefined) {
         database.prepare("DELETE FROM allowed WHERE collection = ?").run(collection);
         return;
       }
@@ -54,8 +54,8 @@ export function copiedQueries(
         .prepare(
           "INSERT OR IGNORE INTO spare (collection, hash) SELECT collection, hash FROM copied WHERE collection = ? AND listed >= ?",
         )
-        .run(collection, most);
-      database.prepare("INSERT OR REPLACE INTO allowed (collection, copies) VALUES (?, ?)").run(collection, most);
+        .run(collection, maxCopies);
+      database.prepare("INSERT OR REPLACE INTO allowed (collection, copies) VALUES (?, ?)").run(collection, maxCopies);
     },
   };
 }

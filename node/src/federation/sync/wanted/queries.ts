@@ -98,7 +98,7 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
           "UPDATE wanted SET reason = :reason, failures = :failures, due = :dueMs WHERE pair = :pair AND hash = :hash",
         )
         .run({ reason, failures, dueMs, pair, hash });
-      if (GONE.has(reason)) countAgain(database, pair, [hash]);
+      if (GONE.has(reason)) scheduleRecount(database, pair, [hash]);
     },
     done: (input) => inTransaction(database, () => done(database, input)),
     drop: (input) => drop(database, input),
@@ -151,7 +151,7 @@ const GONE: ReadonlySet<MissingReason> = new Set(["corrupt", "disputed", "no-hol
 const IS_THERE = `w.reason NOT IN (${[...GONE].map((reason) => `'${reason}'`).join()})`;
 
 /** Makes `placed-elsewhere` files due again, because the pair's peer no longer has them. */
-function countAgain(database: DatabaseSync, pair: number, hashes: readonly string[]): void {
+function scheduleRecount(database: DatabaseSync, pair: number, hashes: readonly string[]): void {
   removeHolder(database, pair, hashes);
   database
     .prepare("UPDATE wanted SET due = 0 WHERE reason = 'placed-elsewhere' AND hash IN (SELECT value FROM json_each(?))")
@@ -219,7 +219,7 @@ function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<Want
     .prepare("DELETE FROM wanted WHERE pair = ? AND hash IN (SELECT value FROM json_each(?)) RETURNING reason")
     .all(pair, JSON.stringify(hashes));
   for (const row of rows) gone.set(reasonOf(row), (gone.get(reasonOf(row)) ?? 0) + 1);
-  if (areGone) countAgain(database, pair, hashes);
+  if (areGone) scheduleRecount(database, pair, hashes);
   return Object.fromEntries(gone);
 }
 
@@ -285,7 +285,7 @@ function replaceAll(database: DatabaseSync, input: Parameters<WantedCalls["repla
   const others = "DELETE FROM wanted WHERE pair = ? AND hash NOT IN (SELECT value FROM json_each(?)) RETURNING hash";
   const gone = database.prepare(others).all(input.pair, JSON.stringify(listed));
   const left = removeHolder(database, input.pair, listed, "others");
-  countAgain(database, input.pair, [...gone.map(({ hash }) => String(hash)), ...left]);
+  scheduleRecount(database, input.pair, [...gone.map(({ hash }) => String(hash)), ...left]);
   database.prepare("UPDATE pairs SET held = 0 WHERE id = ?").run(input.pair);
   takePage(database, input);
 }
