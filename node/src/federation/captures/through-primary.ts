@@ -6,7 +6,7 @@ import { recordedAnswer } from "./recorded-answer.ts";
 
 export interface Primary {
   /** Whether it was recently unreachable. */
-  readonly isUnreachable: () => boolean;
+  readonly isAway: () => boolean;
   readonly send: (
     request: { readonly method: string; readonly path: string; readonly headers: Readonly<Record<string, string>> },
     signal: AbortSignal,
@@ -22,7 +22,7 @@ export function throughPrimary(local: RawCaptureService, primary: Primary): RawC
     nearest: async (where, timestamp, url, signal) => {
       const found = await local.nearest(where, timestamp, url, signal);
       const includesPeers = typeof where !== "string" && where.audience !== undefined;
-      if (found !== undefined || !includesPeers || primary.isUnreachable()) return found;
+      if (found !== undefined || !includesPeers || primary.isAway()) return found;
       const response = await request(primary, replayPath(ALL_ARCHIVES, timestamp, url), signal);
       if (response === undefined) return undefined;
       const { status, body } = response;
