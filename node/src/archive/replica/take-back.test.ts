@@ -120,7 +120,7 @@ test("a partial recovery is completed from the replica that has the rest, howeve
   const begun = { bytes: LINES[0].length, unfinished: `late ${ALL.length}\n` };
   await using one = await primary({ other: having(LINES[0]), late }, begun);
   const starting = one.takeBack.start(signal);
-  await expect.poll(() => one.state.message).toContain("waits for late");
+  await expect.poll(() => one.state.message).toContain("is waiting for late");
   isThere = true;
   await starting;
   expect([one.journal.bytes, one.state.message]).toEqual([ALL.length, ""]);

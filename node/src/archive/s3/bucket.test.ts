@@ -130,7 +130,7 @@ test("the upload stream is closed when the service refuses it", async () => {
       isOpen = false;
     }
   }
-  await expect(service.bucket.write("one", parts(), service.signal)).rejects.toThrow("answered 403");
+  await expect(service.bucket.write("one", parts(), service.signal)).rejects.toThrow("responded with 403");
   expect(isOpen).toBe(false);
 });
 
