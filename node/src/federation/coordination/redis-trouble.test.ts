@@ -6,9 +6,9 @@ test.each([
   ["NOPERM this user has no permissions to run the 'set' command", "SET and GET"],
   ["OOM command not allowed when used memory > 'maxmemory'.", "memory"],
   ["self-signed certificate in certificate chain", "CA"],
-  ["connect ECONNREFUSED 127.0.0.1:6379", "runs"],
-])("%s: the next step names %s", (said, next) => {
-  expect(redisTrouble(new Error(said))).toMatch(new RegExp(`^.+; .*${next}`));
+  ["connect ECONNREFUSED 127.0.0.1:6379", "running"],
+])("%s: the next step names %s", (message, next) => {
+  expect(redisTrouble(new Error(message))).toMatch(new RegExp(`^.+; .*${next}`));
 });
 
 test("the error for a name with several addresses covers each of them", () => {
