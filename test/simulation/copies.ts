@@ -149,7 +149,7 @@ export class CopyFederation {
     const known = { peers: () => [...this.#sybils, ...others], isTrusted: (peer: string) => !this.#sybils.has(peer) };
     await late();
     const { minCopies } = this.#counts;
-    const parts = { promises: node.promises, ...known, secure, letGo };
+    const parts = { promises: node.promises, ...known, obtainPromise: secure, deleteCopy: letGo };
     await freeCopy(parts, { hash: file, minCopies }, signal).catch((error: unknown) => {
       if (!(error instanceof CopyError)) throw error;
     });

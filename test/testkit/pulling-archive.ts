@@ -164,6 +164,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     archive: held.archive.services,
     calls,
     federation: () => document,
+    onFederationChange: () => {},
     metrics: createSyncMetrics(registry),
     logger: createLogger("error", "test"),
     fromBucket: async () => false,

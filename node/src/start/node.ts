@@ -99,6 +99,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     bans: peers.bans,
     sites: copySites(peers, gossip),
     federation: () => peers.successions.federation(identity.federation.current),
+    onFederationChange: (listener) => peers.successions.onChange(listener),
     fromBucket: buckets.recover,
     metrics: syncMetrics,
     logger,

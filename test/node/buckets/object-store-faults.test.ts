@@ -109,7 +109,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     for (const file of files) {
       const refused = await node.archive.content(file.sha256);
       expect(refused).toMatchObject({ status: 503, json: { code: "storage-unavailable" } });
-      expect(refused.text).toContain("send the file again");
+      expect(refused.text).toContain("upload the file again");
       expect((await node.archive.upload(file.bytes)).status).toBe(200);
       // Also its captures, which the rebuild could not read.
       await expectWhole(node, file);
