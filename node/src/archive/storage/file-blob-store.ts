@@ -13,14 +13,13 @@
 import { createHash, randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, rename, rm, statfs, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { blobPath, dataFiles } from "../../platform/config/data-files.ts";
+import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import { type FileSource, openFileSource } from "../warc/byte-source.ts";
 import { listBlobs, listLocalBlobs, sizeOf } from "./blob-listing.ts";
 import type { BlobStore, ReceivedBlob } from "./blob-store.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";
 import { type OffloadMark, readMark, removeMark, replaceByMark } from "./offload-mark.ts";
-import { openBlob } from "./open-blob.ts";
 import { PACK, Packs } from "./packs.ts";
 
 /** While a file is received, free space is checked again after this many bytes. */
@@ -40,21 +39,21 @@ export interface FileBlobStoreOptions {
 export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
   const { incoming, blobs } = dataFiles(options.dataDir);
   const pathOf = (hash: string): string => blobPath(blobs, hash);
-  const places: Places = { incoming, pathOf, listed: new Set() };
+  const places: StorePaths = { incoming, pathOf, listed: new Set() };
   const packs = new Packs({ incoming, pathOf });
   return {
     prepare: async () => {
       await prepare(options.dataDir);
-      await packs.complete((hash) => doubt(hash, places));
+      await packs.complete((hash) => markUnsettled(hash, places));
     },
     keepAll: (files) => packs.keep(files),
     stop: () => packs.stop(),
     checkWrites: () => probeWrite(incoming),
-    list: () => listBlobs(join(blobs, "sha256")),
-    listLocal: () => listLocalBlobs(join(blobs, "sha256")),
+    list: () => listBlobs(blobTree(blobs)),
+    listLocal: () => listLocalBlobs(blobTree(blobs)),
     receive: (body, signal) => receive(body, { ...places, checkRoom: () => checkRoom(options, 0) }, signal),
     claim: (file) => claimed(file, places),
-    mend: async ({ path, hash }) => {
+    repair: async ({ path, hash }) => {
       try {
         await rename(path, pathOf(hash));
         await syncFolder(dirname(pathOf(hash)));
@@ -63,7 +62,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
       }
     },
     unsettled: () => unsettled(places),
-    doubt: (hash) => doubt(hash, places),
+    markUnsettled: (hash) => markUnsettled(hash, places),
     open: (hash) => openBlob(hash, pathOf(hash), options.openFile ?? openFileSource),
     has: async (hash) => ((await sizeOf(pathOf(hash))) ?? (await readMark(pathOf(hash)))) !== undefined,
     markOf: async (hash) => ((await sizeOf(pathOf(hash))) === undefined ? readMark(pathOf(hash)) : undefined),
@@ -80,7 +79,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
   };
 }
 
-interface Places {
+interface StorePaths {
   readonly incoming: string;
   readonly pathOf: (hash: string) => string;
   /** Blob folders whose directory entries were flushed since this process started. */
@@ -92,7 +91,7 @@ async function prepare(dataDir: string): Promise<void> {
   const { incoming, blobs } = dataFiles(dataDir);
   try {
     await mkdir(incoming, { recursive: true });
-    await mkdir(join(blobs, "sha256"), { recursive: true });
+    await mkdir(blobTree(blobs), { recursive: true });
     await syncFolder(blobs);
     await syncFolder(dataDir);
     const isKept = (name: string) => PENDING.test(name) || PACK.test(name);
@@ -107,7 +106,7 @@ async function prepare(dataDir: string): Promise<void> {
  * Finds the files that a crash left undecided. A note without a file belongs to one that was removed already; its size
  * is 0.
  */
-async function unsettled(places: Places): Promise<readonly ReceivedBlob[]> {
+async function unsettled(places: StorePaths): Promise<readonly ReceivedBlob[]> {
   const { incoming, pathOf } = places;
   const found = new Map<string, ReceivedBlob>();
   for (const name of await readdir(incoming)) {
@@ -139,11 +138,11 @@ async function checkRoom({ dataDir, reserveBytes }: FileBlobStoreOptions, bytes:
   const free = bavail * bsize;
   if (free - bytes >= reserveBytes) return;
   throw new StorageError("DISK_FULL", {
-    reason: `${free} bytes free, ${bytes} wanted, ${reserveBytes} kept in reserve`,
+    reason: `${free} bytes free, ${bytes} needed, ${reserveBytes} reserved`,
   });
 }
 
-interface Receiving extends Places {
+interface Receiving extends StorePaths {
   readonly checkRoom: () => Promise<void>;
 }
 
@@ -200,7 +199,7 @@ interface ReceivedFile {
   readonly path: string;
 }
 
-function receivedBlob(file: ReceivedFile, { pathOf, listed }: Places): ReceivedBlob {
+function receivedBlob(file: ReceivedFile, { pathOf, listed }: StorePaths): ReceivedBlob {
   const { hash, path } = file;
   const place = pathOf(hash);
   return {
@@ -215,7 +214,7 @@ function receivedBlob(file: ReceivedFile, { pathOf, listed }: Places): ReceivedB
 }
 
 /** Creates the same note that a kept file gets. A start that finds it checks whether a row refers to the file. */
-async function doubt(hash: string, places: Places): Promise<ReceivedBlob> {
+async function markUnsettled(hash: string, places: StorePaths): Promise<ReceivedBlob> {
   const path = join(places.incoming, `${hash}.${randomUUID()}`);
   try {
     await writeFile(`${path}${KEPT}`, "");
@@ -226,9 +225,9 @@ async function doubt(hash: string, places: Places): Promise<ReceivedBlob> {
   }
 }
 
-async function link(hash: string, mark: OffloadMark, places: Places): Promise<void> {
+async function link(hash: string, mark: OffloadMark, places: StorePaths): Promise<void> {
   const place = places.pathOf(hash);
-  await doubt(hash, places);
+  await markUnsettled(hash, places);
   try {
     const folder = dirname(place);
     await mkdir(folder, { recursive: true });
@@ -241,7 +240,7 @@ async function link(hash: string, mark: OffloadMark, places: Places): Promise<vo
 }
 
 /** A file from elsewhere on the volume. `keep` moves it into `incoming/`, and from then on it is like a received one. */
-function claimed(file: ReceivedFile, places: Places): ReceivedBlob {
+function claimed(file: ReceivedFile, places: StorePaths): ReceivedBlob {
   const received = receivedBlob({ ...file, path: join(places.incoming, `${file.hash}.${randomUUID()}`) }, places);
   const leave = () => rm(file.path, { force: true });
   return {
@@ -311,4 +310,39 @@ async function keep({ path, size }: ReceivedFile, place: string, listed: Set<str
   } catch (error) {
     throw storageErrorOf(error, place) ?? error;
   }
+}
+
+/** Opens a blob for reading. Every error names the blob. */
+async function openBlob(
+  hash: string,
+  path: string,
+  openFile: (path: string) => Promise<FileSource>,
+): Promise<FileSource> {
+  try {
+    return withErrorContext(await openFile(path), hash);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
+      throw new StorageError("BLOB_MISSING", { hash }, { cause: error });
+    }
+    throw storageErrorOf(error, path) ?? error;
+  }
+}
+
+/** Adds the file and offset to read errors. */
+function withErrorContext(source: FileSource, hash: string): FileSource {
+  const named = async <T>(work: Promise<T>, position: number): Promise<T> => {
+    try {
+      return await work;
+    } catch (error) {
+      if (storageErrorOf(error, source.path)?.code !== "DISK_FAILED") throw error;
+      const reason = `${(error as Error).message}, ${hash} at byte ${position}`;
+      throw new StorageError("DISK_FAILED", { reason }, { cause: error });
+    }
+  };
+  const into = source.readInto?.bind(source);
+  return {
+    ...source,
+    read: (position, length) => named(source.read(position, length), position),
+    ...(into && { readInto: (position: number, buffer: Uint8Array) => named(into(position, buffer), position) }),
+  };
 }

@@ -23,6 +23,7 @@ export interface SuccessionsParts extends MovesParts {
 export class Successions {
   readonly #parts: SuccessionsParts;
   readonly #moves: Moves;
+  readonly #listeners = new Set<() => void>();
   /** The effective documents, cached by the original document. */
   #trust = new WeakMap<TrustDocument, TrustDocument>();
   #federation = new WeakMap<FederationDocument, FederationDocument>();
@@ -33,6 +34,11 @@ export class Successions {
     parts.table.onChange(({ kind, entry }) => {
       if (kind === "record" && entry.signed !== undefined) this.learn(entry.signed.record);
     });
+  }
+
+  /** Registers a listener that is called when the effective documents may have changed. */
+  onChange(listener: () => void): void {
+    this.#listeners.add(listener);
   }
 
   /** Restores the saved state. */
@@ -49,9 +55,9 @@ export class Successions {
 
   /** Processes a verified record. @returns whether a document lists the node under a former id */
   learn(record: PeerRecord): boolean {
-    const news = this.#moves.learn(record);
-    if (news !== "nothing") this.#parts.keep(() => this.#moves.kept);
-    if (news === "moved") {
+    const result = this.#moves.learn(record);
+    if (result !== "nothing") this.#parts.keep(() => this.#moves.kept);
+    if (result === "moved") {
       this.#invalidate();
       this.#parts.moved();
     }
@@ -70,8 +76,8 @@ export class Successions {
   }
 
   /** See `Moves`. */
-  heir(nodeId: string): string | undefined {
-    return this.#moves.heir(nodeId);
+  successor(nodeId: string): string | undefined {
+    return this.#moves.successor(nodeId);
   }
 
   /** The node's id if a document lists it, or else the newest of its former ids that one does. */
@@ -127,5 +133,6 @@ export class Successions {
   #invalidate(): void {
     this.#trust = new WeakMap();
     this.#federation = new WeakMap();
+    for (const listener of this.#listeners) listener();
   }
 }

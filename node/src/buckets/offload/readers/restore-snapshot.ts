@@ -4,7 +4,7 @@
  */
 import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
@@ -15,7 +15,7 @@ import { createMark } from "../../../archive/storage/offload-mark.ts";
 import type { ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import type { IndexSnapshot, SnapshotPart } from "../../../contract/member-api.ts";
 import { isSha256Hex } from "../../../contract/sha256-hex.ts";
-import { blobPath, dataFiles } from "../../../platform/config/data-files.ts";
+import { blobPath, blobTree, dataFiles } from "../../../platform/config/data-files.ts";
 import { writeDurably } from "../../../platform/files/durable-file.ts";
 import { syncFolder } from "../../../platform/files/folder-sync.ts";
 import type { Report } from "../../../platform/lifecycle/node-state.ts";
@@ -55,11 +55,11 @@ export async function restoreSnapshot(parts: RestoreSnapshotParts, signal: Abort
         logger.info({ snapshot: snapshot.id }, "index snapshot restored");
         break;
       }
-      note(`this read replica waits for an index snapshot of the primary: ${response.message}`);
+      note(`this read replica is waiting for an index snapshot of the primary: ${response.message}`);
     } catch (error) {
       signal.throwIfAborted();
       if (isDamage(error)) unusable = snapshot?.id;
-      note(`this read replica could not restore an index snapshot, and retries: ${reasonOf(error)}`);
+      note(`this read replica could not restore an index snapshot, and will retry: ${reasonOf(error)}`);
       logger.warn({ err: error }, "could not restore an index snapshot");
       await discardUnfinished(dataDir);
     }
@@ -77,7 +77,7 @@ function isDamage(error: unknown): boolean {
 async function isEmpty(dataDir: string): Promise<boolean> {
   const { journal, blobs } = dataFiles(dataDir);
   if (((await sizeOf(journal)) ?? 0) > 0) return false;
-  const stored = join(blobs, "sha256");
+  const stored = blobTree(blobs);
   return (await sizeOf(stored)) === undefined || (await listBlobs(stored).next()).done === true;
 }
 

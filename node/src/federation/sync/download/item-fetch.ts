@@ -13,13 +13,13 @@ import type { SlotGroup, TransferSlots } from "../limits/transfer-slots.ts";
 import { fetchPieces, hasPieces, type PieceFetchDeps } from "../pieces/fetch-pieces.ts";
 import type { Holder } from "../pieces/list-source.ts";
 import { removeParts } from "../pieces/piece-paths.ts";
-import { type ReturningOf, withReturning } from "../replication/returning-copies.ts";
 import { type DueItem, NEVER_MS } from "../wanted/calls.ts";
+import type { WantedStore } from "../wanted/store.ts";
 import { type FetchedFile, fetchFile, type TransferDeps } from "./transfer.ts";
 
 export interface ItemFetchDeps {
   readonly transfer: TransferDeps;
-  readonly pieces: Omit<PieceFetchDeps, keyof TransferDeps | "slots" | "mostPerPeer" | "random"> &
+  readonly pieces: Omit<PieceFetchDeps, keyof TransferDeps | "slots" | "maxPerPeer" | "random"> &
     Pick<PieceFetchDeps, "calls">;
   /** Peers from which the file may currently be fetched. */
   readonly holders: (collection: string, hash: string) => Promise<readonly Holder[]>;
@@ -27,7 +27,7 @@ export interface ItemFetchDeps {
   readonly sizes: (collection: string, hash: string) => Promise<readonly number[]>;
   readonly slots: TransferSlots;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
-  readonly returning: ReturningOf;
+  readonly restorable: WantedStore["restorable"];
   readonly intake: Pick<IntakeService, "take">;
   /** Called when a file has been stored in the archive. */
   readonly stored: () => void;
@@ -100,10 +100,10 @@ export class ItemFetch {
   ): Promise<ItemOutcome> {
     const { collection, item, policy } = request;
     const { hash, filename } = item;
-    const { transfer, returning } = this.#deps;
-    const holdings = withReturning(this.#deps.holdings, returning, policy);
+    const { transfer, holdings, restorable } = this.#deps;
+    const isRestorable = async () => (await restorable(policy, collection, [hash])).has(hash);
     const isHeld = (await holdings.heldOf(collection, [hash], signal)).has(hash);
-    if (isHeld || (await holdings.withdrawnOf(collection, [hash], signal)).has(hash)) {
+    if (isHeld || ((await holdings.withdrawnOf(collection, [hash], signal)).has(hash) && !(await isRestorable()))) {
       // Remove the leftovers of an earlier attempt, which would otherwise use disk space until the next start.
       await removeParts(transfer.folder, hash);
       return isHeld ? { kind: "held", isCopy: false } : { kind: "unwanted" };
@@ -113,7 +113,7 @@ export class ItemFetch {
     phase("verifying");
     const { onlySound = false, sameName } = policy;
     // Checked as late as possible, because the file may be withdrawn permanently during the transfer.
-    const again = (await returning(policy, collection, [hash])).has(hash);
+    const again = await isRestorable();
     const options = { collection, filename: filename ?? file.filename, onlySound, sameName, again };
     const { created } = await this.#deps.intake.take(file, options);
     if (created) this.#deps.stored();
@@ -141,7 +141,7 @@ export class ItemFetch {
     if (size < PIECES_FROM_BYTES || size > PIECES_TO_BYTES) return undefined;
     const holders = () => holdersOf(collection, hash);
     if ((await holders()).length < 2 && !(await hasPieces(transfer.folder, hash))) return undefined;
-    const deps = { ...transfer, ...pieces, slots, random, mostPerPeer: MAX_TRANSFERS.perPeer };
+    const deps = { ...transfer, ...pieces, slots, random, maxPerPeer: MAX_TRANSFERS.perPeer };
     return fetchPieces(deps, { hash, collection, peer, maxBytes, progress, holders }, signal);
   }
 
@@ -161,9 +161,9 @@ export class ItemFetch {
 
 function groupsOf({ peer, policy }: Pick<ItemRequest, "peer" | "policy">): readonly SlotGroup[] {
   return [
-    { name: "all", most: MAX_TRANSFERS.overall },
-    { name: `peer ${peer}`, most: MAX_TRANSFERS.perPeer },
-    { name: `policy ${policy.name}`, most: policy.maxTransfers ?? DEFAULT_MAX_TRANSFERS },
+    { name: "all", limit: MAX_TRANSFERS.overall },
+    { name: `peer ${peer}`, limit: MAX_TRANSFERS.perPeer },
+    { name: `policy ${policy.name}`, limit: policy.maxTransfers ?? DEFAULT_MAX_TRANSFERS },
   ];
 }
 

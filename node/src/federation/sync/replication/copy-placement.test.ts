@@ -7,7 +7,9 @@ import { TargetFiles } from "../target/target-files.ts";
 import { WantedStore } from "../wanted/store.ts";
 import { CopyPlacement, type CopyPlacementParts } from "./copy-placement.ts";
 
-const [A, B, HASH] = ["a", "b", "f"].map((digit) => digit.repeat(64)) as [string, string, string];
+const A = "a".repeat(64);
+const B = "b".repeat(64);
+const HASH = "f".repeat(64);
 const POLICY = {
   name: "counting",
   intervalSeconds: 1,
@@ -42,7 +44,7 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
     if (pair === undefined) throw new Error("both pairs are remembered");
     return new TargetFiles(store, pair);
   }) as [TargetFiles, TargetFiles];
-  const toCopy = async () => placement.placed(planned[0] as (typeof planned)[number], atA)?.next(false);
+  const toCopy = async () => placement.placed("web", POLICY.replication, atA).next(false);
 
   await store.call("freed", { collection: "web", hash: HASH, size: 5, atMs: 0, holders: [A, B] });
   await atA.takePage("e:1", 0, [{ hash: HASH, size: 5, filename: undefined, reason: "queued" }]);
