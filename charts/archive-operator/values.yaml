@@ -38,8 +38,8 @@ upgrade:
 
 uninstall:
   # After `helm uninstall`, a Job removes the operator's finalizer from ArchiveNodes with spec.deletion.announce, so that
-  # they and their namespaces can still be deleted. It is a Helm hook: `helm template` needs --no-hooks with it.
-  removeFinalizers: false
+  # they and their namespaces can still be deleted. It is a Helm hook that needs rbac.create; `helm template` omits it.
+  removeFinalizers: true
 
 # Which operator instance this is: it acts on ArchiveNodes with the same `spec.className`. Empty = those without one.
 className: ""

@@ -14,6 +14,8 @@ const CHART = fileURLToPath(new URL("../archive-operator", import.meta.url));
 const FORMAT = `archivestream.io/storage-format: "${MIGRATIONS.length}"`;
 const REFUSED = `would stop the archives: their indexes have storage format ${MIGRATIONS.length}`;
 const RELEASE = "archive-operator";
+/** An API server without a kubelet cannot run the Job of the uninstall hook. */
+const NO_HOOKS = "--no-hooks";
 const cleanUp = new AsyncDisposableStack();
 let env: Record<string, string>;
 let olderChart: string;
@@ -71,11 +73,11 @@ test("a release of the same name in another namespace is not governed by this gu
   await other("install", RELEASE, CHART, "--create-namespace", ...values);
   await other("upgrade", RELEASE, olderChart, ...values);
   expect(await other("status", RELEASE)).toContain("STATUS: deployed");
-  await other("uninstall", RELEASE);
+  await other("uninstall", RELEASE, NO_HOOKS);
 });
 
 test("after an uninstall, the older chart is refused until the command in the message is run", async () => {
-  await helm("uninstall", RELEASE);
+  await helm("uninstall", RELEASE, NO_HOOKS);
   const refusal = await helm("install", RELEASE, olderChart).catch(String);
   expect(refusal).toContain(REFUSED);
   expect(refusal).toMatch(/If the newer operator never started, .* without a rebuild/);

@@ -1,11 +1,21 @@
-/** The hook that removes finalizers after `helm uninstall` gets the access that it needs. */
+/** The hook that removes finalizers after `helm uninstall` is rendered only where it is run as a hook, and has the access that it needs. */
 import { expect, test } from "vitest";
-import { render } from "../../test/testkit/chart.ts";
+import { render, renderForCluster } from "../../test/testkit/chart.ts";
 
 async function hooks(kind: RegExp, ...values: readonly string[]) {
-  const manifests = await render("uninstall.removeFinalizers=true", ...values);
+  const manifests = await renderForCluster(...values);
   return manifests.filter((one) => one.metadata.annotations?.["helm.sh/hook"] === "post-delete" && kind.test(one.kind));
 }
+
+test("the hook is the default, unless it is disabled or the chart may not create roles", async () => {
+  expect(await hooks(/^Job$/)).toHaveLength(1);
+  expect(await hooks(/./, "uninstall.removeFinalizers=false")).toEqual([]);
+  expect(await hooks(/./, "rbac.create=false")).toEqual([]);
+});
+
+test("plain manifests have no hook, because kubectl would run it at installation", async () => {
+  expect((await render()).filter(({ metadata }) => metadata.annotations?.["helm.sh/hook"])).toEqual([]);
+});
 
 test("a NetworkPolicy lets the Job reach the API server, and exists before it", async () => {
   const labels = {

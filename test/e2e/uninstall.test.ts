@@ -1,29 +1,46 @@
-/** The operator goes first, while an archive has its finalizer. Other orders: test/integration/gitops-deletion.test.ts. */
-import { afterAll, describe, expect, test } from "vitest";
-import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
+/**
+ * The operator is removed without the chart's uninstall hook, while an archive has its finalizer. With the hook: smoke.test.ts. Other
+ * orders: test/integration/gitops-deletion.test.ts.
+ */
+import { readFile } from "node:fs/promises";
+import { afterAll, expect, test } from "vitest";
+import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
+import { output } from "../run/command.mjs";
+import { DeliveredArchives, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
 import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
 
 const cluster = e2eCluster();
 const archives = new DeliveredArchives(cluster);
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"])("uninstall.removeFinalizers", () => {
-  afterAll(() => reinstallOperator(cluster));
+async function documentedCommand(): Promise<string> {
+  const guide = await readFile(new URL("../../docs/guides/delete.md", import.meta.url), "utf8");
+  const [, command] = /^### Without the hook\n.*?```sh\n(.*?)```/ms.exec(guide) ?? [];
+  if (command === undefined) throw new Error("the guide has no command that removes the finalizers");
+  return command;
+}
 
-  test("the archive keeps running after helm uninstall, and its namespace can be deleted", async () => {
-    await helm(cluster, [...helmArguments(cluster.images), "--set", "uninstall.removeFinalizers=true"]);
-    await provideRestrictedNamespace(cluster, NAMESPACE);
-    await archives.applyArchive("library", { deletion: { announce: "2m" } });
-    await archives.ready("archivenode/library");
-    const finalizers = () => archives.field("archivenode/library", "{.metadata.finalizers}");
-    expect(await finalizers()).toContain("announce-departure");
+afterAll(() => reinstallOperator(cluster));
 
-    await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--wait"]);
-    expect(await finalizers()).toBe("");
-    await archives.ready("pod/library-0");
-    expect(await kubectl(cluster, ["get", "clusterrole,clusterrolebinding", "-o", "name"])).not.toContain(
-      "operator-uninstall",
-    );
-    await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--timeout=180s"]);
-  });
+test("the command in the guide unblocks a namespace that outlived the operator", async () => {
+  await provideRestrictedNamespace(cluster, NAMESPACE);
+  await archives.applyArchive("library", { replicas: 0, deletion: { announce: "2m" } });
+  await archives.applyArchive("annex", { replicas: 0 });
+  await waitUntil(
+    "the finalizer",
+    async () => (await archives.field("anode/library", "{.metadata.finalizers}")) !== "",
+    SOON,
+  );
+  await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--no-hooks", "--wait"]);
+  await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--wait=false"]);
+  await kubectl(cluster, [
+    "wait",
+    `namespace/${NAMESPACE}`,
+    "--for=condition=NamespaceFinalizersRemaining",
+    "--timeout=120s",
+  ]);
+
+  const printed = await output("sh", ["-e", "-c", await documentedCommand()], { env: cluster.env });
+  expect(printed).toBe("archivenode.archivestream.io/library patched");
+  await kubectl(cluster, ["wait", `namespace/${NAMESPACE}`, "--for=delete", "--timeout=180s"]);
 });

@@ -7,7 +7,7 @@ nodeImage: { digest: "", pullSecrets: [] }
 browserImage: { repository: ghcr.io/archivestream/archive-browser, tag: "", digest: "" }
 podUser: Image
 upgrade: { archivesAtOnce: 5 }
-uninstall: { removeFinalizers: false }
+uninstall: { removeFinalizers: true }
 rbac: { aggregate: true }
 admissionPolicies: { enabled: true, otherOperators: [] }
 networkPolicy: { apiServerPorts: [443, 6443] }

@@ -1,13 +1,17 @@
 {{- include "archive-operator.addValues" . }}
-{{- if .Values.uninstall.removeFinalizers }}
-{{- if not .Values.rbac.create }}{{ fail "uninstall.removeFinalizers needs rbac.create" }}{{ end }}
+{{- /*
+kubectl and Kustomize ignore hook annotations and would run the Job at installation, so plain `helm template` must not
+render it. Its built-in capabilities list API versions only. Helm, Flux and Argo CD pass the cluster's, which include kinds.
+*/}}
+{{- $runsHooks := .Capabilities.APIVersions.Has "batch/v1/Job" }}
+{{- if and .Values.uninstall.removeFinalizers .Values.rbac.create $runsHooks }}
 {{- $name := printf "%s-uninstall" (include "archive-operator.name" .) }}
 {{- $namespaces := include "archive-operator.watchNamespaces" . }}
 {{- /* With rbac.scope Cluster, a watched namespace need not exist, and a Role cannot be created in it then. */}}
 {{- $roleNamespaces := eq .Values.rbac.scope "Cluster" | ternary "" $namespaces }}
 {{- $hook := dict "helm.sh/hook" "post-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
 {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook }}
-# Runs after the operator has lost its rights, so that it cannot add the finalizer again.
+# Runs after the operator has lost its permissions, so that it cannot add the finalizer again.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
