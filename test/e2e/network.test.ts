@@ -125,7 +125,7 @@ const connect = (namespace: string, pod: string, host: string, port: number) =>
      net.connect(${port}, "${host}", () => end("open")).on("error", ({ code }) => end(code));`,
   );
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] && (await canRun()))("a restrictive dual-stack cluster", () => {
+describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
   const four = sampleFile({ name: "four", pages: 1 });
   let urlOfFour: string;
 
@@ -174,5 +174,26 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"] && (await canRun()))("a restrict
       const isOpen = async () => (await connect(NAMESPACE, "annex-0", hostname, SITE_PORT)) === "open";
       await waitUntil(`a connection to ${hostname}`, isOpen, SOON);
     }
+  });
+
+  test("ipFamilyPolicy adds an IPv6 address to the Services of a running archive, and removes it again", async () => {
+    const addresses = async () =>
+      (await archives.kubectl("get", "service", "library", "library-read", "-o", "jsonpath={..clusterIPs[*]}")).split(
+        " ",
+      );
+    const setPolicy = async (ipFamilyPolicy: string, count: number) => {
+      await archives.patch("library", { endpoint: { service: { ipFamilyPolicy } } });
+      await waitUntil(`${count} addresses`, async () => (await addresses()).length === count, SOON);
+    };
+    const before = await addresses();
+    expect(before).toHaveLength(2);
+
+    await setPolicy("PreferDualStack", 4);
+    for (const address of await addresses()) {
+      const isOpen = async () => (await connect(SITES, "four", address, 8080)) === "open";
+      await waitUntil(`a connection to ${address}`, isOpen, SOON);
+    }
+    await setPolicy("SingleStack", 2);
+    expect(await addresses()).toEqual(before);
   });
 });
