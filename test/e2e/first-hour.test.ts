@@ -39,7 +39,7 @@ async function chartWithImages(folder: string): Promise<string> {
   return folder;
 }
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] && name !== "" && S3_PROGRAM !== undefined)("docs/start", () => {
+describe.runIf(name !== "" && S3_PROGRAM !== undefined)("docs/start", () => {
   afterAll(() => reinstallOperator(cluster));
 
   test(

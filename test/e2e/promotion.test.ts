@@ -44,7 +44,7 @@ async function expectUploadAt(name: string, ...ordinals: readonly number[]): Pro
   }
 }
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] === "1")("an archive with two pods", () => {
+describe("an archive with two pods", () => {
   beforeAll(async () => {
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await applyObjects(cluster, {

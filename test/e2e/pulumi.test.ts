@@ -13,7 +13,7 @@ const TEST_MS = 45 * 60_000;
 const cluster = e2eCluster();
 const archives = new DeliveredArchives(cluster);
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"])("Pulumi", () => {
+describe("Pulumi", () => {
   afterAll(() => reinstallOperator(cluster));
 
   test(

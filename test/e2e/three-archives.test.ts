@@ -32,7 +32,7 @@ const SPEED = 512 * 1024;
 const MEASURED_MS = 12_000;
 const SLOW_SECONDS = 40;
 /** Of some 120 MB each, so that more than 2 GB are copied. */
-const DOWNLOADS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 17 : 0;
+const DOWNLOADS = 17;
 
 const cluster = e2eCluster();
 let folder: TempDir;

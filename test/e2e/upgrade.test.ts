@@ -55,7 +55,7 @@ async function expectRollbackRefused(): Promise<void> {
   expect(await operatorImage()).toBe(upgraded);
 }
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] && name !== undefined)("helm upgrade", () => {
+describe.runIf(name !== undefined)("helm upgrade", () => {
   afterAll(() => reinstallOperator(cluster));
 
   test.each(CASES)(

@@ -1,0 +1,96 @@
+/**
+ * One pass through what only a cluster can show: installation, two archives that federate, a read replica, a restart, and deletion.
+ * This is the end-to-end test of `npm test`, so it does independent steps concurrently. The tests build on each other, in order.
+ */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { FederatedAnswer } from "../../node/src/archive/archive.ts";
+import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
+import { COLLECTION, DeliveredArchives, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
+import { readInCluster } from "../testkit/reader-in-cluster.ts";
+import { sampleFile } from "../testkit/uploads.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+
+const PODS = ["library-0", "library-1", "annex-0"];
+
+const cluster = e2eCluster();
+const archives = new DeliveredArchives(cluster);
+const copied = sampleFile({ name: "copied", pages: 2 });
+const inOperatorNamespace = (...args: readonly string[]) => kubectl(cluster, ["-n", OPERATOR_NAMESPACE, ...args]);
+
+beforeAll(() => provideRestrictedNamespace(cluster, NAMESPACE));
+afterAll(async () => {
+  // Only then do other test files follow.
+  if (process.env["ARCHIVE_TEST_FULL"]) await reinstallOperator(cluster);
+});
+
+test("the installed operator passes helm test, and makes archives, peers and a policy ready", async () => {
+  const available = "jsonpath={.status.availableReplicas}";
+  expect(await inOperatorNamespace("get", "deployment", RELEASE, "-o", available)).toBe("2");
+  await archives.applyPair({ replicas: 2, deletion: { announce: "2m" } });
+  await Promise.all([
+    helm(cluster, ["test", RELEASE, "-n", OPERATOR_NAMESPACE, "--timeout", "5m"]),
+    archives.ready("--all", "archivenodes,federationpeers,syncpolicies"),
+  ]);
+  expect(await archives.kubectl("get", "archivenode", "library")).toMatch(/^library +True +2 /m);
+});
+
+test("an uploaded file reaches the read replica and the peer", async () => {
+  await archives.upload("library", copied);
+  await Promise.all(PODS.map((pod) => archives.untilHeld(pod, copied)));
+});
+
+test("a search finds a page that only the peer has", async () => {
+  const remote = sampleFile({ name: "remote", pages: 1 });
+  await archives.upload("annex", remote);
+  const search = async () => {
+    const response = await archives.get("library-0", `/api/v1/search?q=${remote.word}&timeout_ms=10000`);
+    return (JSON.parse(response) as FederatedAnswer).hits[0];
+  };
+  const sources = [await archives.field("archivenode/annex", "{.status.nodeID}")];
+  expect(await waitUntil("a hit", search, SOON)).toMatchObject({ url: remote.urls[0], sources });
+});
+
+test("a deleted primary returns with its files and identity, and no read fails meanwhile", async () => {
+  const identity = await archives.field("archivenode/library", "{.status.nodeID}");
+  const image = await archives.field("pod/library-0", "{.spec.containers[0].image}");
+  const url = `http://library-read.${NAMESPACE}.svc:8080/${COLLECTION}/2030id_/${copied.urls[0]}`;
+  const reader = await readInCluster(cluster, { namespace: NAMESPACE, image, url });
+  const volume = () => archives.field("pvc/data-library-0", "{.spec.volumeName}");
+  const volumeBefore = await volume();
+
+  await archives.kubectl("delete", "pod", "library-0");
+  const { answered } = await reader.soFar();
+  await archives.untilHeld("library-0", copied);
+  await archives.ready("pod/library-0", "archivenode/library");
+  expect(await volume()).toBe(volumeBefore);
+  expect(await archives.field("archivenode/library", "{.status.nodeID}")).toBe(identity);
+  const reads = await reader.soFar();
+  expect(reads.failures).toEqual([]);
+  expect(reads.answered).toBeGreaterThan(answered);
+});
+
+test("helm uninstall leaves archives running, without a finalizer that would block their deletion", async () => {
+  const finalizers = () => archives.field("archivenode/library", "{.metadata.finalizers}");
+  expect(await finalizers()).toContain("announce-departure");
+  await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--wait"]);
+  expect(await finalizers()).toBe("");
+  expect(await kubectl(cluster, ["get", "clusterrole,clusterrolebinding", "-o", "name"])).not.toContain(RELEASE);
+  await archives.untilHeld("library-0", copied);
+});
+
+test("a deleted archive leaves only its volumes and keys, and its namespace can be deleted", async () => {
+  await archives.kubectl("delete", "archivenodes", "--all", "--timeout=60s");
+  const kinds = "statefulset,pod,service,secret,configmap,persistentvolumeclaim";
+  const remaining = async () =>
+    (await archives.kubectl("get", kinds, "-l", "archivestream.io/node=library", "-o", "name")).split("\n").sort();
+  await expect
+    .poll(remaining, { timeout: SOON.deadlineMs, interval: SOON.everyMs })
+    .toEqual([
+      "persistentvolumeclaim/data-library-0",
+      "persistentvolumeclaim/data-library-1",
+      "secret/library-identity",
+      "secret/library-recovery",
+    ]);
+  await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--timeout=180s"]);
+});
