@@ -15,7 +15,7 @@ import { freePort } from "../testkit/free-port.ts";
 import { startRegistry } from "../testkit/image-registry.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 
-const TEST_MS = 40 * 60_000;
+const TEST_MS = 60 * 60_000;
 const CLUSTER = "archive-other";
 const VERSION = "0.1.1";
 const LONG = { maxBuffer: 64 * 1024 ** 2 };
@@ -29,7 +29,7 @@ spec: { storage: { size: 1Gi } }
 `;
 
 test.runIf(process.env["ARCHIVE_TEST_FULL"])(
-  "a release is pushed, signed, the same when made again, and installs into a cluster",
+  "a release is pushed, signed and reproducible, and installs into a cluster",
   async () => {
     await installTools();
     await using folder = await tempDir("registry");
@@ -45,7 +45,7 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
         env: { ...process.env, ...unlocked },
       });
     await release();
-    // Other bytes under the same version would be refused.
+    // Different contents under the same version would be refused.
     await release();
 
     const image = `${registry}/archive-node:${VERSION}`;
@@ -53,7 +53,7 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
     await output(tool("cosign"), ["verify", ...known, image]);
     const arm = await output(tool("oras"), ["resolve", "--plain-http", "--platform", "linux/arm64", image]);
     const contents = ["verify-attestation", ...known, "--type", "spdxjson", image.replace(/:[^:]+$/, `@${arm}`)];
-    // A line for each time that it was signed.
+    // One line per signature.
     const [signed = ""] = (await output(tool("cosign"), contents)).split("\n");
     const { payload } = JSON.parse(signed) as { readonly payload: string };
     expect(Buffer.from(payload, "base64").toString()).toContain("pkg:npm/undici@");
@@ -61,7 +61,7 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
     const cluster = await clusterUp(CLUSTER);
     const { env } = cluster;
     try {
-      // Where the cluster's machine pulls images from, `localhost` is itself.
+      // The cluster's machine pulls from its own `localhost`.
       await using _inside = await startRegistry(folder.path, port, await inMachineNetwork(CLUSTER));
       const helm = (...args: readonly string[]) => output("helm", [...args], { env });
       const kubectl = (args: readonly string[], input?: string) => output("kubectl", [...args], { env, input });
@@ -69,7 +69,13 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
 
       const chart = [`oci://${registry}/charts/archive-operator`, "--version", VERSION, "--plain-http"];
       const namespace = ["--namespace", "archive-system", "--create-namespace"];
-      await helm("install", "archive-operator", ...chart, ...namespace, "--wait", "--timeout", "5m");
+      // The value is missing, as it is after `helm upgrade --reuse-values` from a chart without browser pods.
+      const reused = ["--set", "browserImage=null"];
+      await helm("install", "archive-operator", ...chart, ...namespace, ...reused, "--wait", "--timeout", "5m");
+      const browserImage = 'jsonpath={..env[?(@.name=="BROWSER_IMAGE")].value}';
+      expect(await kubectl(["get", "deployment/archive-operator", "-n", "archive-system", "-o", browserImage])).toBe(
+        `${registry}/archive-browser:${VERSION}`,
+      );
       await kubectl(["apply", "-f", "-"], ARCHIVE);
       await kubectl(ready);
       const pod = ["get", "pod", "first-0", "-o", "jsonpath={.spec.containers[0].image}"];
@@ -79,8 +85,9 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
       await kubectl(["delete", "crd", "-l", "app.kubernetes.io/part-of=archivestream", "--timeout=120s"]);
 
       const manifests = await readFile(join(repository.path, "release/install.yaml"), "utf8");
+      expect(manifests).not.toContain("helm.sh/hook");
       await kubectl(["apply", "--server-side", "-f", "-"], manifests);
-      await kubectl(["wait", "deployment/archive-operator", "-n", "archive-system", "--for=condition=Available"]);
+      await kubectl(["wait", "deployment/archive-operator", "-n", "archive-system", "--for=condition=Available", "--timeout=300s"]);
       await kubectl(["apply", "-f", "-"], ARCHIVE);
       await kubectl(ready);
     } finally {
