@@ -1,12 +1,15 @@
 /**
- * The packages as users get them: made and installed by npm in folders that know nothing of this checkout. What is not in npm's cache
+ * The packages as users get them: packed and installed by npm in folders outside this checkout. What is not in npm's cache
  * comes from the package registry.
  */
 import { execFile } from "node:child_process";
-import { symlink, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { cp, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { CACHE } from "../cluster/cache-folder.mjs";
+import { locked } from "../run/lock.mjs";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { copiedRepository } from "../testkit/copied-repository.ts";
 import { nodeClient } from "../testkit/node-client.ts";
@@ -15,25 +18,44 @@ import { waitUntil } from "../testkit/wait-until.ts";
 import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
+const LIBRARIES = ["node/dist/contract", "pulumi/dist"];
+/** Generating the type declarations of the libraries is slow, so they are kept between runs. */
+const KEPT_BUILDS = join(CACHE, "library-builds");
 const SEARCHABLE_MS = 60_000;
 const GIT_MS = 15 * 60_000;
 const runProgram = promisify(execFile);
 const run = async (cwd: string, program: string, ...args: readonly string[]) =>
   (await runProgram(program, args, { cwd })).stdout;
 
-/** The sources, because `npm pack` changes files while it runs. */
+/** A copy of the sources, because `npm pack` changes files while it runs. */
 let repository: TempDir;
 /** The packages of `npm pack`. */
 let packages: TempDir;
 
 beforeAll(async () => {
   repository = await copiedRepository();
+  // `npm pack` skips builds whose inputs are unchanged. The installation from git builds everything from scratch.
+  await locked("bundle of the node", () =>
+    cp(join(ROOT, "node/dist"), join(repository.path, "node/dist"), { recursive: true }),
+  );
+  await copyLibraries(KEPT_BUILDS, repository.path);
   packages = await tempDir("packages");
 });
 afterAll(async () => {
+  await copyLibraries(repository.path, KEPT_BUILDS);
   await repository.remove();
   await packages.remove();
 });
+
+/** Replaces the build results of the libraries in one folder by those in another. */
+async function copyLibraries(from: string, to: string): Promise<void> {
+  await locked("library builds", async () => {
+    for (const library of LIBRARIES.filter((one) => existsSync(join(from, one)))) {
+      await rm(join(to, library), { recursive: true, force: true });
+      await cp(join(from, library), join(to, library), { recursive: true });
+    }
+  });
+}
 
 async function pack(workspace: string): Promise<string> {
   const name = await run(
@@ -46,7 +68,7 @@ async function pack(workspace: string): Promise<string> {
   return join(packages.path, name.trim());
 }
 
-/** Into an empty folder. */
+/** Installs into an empty folder. */
 async function install(folder: TempDir, source: string): Promise<void> {
   // Node and Pulumi's own packages are large, so they are those of this checkout.
   const args = ["--prefer-offline", "--omit=optional", "--legacy-peer-deps", "--no-audit", "--no-fund"];
@@ -76,7 +98,7 @@ async function storesAndSearches(folder: TempDir): Promise<void> {
   expect(hits).toMatchObject([{ url: "https://example.org/ferns" }]);
 }
 
-/** A program that makes an archive with Pulumi's mocks of its engine, and prints the types of what was made. */
+/** A program that creates an archive with Pulumi's mock engine, and prints the types of the resources. */
 const programOf = (load: string) => `${load}
 pulumi.runtime.setMocks({
   newResource: ({ type, inputs }) => {
@@ -145,9 +167,9 @@ test("the package of the whole repository has both", async () => {
   await hasBoth(folder);
 });
 
-// npm installs everything that the repository is developed with, to make the package of the test above.
+// Slow: npm installs all development dependencies to build the package of the test above.
 test.runIf(process.env["ARCHIVE_TEST_FULL"])(
-  "the repository can be installed from its git address",
+  "the repository can be installed from its git URL",
   async () => {
     await using folder = await tempDir("git-package");
     await install(folder, `git+file://${repository.path}`);
