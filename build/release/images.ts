@@ -45,7 +45,7 @@ interface BuiltImage {
 
 /** The image contents defined by the commit's `test/cluster/images.mjs`. */
 interface ImageContents {
-  readonly makeContext: (program: Program) => string;
+  readonly makeContext: (program: Program, folder: string) => string;
   readonly packBrowserBase: (archive: string) => Promise<void>;
 }
 
@@ -65,7 +65,8 @@ export async function buildImages(building: Building): Promise<readonly BuiltIma
       const name = `localhost/release/archive-${program}:${release.version}-${architecture}`;
       await step(`image ${program} for ${architecture}`, async () => {
         const from = program === "browser" ? await buildBase(building, architecture, contents.packBrowserBase) : base;
-        const context = contents.makeContext(program);
+        // Not the default folder: a test run may be building its images there.
+        const context = contents.makeContext(program, join(CACHE, "release", "context"));
         writeFileSync(join(context, "app/contents.spdx.json"), contentsOf(release, program, join(sources, folder)));
         const dockerfile = ["-f", join(sources, folder, "Dockerfile"), ...(target ? ["--target", target] : [])];
         await build(building, architecture, name, ["--build-arg", `BASE=${from}`, ...dockerfile, context]);

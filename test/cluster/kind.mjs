@@ -1,5 +1,5 @@
 /**
- * Clusters of kind, up and down, each with a name and networks of its own so that several can run.
+ * Creates and deletes kind clusters. Each has its own name and networks, so that several can run.
  * As a script: `node test/cluster/kind.mjs up|down NAME`, for NAME see CLUSTERS. Node 20, no dependencies.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -34,10 +34,12 @@ export const CLUSTERS = {
 };
 /** Networks of the nodes themselves: one for all clusters of a cache. */
 const NODES_SUBNETS = [192, 193, 194, 195].map((third) => `198.18.${third}.0/24`);
-/** Where kube-controller-manager makes the folders that are volumes; it knows no other place. node-image.sh puts it on the disk. */
+/** Where kube-controller-manager creates the folders of volumes; not configurable. node-image.sh puts it on the disk. */
 const VOLUMES = "/tmp/hostpath_pv";
 /** Where containerd expects the only layer of the components' image. */
 const LAYER = "/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/1/fs";
+/** There is one instance of each controller, and on a busy machine it would exit whenever its Lease expires. */
+const NO_ELECTION = { "leader-elect": "false" };
 const CREATE_MS = 30_000;
 
 /**
@@ -61,13 +63,13 @@ function read(path) {
 /** @returns {Promise<Cluster>} */
 async function describe(name) {
   if (!(name in CLUSTERS))
-    throw new PlainError(`No cluster is called "${name}"; there are: ${Object.keys(CLUSTERS).join(", ")}.`);
+    throw new PlainError(`Unknown cluster "${name}"; expected one of: ${Object.keys(CLUSTERS).join(", ")}.`);
   const containers = await chooseContainers(read(join(stateFolder(name), "containers")));
   const kubeconfig = join(stateFolder(name), "kubeconfig");
   return { name, kubeconfig, containers, env: { ...containers.env, ...envFor(kubeconfig) } };
 }
 
-/** In which kubectl and helm talk to this cluster, whatever the person's own variables say: our commands delete things. */
+/** Environment that points kubectl and helm at this cluster. It overrides the user's variables, because our commands delete things. */
 export function envFor(kubeconfig) {
   const ofHelm = { HELM_KUBECONTEXT: "", HELM_KUBEAPISERVER: "", HELM_KUBETOKEN: "", HELM_NAMESPACE: "" };
   return { KUBECONFIG: kubeconfig, PATH: `${BIN}:${process.env.PATH}`, ...ofHelm };
@@ -77,7 +79,7 @@ async function isListed({ name, env }) {
   return (await output("kind", ["get", "clusters"], { env }).catch(() => "")).split("\n").includes(name);
 }
 
-function answers({ env }) {
+function isReady({ env }) {
   return succeeds("kubectl", ["get", "--raw", "/readyz", "--request-timeout", "10s"], { env });
 }
 
@@ -91,7 +93,7 @@ export async function checkClusterHost() {
   await checkHost({ isWarm: offline ? programsAreBuilt() : missingTools().length === 0 });
 }
 
-/** What the cluster runs in, or will: images for it are built there. */
+/** The container engine of the cluster, which also builds its images. */
 export const containersOf = async (name) => (await describe(name)).containers;
 
 /** The start of a command that runs a program of this machine in the network namespace of the cluster's machine. */
@@ -107,7 +109,7 @@ export const packagesFor = (containers) => (containers.offline ? PODMAN_PACKAGES
 /**
  * Brings the cluster up and waits for its DNS; a running one is left as it is.
  *
- * A cluster whose processes are gone (a restarted machine, an ended session) is still listed by kind; it is made anew.
+ * A cluster whose processes are gone (a restarted machine, an ended session) is still listed by kind; it is recreated.
  *
  * @param {{packages?: Promise<void>}} options `packages`: an installation under way that includes `packagesFor` this cluster
  * @returns {Promise<Cluster>}
@@ -124,8 +126,8 @@ export async function clusterUp(name, { packages } = {}) {
 async function bringUp(cluster) {
   let detail;
   if (await isListed(cluster)) {
-    if (await answers(cluster)) return "cached";
-    detail = "the one before had died";
+    if (await isReady(cluster)) return "cached";
+    detail = "the previous one had stopped";
     await remove(cluster);
   }
   mkdirSync(stateFolder(cluster.name), { recursive: true });
@@ -154,7 +156,7 @@ async function bringUp(cluster) {
   return detail;
 }
 
-/** The network of all nodes; podman's own choice for it could be one that the machine needs. */
+/** The network of all nodes; podman's own choice for it could be one that the machine uses. */
 async function provideNetwork(env) {
   if (await succeeds("podman", ["network", "exists", "kind"], { env })) return;
   for (const subnet of NODES_SUBNETS) {
@@ -219,8 +221,10 @@ function offlineConfig(name) {
         kind: "ClusterConfiguration",
         imageRepository: "localhost/kube",
         // Not a version: kubeadm then starts etcd with flags that 3.5 and 3.6 know.
-        etcd: { local: { imageTag: "local" } },
-        controllerManager: { extraVolumes: [volumes] },
+        // No fsync: a cluster is recreated after a crash.
+        etcd: { local: { imageTag: "local", extraArgs: { "unsafe-no-fsync": "true" } } },
+        controllerManager: { extraVolumes: [volumes], extraArgs: NO_ELECTION },
+        scheduler: { extraArgs: NO_ELECTION },
         // Not kind's `ipFamily: dual`: without an IPv6 address of the machine, no IPv6 packet can leave it.
         ...(ipv6 && {
           networking: { podSubnet: `${pods},${ipv6.pods}`, serviceSubnet: `${services},${ipv6.services}` },
@@ -252,7 +256,7 @@ function bridgeNetwork(pods, ipv6Pods) {
 }
 
 /**
- * Until kube-proxy has written its rules, and for addresses that nobody has, packets to pods and Services would leave
+ * Until kube-proxy has written its rules, and for unassigned addresses, packets to pods and Services would leave
  * the node by its default route. They are refused from before the kubelet starts; TCP by a reset, since the ICMP
  * errors alone are rate-limited and the first clients waited half a minute.
  */
@@ -273,7 +277,7 @@ async function remove({ name, env, kubeconfig, containers }) {
   await logged(`delete-${name}`, "kind", ["delete", "cluster", "--name", name, "--kubeconfig", kubeconfig], { env });
   if (containers.offline) {
     await locked("network", async () => {
-      // Fails, rightly, while another cluster is on it.
+      // Fails, as intended, while another cluster uses it.
       if (await succeeds("podman", ["network", "rm", "kind"], { env })) await removeLeftovers(RUN_FOLDER);
     });
   }
@@ -289,7 +293,7 @@ export async function clusterDown(name) {
 }
 
 /**
- * Hands an image archive to the cluster's node, unless it has that image already.
+ * Loads an image archive into the cluster's node, unless it has that image already.
  *
  * @param {Cluster} cluster
  * @param {string} archive path

@@ -1,13 +1,13 @@
 /**
- * The whole way in a cluster that nothing else uses: cluster, chart, operator, ArchiveNode, pod, upload, search, a lost pod, a drained
- * machine, uninstalling, and a machine as it was before. The tests build on each other, in order. Namespaces enforce the Pod Security
+ * The whole lifecycle in a dedicated cluster: cluster, chart, operator, ArchiveNode, pod, upload, search, a lost pod, a drained
+ * machine, uninstalling, and cleanup of the machine. The tests build on each other, in order. Namespaces enforce the Pod Security
  * level `restricted`.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { provideImages } from "../cluster/images.mjs";
-import { clusterDown, clusterUp } from "../cluster/kind.mjs";
+import { clusterWithImages } from "../cluster/images.mjs";
+import { clusterDown } from "../cluster/kind.mjs";
 import { applyArchives, installOperator, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
 import {
   type E2eCluster,
@@ -23,7 +23,7 @@ import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { gzipEach, pageRecord, warcinfo } from "../testkit/warc-builder.ts";
 
-/** A cluster of someone else's is there for all tests: they run one file after the other then. */
+/** An external cluster is shared by all test files, which run one at a time. */
 const given = givenCluster();
 const CLUSTER = "archive-other";
 const NAMESPACE = "archive-e2e-lifecycle";
@@ -71,10 +71,10 @@ async function archiveUrl(): Promise<string> {
   return `http://${await machineAddress(cluster)}:${port}`;
 }
 
-async function search(question: string): Promise<SearchReply> {
-  const answer = await fetch(`${await archiveUrl()}/api/v1/search?q=${encodeURIComponent(question)}`);
-  expect(answer.status).toBe(200);
-  return (await answer.json()) as SearchReply;
+async function search(query: string): Promise<SearchReply> {
+  const response = await fetch(`${await archiveUrl()}/api/v1/search?q=${encodeURIComponent(query)}`);
+  expect(response.status).toBe(200);
+  return (await response.json()) as SearchReply;
 }
 
 const findsTheLetter = () =>
@@ -89,11 +89,10 @@ const findsTheLetter = () =>
 
 /** Another cluster beside the one of the other tests. */
 async function startCluster(): Promise<E2eCluster> {
-  await clusterDown(CLUSTER); // a run that was cut short may have left it
+  await clusterDown(CLUSTER); // an interrupted run may have left it
   machineBefore = await containersOnMachine();
-  const { kubeconfig, env, ...started } = await clusterUp(CLUSTER);
-  const { node, operator } = await provideImages({ kubeconfig, env, ...started });
-  return { kubeconfig, env, images: { node, operator } };
+  const { cluster: own, images } = await clusterWithImages(CLUSTER);
+  return { kubeconfig: own.kubeconfig, env: own.env, images };
 }
 
 beforeAll(async () => {
@@ -124,36 +123,39 @@ test("an applied ArchiveNode becomes Ready", async () => {
   expect(await jsonpath(`pod ${NAME}-0`, "{.status.phase}")).toBe("Running");
 });
 
-test("kubectl answers the first questions: columns, conditions, Events", async () => {
+test("kubectl shows columns, conditions and Events", async () => {
   const [head = "", row = ""] = (await inNamespace("get", "archivenode", NAME)).split("\n");
   expect(head.split(/\s+/)).toEqual(["NAME", "READY", "REPLICAS", "VERSION", "PEERS", "TRUST", "AGE"]);
   expect(row).toMatch(new RegExp(`^${NAME} +True +1 `));
   expect(await inNamespace("get", "archivenode", NAME, "-o", "wide")).toMatch(/[0-9a-f]{64} +https:\/\//);
   const described = () => inNamespace("describe", "archivenode", NAME);
   expect(await described()).toContain("every claim is bound");
-  // An Event is written after the status that it tells of.
-  const isTold = async () => /Normal +Ready/.test(await described());
-  await waitUntil("the Event that the node is ready", isTold, { deadlineMs: 30_000, everyMs: 250 });
+  // An Event is written after the status that it reports.
+  const hasEvent = async () => /Normal +Ready/.test(await described());
+  await waitUntil("the Event that the node is ready", hasEvent, { deadlineMs: 30_000, everyMs: 250 });
 });
 
 test("a WARC uploaded through the Service is found by a search", async () => {
-  // The node is ready as soon as its pod is; the Service leads there a moment later.
+  // The node is ready as soon as its pod is; the Service routes to it a moment later.
   const isEmpty = async () => (await search("lighthouse fog")).total === 0;
-  await waitUntil("the Service to lead to the pod", isEmpty, { deadlineMs: 60_000, everyMs: 250 });
+  await waitUntil("the Service to route to the pod", isEmpty, { deadlineMs: 60_000, everyMs: 250 });
   const token = Buffer.from(await jsonpath(`secret ${NAME}-access`, "{.data.token}"), "base64").toString();
-  const answer = await fetch(`${await archiveUrl()}/api/v1/collections/${COLLECTION}/warcs?filename=letters.warc.gz`, {
-    method: "POST",
-    headers: { authorization: `Bearer ${token}`, "content-type": "application/gzip" },
-    body: WARC,
-  });
-  const receipt = (await answer.json()) as { hash: string; captures: number };
-  expect([answer.status, receipt.captures]).toEqual([201, 2]);
+  const response = await fetch(
+    `${await archiveUrl()}/api/v1/collections/${COLLECTION}/warcs?filename=letters.warc.gz`,
+    {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}`, "content-type": "application/gzip" },
+      body: WARC,
+    },
+  );
+  const receipt = (await response.json()) as { hash: string; captures: number };
+  expect([response.status, receipt.captures]).toEqual([201, 2]);
   uploaded = receipt.hash;
   const { hits } = await findsTheLetter();
   expect(hits[0]).toMatchObject({ url: "http://letters.example/1", title: "First letter", collection: COLLECTION });
 });
 
-test("a deleted pod comes back with everything in it", async () => {
+test("a deleted pod comes back with its files and identity", async () => {
   const identity = await jsonpath(`archivenode ${NAME}`, "{.status.nodeID}");
   const before = await jsonpath(`pod ${NAME}-0`, "{.metadata.uid}");
   await inNamespace("delete", "pod", `${NAME}-0`);
@@ -173,7 +175,7 @@ test("a deleted pod comes back with everything in it", async () => {
   expect(await jsonpath(`archivenode ${NAME}`, "{.status.nodeID}")).toBe(identity);
 });
 
-test("a drained machine takes the archive's pod at once and the operator's one by one; what the machine gives back is whole", async () => {
+test("a drain evicts the archive's pod at once and the operator's one by one; all recover afterwards", async () => {
   const machine = await kubectl(cluster, ["get", "node", "-o", "jsonpath={.items[0].metadata.name}"]);
   const inOperators = (...args: string[]) => kubectl(cluster, ["-n", OPERATOR_NAMESPACE, ...args]);
   const available = () => inOperators("get", "deployment", RELEASE, "-o", "jsonpath={.status.availableReplicas}");
@@ -212,7 +214,7 @@ test("a drained machine takes the archive's pod at once and the operator's one b
   expect((await findsTheLetter()).total).toBe(1);
 });
 
-test("helm test makes an archive, sees it Ready, and leaves nothing of it", async () => {
+test("helm test creates an archive, waits until it is Ready, and removes it", async () => {
   await helm(cluster, ["test", RELEASE, "-n", OPERATOR_NAMESPACE, "--timeout", "5m"]);
   const left = ["-n", OPERATOR_NAMESPACE, "get", "archivenode,pod,serviceaccount", "-o", "name"];
   await waitUntil("nothing to be left", async () => !(await kubectl(cluster, left)).includes("test"), {
@@ -220,7 +222,7 @@ test("helm test makes an archive, sees it Ready, and leaves nothing of it", asyn
   });
 });
 
-test("helm uninstall leaves the archive running; deleting that leaves its volume, its identity and the key to recover that, as retention says", async () => {
+test("helm uninstall leaves the archive running; deleting it retains its volume, identity and recovery key", async () => {
   await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--wait"]);
   const pods = ["pod", "-l", "app.kubernetes.io/name=archive-operator"];
   await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "wait", "--for=delete", ...pods, "--timeout=60s"]);
@@ -228,7 +230,7 @@ test("helm uninstall leaves the archive running; deleting that leaves its volume
   await inNamespace("delete", "archivenode", NAME, "--timeout=60s");
   const kinds = "statefulset,pod,service,secret,configmap,persistentvolumeclaim";
   await waitUntil(
-    "the garbage collector to remove all else",
+    "the garbage collector to remove the rest",
     async () => {
       const left = await inNamespace("get", kinds, "-l", `archivestream.io/node=${NAME}`, "-o", "name");
       const names = left.split("\n").sort().join(" ");
@@ -239,7 +241,7 @@ test("helm uninstall leaves the archive running; deleting that leaves its volume
   );
 });
 
-test.skipIf(given)("taken down, the cluster has left nothing on the machine", async () => {
+test.skipIf(given)("a deleted cluster leaves nothing on the machine", async () => {
   const added = without(await containersOnMachine(), machineBefore);
   for (const kind of [/^mount /m, /conmon/, /libpod/, /^-A /m]) expect(added.join("\n")).toMatch(kind);
   await clusterDown(CLUSTER);

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compiledProgram } from "../cluster/go-programs.mjs";
 import { installPackages } from "../cluster/host.mjs";
-import { provideImages } from "../cluster/images.mjs";
-import { CLUSTERS, clusterDown, clusterUp, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
+import { clusterWithImages } from "../cluster/images.mjs";
+import { CLUSTERS, clusterDown, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
 import { startServer } from "../cluster/server-process.ts";
 import { helmArguments, OPERATOR_NAMESPACE, provideNamespace } from "../demo/release.mjs";
 import { COLLECTION, DeliveredArchives, kindName, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
@@ -45,9 +45,8 @@ async function provideCluster(): Promise<E2eCluster> {
     return given;
   }
   cleanUp.defer(() => clusterDown(CLUSTER));
-  const own = await clusterUp(CLUSTER);
-  const { node, operator } = await provideImages(own);
-  return { kubeconfig: own.kubeconfig, env: own.env, images: { node, operator } };
+  const { cluster: own, images } = await clusterWithImages(CLUSTER);
+  return { kubeconfig: own.kubeconfig, env: own.env, images };
 }
 
 async function enforceNetworkPolicies(): Promise<void> {
