@@ -1,6 +1,6 @@
 /**
- * Replaces imports of Node's own modules by calls that return them. For an import, Node reads every property of the module, and some of
- * them load large parts of Node that nobody asked for: with `node:http` comes a client of 500 KB.
+ * Replaces imports of built-in modules by calls that return them. For an import, Node reads every property of the module, and some of
+ * them load large parts of Node that are not needed: `node:http` loads a client of 500 KB.
  */
 const IMPORT = /^import (?:([\w$]+)(?:, )?)?(?:\* as ([\w$]+)|(\{.*\}))? ?from "(node:[\w/]+)";$/gm;
 

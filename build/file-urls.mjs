@@ -1,13 +1,13 @@
 /**
- * Lets a bundle find what its sources find by `import.meta`. A module that is started by its file name, such as that of a thread,
- * becomes an entry of its own; other files are copied.
+ * Makes paths that are based on `import.meta` work in a bundle. A module that is started by its file name, such as a worker,
+ * becomes a separate entry point; other files are copied.
  */
 import { readdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const POSITIONS = fileURLToPath(new URL("source-positions.js", import.meta.url));
-/** Stands for `import.meta.url` of the bundle until that of the source is replaced everywhere. */
+/** Placeholder for the bundle's `import.meta.url` while those of the sources are replaced. */
 const HERE = "import.meta.bundle";
 const IN_PACKAGE = /"((?:@[^"/]+\/)?[^"/]+)([^"]*)"/.source;
 const SOURCE = {
@@ -23,16 +23,15 @@ const SOURCE = {
  * @param {object} options
  * @param {string} options.sources the folder of the program
  * @param {readonly string[]} options.entries
- * @param {Readonly<Record<string, readonly string[]>>} options.packageFiles what the program finds by the place of a package: files and
+ * @param {Readonly<Record<string, readonly string[]>>} options.packageFiles what the program reads from a package's folder: files and
  *   folders by package
  */
 export function followFileUrls({ sources, entries, packageFiles }) {
   const copied = new Map();
   const started = new Set(entries);
-  /** An expression for the address of a file in a package, which is copied with the others that the program needs of it. */
+  /** An expression for the URL of a file in a package. The listed files of that package are copied. */
   const inPackage = (name, path) => {
-    if (packageFiles[name] === undefined)
-      throw new Error(`say in build/programs.mjs which files of ${name} are needed`);
+    if (packageFiles[name] === undefined) throw new Error(`list the files needed from ${name} in build/programs.mjs`);
     const folder = packageFolder(name);
     for (const file of packageFiles[name]) copied.set(join(folder, file), `packages/${name}/${file}`);
     const place = relative(folder, fileURLToPath(import.meta.resolve(name + path)));
@@ -61,8 +60,8 @@ export function followFileUrls({ sources, entries, packageFiles }) {
           // The bundler follows calls of `require` by itself.
           .replace(SOURCE.require, "");
         const [other] = SOURCE.other.exec(code) ?? [];
-        if (other !== undefined) throw new Error(`${id}: build/file-urls.mjs does not know this use of ${other}`);
-        // On the first line, so that the others stay where they are.
+        if (other !== undefined) throw new Error(`${id}: build/file-urls.mjs does not support this use of ${other}`);
+        // On the first line, so that line numbers do not change.
         const first = started.has(id) ? `import ${JSON.stringify(POSITIONS)};` : "";
         return { code: first + code.replaceAll(HERE, "import.meta.url"), map: null };
       },
@@ -71,13 +70,13 @@ export function followFileUrls({ sources, entries, packageFiles }) {
   return { plugin, files: () => copied };
 }
 
-/** All that is no module, since names may be put together at run time. */
+/** All files except modules, because names may be computed at run time. */
 function filesOf(sources) {
   const files = readdirSync(sources, { recursive: true }).filter((file) => /\.(?:js|css|html|svg)$/.test(file));
   return files.map((file) => [join(sources, file), `files/${file}`]);
 }
 
-/** The folder of an installed package, whatever it exports. */
+/** The folder of an installed package, regardless of its exports. */
 function packageFolder(name) {
   const path = fileURLToPath(import.meta.resolve(name));
   const end = path.lastIndexOf(`/node_modules/${name}/`) + `/node_modules/${name}`.length;

@@ -8,7 +8,7 @@ import { NOTICES, noticesOf } from "./licences.mjs";
 
 const CRDS = "@archivestream/crds";
 
-/** `external` names the packages that it is installed with. */
+/** `external` lists the dependencies that are not bundled. */
 const LIBRARIES = {
   contract: { entry: "node/src/contract/index.ts", out: "node/dist/contract", format: "esm", external: [/^typebox/] },
   pulumi: { entry: "pulumi/src/index.ts", out: "pulumi/dist", format: "cjs", external: [/^@pulumi\//] },
@@ -60,7 +60,7 @@ function declarationsOf(entry, extension) {
   return { declarations: files, sources: program.getSourceFiles().map(({ fileName }) => fileName) };
 }
 
-/** The types of the kinds as they are, without the schemas that they are made from. */
+/** The resolved types of the CRDs, without the schemas that they are derived from. */
 function specTypes(program) {
   const checker = program.getTypeChecker();
   const file = program.getSourceFiles().find(({ fileName }) => fileName.endsWith("/crds/src/index.ts"));

@@ -1,4 +1,4 @@
-/** The notices that go with a bundle: whose code is in it, and under which licence. */
+/** Third-party notices of a bundle: the packages in it and their licences. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -21,7 +21,7 @@ export function noticesOf(paths) {
 
 function noticeOf(folder) {
   const { name, version, license, author } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  if (typeof license !== "string") throw new Error(`${name} does not say its licence`);
+  if (typeof license !== "string") throw new Error(`${name} declares no licence`);
   const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
   const texts = files.map((file) => readFileSync(join(folder, file), "utf8").trim());
   const by = typeof author === "string" ? author : author?.name;

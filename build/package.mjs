@@ -1,15 +1,15 @@
 /**
- * What npm calls to make packages. A checkout runs its sources, so its manifests lead there; a package has JavaScript only. `publishConfig`
- * in a manifest says what is different in the package.
+ * npm lifecycle scripts. A checkout runs its sources, so its manifests point to them; a package has JavaScript only. `publishConfig`
+ * in a manifest overrides fields for the package.
  *
- * `prepack` and `postpack`, in the folder of a package: builds it and puts the manifest of the package in place, then the former one back.
- * `prepare`: builds what the package of the whole repository has, which npm makes of a git address.
+ * `prepack` and `postpack`, in the folder of a package: build it and swap in the published manifest, then restore the original.
+ * `prepare`: builds the package of the whole repository, which npm installs from a git URL.
  */
 import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { LIST, ROOT } from "./build-once.mjs";
 
-/** What builds is loaded when it is needed: `prepare` also runs where only the packages of a release are installed. */
+/** Build tools are imported lazily: `prepare` also runs where only production dependencies are installed. */
 const buildLibrary = async (name) => (await import("./library.mjs")).buildLibrary(name);
 const BUILDS = {
   node: async () => {
@@ -28,16 +28,16 @@ const NOT_PUBLISHED = ["dependencies", "devDependencies", "scripts", "publishCon
 
 const STEPS = {
   prepack: async (folder) => {
-    putBack(folder);
+    restoreManifest(folder);
     await BUILDS[basename(folder)]();
     const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
     const kept = Object.entries(manifest).filter(([name]) => !NOT_PUBLISHED.includes(name));
-    renameSync(join(folder, "package.json"), formerManifest(folder));
+    renameSync(join(folder, "package.json"), originalManifest(folder));
     const published = { ...Object.fromEntries(kept), ...manifest.publishConfig };
     writeFileSync(join(folder, "package.json"), `${JSON.stringify(published, undefined, 2)}\n`);
     copyFileSync(join(ROOT, "LICENSE"), join(folder, "LICENSE"));
   },
-  postpack: putBack,
+  postpack: restoreManifest,
   prepare: async (folder) => {
     // A checkout that installs its dependencies needs no package.
     const isCheckout =
@@ -47,14 +47,14 @@ const STEPS = {
   },
 };
 
-/** Found again when `npm pack` was ended between the two steps. */
-function formerManifest(folder) {
+/** A fixed path, so that it can be restored after an interrupted `npm pack`. */
+function originalManifest(folder) {
   return join(folder, "package.json.checkout");
 }
 
-function putBack(folder) {
-  if (!existsSync(formerManifest(folder))) return;
-  renameSync(formerManifest(folder), join(folder, "package.json"));
+function restoreManifest(folder) {
+  if (!existsSync(originalManifest(folder))) return;
+  renameSync(originalManifest(folder), join(folder, "package.json"));
   rmSync(join(folder, "LICENSE"), { force: true });
 }
 

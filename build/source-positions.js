@@ -30,7 +30,7 @@ function sourceOf(readMap, file, place) {
     const [source, line, column] = new Mappings(mappings).before(...place) ?? [];
     return source === undefined ? undefined : `${new URL(sources[source], file).href}:${line + 1}:${column + 1}`;
   } catch {
-    return undefined; // without its map, the code is where it is
+    return undefined; // without a source map, the position in the bundle is reported
   }
 }
 

@@ -2,7 +2,7 @@
 replicas: 2
 
 image:
-  # The operator's image. `digest` (sha256:...) wins over `tag`; without both, the chart's appVersion is the tag.
+  # The operator's image. `digest` (sha256:...) overrides `tag`; without both, the chart's appVersion is the tag.
   repository: ghcr.io/archivestream/archive-operator
   tag: ""
   digest: ""
@@ -14,22 +14,22 @@ nodeImage:
   repository: ghcr.io/archivestream/archive-node
   # Release to run where `spec.version` is absent; empty = the chart's appVersion.
   tag: ""
-  # `sha256:...`; wins over `tag` where an ArchiveNode names no image and no version.
+  # `sha256:...`; overrides `tag` where an ArchiveNode names no image and no version.
   digest: ""
   pullPolicy: IfNotPresent
   # Secrets to pull it with: they must be in the namespace of each archive.
   pullSecrets: []
 
 browserImage:
-  # Image of the pods in which Chromium opens pages for archives. It is pulled as the image of the archive is.
+  # Image of the pods in which Chromium opens pages for archives. It uses the pull policy and Secrets of the archive.
   repository: ghcr.io/archivestream/archive-browser
   # Empty = the chart's appVersion.
   tag: ""
-  # `sha256:...`; wins over `tag`.
+  # `sha256:...`; overrides `tag`.
   digest: ""
 
-# Who pods run as, the operator's and the archives'. Image: user 65532. Platform: the pods name nobody and the cluster
-# gives them a user, as OpenShift does.
+# User of the operator's and the archives' pods. Image: user 65532. Platform: the pods specify no user and the cluster
+# assigns one, as OpenShift does.
 podUser: Image
 
 upgrade:
@@ -51,7 +51,7 @@ rbac:
   # Namespaced: Roles in the watched namespaces only. Cluster: one ClusterRole.
   scope: Cluster
   create: true
-  # Whoever may view, edit or administer a namespace by the ClusterRoles of those names may do so with the three kinds.
+  # Extends the built-in ClusterRoles view, edit and admin to the three kinds.
   aggregate: true
 
 serviceAccount:
@@ -65,9 +65,9 @@ crds:
   keep: true
 
 admissionPolicies:
-  # ValidatingAdmissionPolicies: storage.size may only grow, only the operator writes discovered peers (but for
-  # spec.admission), it never changes a spec that somebody else wrote, and a rollback to a release with an older storage
-  # format is refused. Cluster-scoped objects, as the kinds are.
+  # ValidatingAdmissionPolicies: storage.size may only grow, only the operator writes discovered peers (except for
+  # spec.admission), it never changes a spec that a user wrote, and a rollback to a release with an older storage
+  # format is refused. They are cluster-scoped, like the CRDs.
   enabled: true
   # User names of further operators in the same namespaces, such as system:serviceaccount:NAMESPACE:NAME.
   otherOperators: []
@@ -86,36 +86,36 @@ podDisruptionBudget:
   enabled: true
 
 networkPolicy:
-  # Lets in probes and metrics; lets out DNS, the API server and the nodes' admin ports.
+  # Allows ingress for probes and metrics, and egress to DNS, the API server and the nodes' admin ports.
   enabled: true
-  # Where the API server listens, of its endpoints as well as of its Service: `kubectl get endpointslices kubernetes`.
+  # Ports of the API server, both of its endpoints and of its Service: `kubectl get endpointslices kubernetes`.
   apiServerPorts: [443, 6443]
 
 metrics:
   service:
     enabled: true
   secure:
-    # Metrics over HTTPS on port 8443, only for who may `get` the path /metrics, as the API server says. Needs rights in
+    # Metrics over HTTPS on port 8443, only for clients that RBAC allows to `get` /metrics. Needs permissions in
     # the whole cluster (TokenReview, SubjectAccessReview), also with rbac.scope Namespaced.
     enabled: false
     # Secret of type kubernetes.io/tls in the release's namespace, with ca.crt too; empty = self-signed.
     certificateSecret: ""
   serviceMonitor:
-    # Needs the Prometheus operator's kinds in the cluster.
+    # Needs the Prometheus operator's CRDs in the cluster.
     enabled: false
     interval: 30s
-    # Labels by which your Prometheus selects ServiceMonitors; also for those that the operator makes for archives.
+    # Labels by which your Prometheus selects ServiceMonitors; also for those that the operator creates for archives.
     labels: {}
-    # A Secret in the operator's namespace with the token that Prometheus shows, for a Prometheus that may not read files of
+    # A Secret in the operator's namespace with the token that Prometheus sends, for a Prometheus that may not read files of
     # its pod, such as OpenShift's for user projects. Empty: the token of its own account.
     tokenSecret: { name: "", key: token }
   alerts:
-    # A PrometheusRule with files/alerts.yaml; needs the same kinds.
+    # A PrometheusRule with files/alerts.yaml; needs the same CRDs.
     enabled: false
     # Labels by which your Prometheus selects rules.
     labels: {}
   dashboard:
-    # A ConfigMap with files/dashboard.json, labelled for the side-car of the Grafana chart.
+    # A ConfigMap with files/dashboard.json, labelled for the sidecar of the Grafana chart.
     enabled: false
 
 priorityClassName: ""

@@ -1,4 +1,4 @@
-/** What an installation brings and may do: kinds, rights, what it tells the person, and which values it refuses. */
+/** The CRDs, RBAC roles and notes of an installation, and the values that it refuses. */
 import { describe, expect, it } from "vitest";
 import { firstArchive, type Manifest, render, renderNotes, renderText } from "../../test/testkit/chart.ts";
 
@@ -15,7 +15,7 @@ const only = (manifests: readonly Manifest[], kind: string) => manifests.filter(
 const places = (manifests: readonly Manifest[], kind: string) =>
   only(manifests, kind).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
 
-describe("the kinds", () => {
+describe("the CRDs", () => {
   it("come with the chart and outlive it", async () => {
     const kinds = only(await render(), "CustomResourceDefinition");
     expect(kinds.map(({ metadata }) => metadata.name).sort()).toEqual([
@@ -26,7 +26,7 @@ describe("the kinds", () => {
     for (const { metadata } of kinds) expect(metadata.annotations?.["helm.sh/resource-policy"]).toBe("keep");
   });
 
-  it("go with it, or do not come at all, when asked", async () => {
+  it("are deleted with it, or not installed, if the values say so", async () => {
     const kinds = only(await render("crds.keep=false"), "CustomResourceDefinition");
     expect(kinds).toHaveLength(3);
     for (const { metadata } of kinds) expect(metadata.annotations ?? {}).not.toHaveProperty("helm.sh/resource-policy");
@@ -34,7 +34,7 @@ describe("the kinds", () => {
   });
 });
 
-describe("the rights", () => {
+describe("the permissions", () => {
   it("are one ClusterRole, without wildcards", async () => {
     const manifests = await render("rbac.aggregate=false");
     const [role] = only(manifests, "ClusterRole") as Role[];
@@ -45,7 +45,7 @@ describe("the rights", () => {
       .flat();
     expect(words.length).toBeGreaterThan(20);
     expect(words).not.toContain("*");
-    // Files such as `why` explain a rule to people; the API server knows no such field.
+    // Fields such as `why` document a rule; the API server knows no such field.
     for (const rule of role?.rules ?? [])
       expect(["apiGroups", "resourceNames", "resources", "verbs"]).toEqual(expect.arrayContaining(Object.keys(rule)));
   });
@@ -66,7 +66,7 @@ describe("the rights", () => {
     ]);
   });
 
-  it("of users grow by the kinds, once in a cluster", async () => {
+  it("of users are extended to the three kinds, once per cluster", async () => {
     const roles = async (...values: readonly string[]) =>
       (only(await render(...values), "ClusterRole") as Role[]).flatMap(({ metadata, rules }) => {
         const { name, labels = {} } = metadata as typeof metadata & { labels?: object };
@@ -83,11 +83,11 @@ describe("the rights", () => {
       { ...named("edit"), rules: rule("create", "update", "patch", "delete", "deletecollection") },
       { ...named("view"), rules: rule("get", "list", "watch") },
     ]);
-    // The second operator of a cluster is installed without the kinds.
+    // The second operator of a cluster is installed without the CRDs.
     expect(await roles("crds.enabled=false")).toEqual([]);
   });
 
-  it("can be somebody else's business", async () => {
+  it("can be managed outside the chart", async () => {
     const manifests = await render("rbac.create=false", "serviceAccount.create=false", "serviceAccount.name=mine");
     for (const kind of ["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "ServiceAccount"])
       expect(only(manifests, kind)).toEqual([]);
@@ -110,10 +110,10 @@ describe("the notes", () => {
     );
   });
 
-  it("name namespaces and class, and say that kinds are missing", async () => {
+  it("name namespaces and class, and say that CRDs are missing", async () => {
     const notes = await renderNotes("watchNamespaces={alpha}", "className=blue", "crds.enabled=false");
     expect(notes).toContain("It acts on ArchiveNodes in namespace(s) alpha with spec.className blue.");
-    expect(notes).toContain("the kinds must be installed");
+    expect(notes).toContain("the CRDs must be installed");
   });
 
   it.each([

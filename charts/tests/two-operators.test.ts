@@ -1,4 +1,4 @@
-/** Two releases in one cluster: the guide's commands install them side by side, and no object is both's. */
+/** Two releases in one cluster: the guide's commands install them side by side, and they share no object. */
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -43,7 +43,7 @@ it("the guide's commands install both; each lets the other write discovered peer
   }
 });
 
-it("without crds.enabled=false a further one is refused, as the kinds are the first one's", async () => {
+it("without crds.enabled=false another release is refused, because the first one owns the CRDs", async () => {
   const install = "helm install archive-operator charts/archive-operator -n archive-red --create-namespace";
   await expect(shell(`${install} --set className=red`)).rejects.toThrow(
     /CustomResourceDefinition .* exists and cannot be imported/,

@@ -1,4 +1,4 @@
-/** What runs: two pods of the operator, restricted, electing a leader, reachable for metrics and for nothing else. */
+/** The operator's workload: two restricted pods with leader election, reachable only for metrics. */
 import { describe, expect, it } from "vitest";
 import { checkConfig } from "../../operator/src/config/config.ts";
 import { type Manifest, render, renderTests, renderText } from "../../test/testkit/chart.ts";
@@ -63,7 +63,7 @@ describe("the Deployment", () => {
   it("has two pods that elect a leader and stay under Pod Security `restricted`", async () => {
     const { replicas, pod, container } = await deployment();
     expect(replicas).toBe(2);
-    // The program elects unless it is told not to.
+    // Leader election is on by default.
     expect(container.env.find(({ name }) => name === "LEADER_ELECTION")?.value ?? "true").toBe("true");
     expect(pod).toMatchObject({
       securityContext: { runAsNonRoot: true, runAsUser: 65532, seccompProfile: { type: "RuntimeDefault" } },
@@ -78,7 +78,7 @@ describe("the Deployment", () => {
     expect(container.resources.limits).not.toHaveProperty("cpu");
   });
 
-  it("hands the operator settings that it accepts", async () => {
+  it("passes the operator settings that it accepts", async () => {
     const { container } = await deployment("className=blue", "logLevel=debug", "watchNamespaces={a,b}");
     const config = configOf(container);
     expect(config).toMatchObject({
@@ -90,7 +90,7 @@ describe("the Deployment", () => {
     });
   });
 
-  it("hands on what all archives have in common", async () => {
+  it("passes on the defaults for archives", async () => {
     const digest = `sha256:${"ab".repeat(32)}`;
     const { container, pod } = await deployment(
       `nodeImage.digest=${digest}`,
@@ -137,7 +137,7 @@ describe("the network", () => {
       ports.map(({ port }) => port),
     );
 
-  it("lets metrics in, and DNS, the API server and admin ports out", async () => {
+  it("allows ingress for metrics, and egress to DNS, the API server and admin ports", async () => {
     const [policy] = only(await render(), "NetworkPolicy");
     expect(policy).toMatchObject({
       spec: { policyTypes: ["Ingress", "Egress"], ingress: [{ ports: [{ protocol: "TCP", port: 9090 }] }] },
@@ -146,7 +146,7 @@ describe("the network", () => {
     expect(only(await render("networkPolicy.enabled=false"), "NetworkPolicy")).toEqual([]);
   });
 
-  it("leads to an API server that listens elsewhere", async () => {
+  it("allows an API server on another port", async () => {
     const [policy] = only(await render("networkPolicy.apiServerPorts={443,16443}"), "NetworkPolicy");
     expect(portsOut(policy)).toEqual([53, 53, 5353, 5353, 443, 16_443, 8444]);
   });
@@ -164,7 +164,7 @@ describe("the network", () => {
   });
 });
 
-describe("metrics for whoever may read them", () => {
+describe("secure metrics", () => {
   const SECURE = "metrics.secure.enabled=true";
   const names = (manifests: readonly Manifest[], kind: string) =>
     only(manifests, kind).map(({ metadata }) => metadata.name);
@@ -211,7 +211,7 @@ describe("metrics for whoever may read them", () => {
     expect(JSON.stringify(withSecret)).not.toContain("bearerTokenFile");
   });
 
-  it("need rights in the whole cluster, which nobody gets without asking", async () => {
+  it("need cluster-wide permissions, which are granted only if they are enabled", async () => {
     const scope = "rbac.scope=Namespaced";
     const quiet = "rbac.aggregate=false";
     expect(names(await render(scope, quiet), "ClusterRole")).toEqual([]);
@@ -224,7 +224,7 @@ describe("metrics for whoever may read them", () => {
 });
 
 describe("helm test", () => {
-  it("makes an ArchiveNode where the operator acts, with no more rights than that, and leaves nothing", async () => {
+  it("creates an ArchiveNode where the operator acts, with minimal permissions, and leaves nothing", async () => {
     const manifests = await renderTests("rbac.scope=Namespaced", "watchNamespaces={alpha,beta}", "className=blue");
     const role = only(manifests, "Role")[0];
     expect(role?.metadata.namespace).toBe("alpha");

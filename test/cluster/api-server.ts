@@ -272,7 +272,7 @@ function isReady(url: string, ca: string, user: Credentials): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const asked = request(`${url}/readyz`, { ca, cert: user.cert, key: user.key, agent: false, timeout: 5_000 });
     asked.once("error", reject);
-    asked.once("timeout", () => asked.destroy(new Error("no answer in 5 s")));
+    asked.once("timeout", () => asked.destroy(new Error("no response in 5 s")));
     asked.once("response", (response) => {
       response.resume();
       resolve(response.statusCode === 200);

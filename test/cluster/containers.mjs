@@ -1,6 +1,6 @@
 /**
- * The container program clusters run in: Docker where it can pull kind's published node image, else podman with a
- * store of our own in the cache and a node image built here. Node 20, no dependencies.
+ * The container engine for clusters: Docker where it can pull kind's published node image, else podman with a
+ * separate store in the cache and a node image built here. Node 20, no dependencies.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { step } from "../run/steps.mjs";
 import { BIN, CACHE } from "./cache-folder.mjs";
 import { keyOf } from "./once.mjs";
 
-/** What the podman way needs. iptables: netavark calls it, and ends with "No such file or directory" without it. */
+/** Packages for podman. iptables: netavark calls it, and fails with "No such file or directory" without it. */
 export const PODMAN_PACKAGES = ["podman", "netavark", "aardvark-dns", "runc", "containerd", "iptables", "mmdebstrap"];
 
 /**
@@ -19,23 +19,23 @@ export const PODMAN_PACKAGES = ["podman", "netavark", "aardvark-dns", "runc", "c
  * @property {Record<string, string>} env for the program itself, kind, kubectl and helm
  */
 
-/** Where podman keeps what does not outlive the machine. */
+/** Podman's runtime state, which is lost at a reboot. */
 export const RUN_FOLDER = `/run/archive-operator/${keyOf([], CACHE)}`;
 
-/** Docker on a machine under load answers within this. */
+/** Long enough for Docker on a busy machine. */
 const ASK_SECONDS = 10;
-/** For one image of 10 KB; a registry that does not answer in this time would take hours for the node image. */
+/** For one image of 10 KB; a registry that does not respond in this time would take hours for the node image. */
 const PULL_SECONDS = 20;
 
-/** Ends the program itself when time is up: a daemon that hangs must not hang us. */
+/** Kills the client at the timeout, so that a hung daemon does not block us. */
 function docker(seconds, ...args) {
   return output("timeout", ["--kill-after", "2", String(seconds), "docker", ...args]).catch(() => undefined);
 }
 
 /** Why Docker is not used; undefined when it is. */
 async function dockerProblem() {
-  // podman's imitation of Docker has no such field; for kind it is not Docker.
-  if (!(await docker(ASK_SECONDS, "info", "--format", "{{.ServerVersion}}"))) return "no Docker answers here";
+  // podman's Docker emulation has no such field; for kind it is not Docker.
+  if (!(await docker(ASK_SECONDS, "info", "--format", "{{.ServerVersion}}"))) return "Docker does not respond";
   if (await docker(ASK_SECONDS, "images", "--quiet", "kindest/node")) return undefined;
   const pulled = await docker(PULL_SECONDS, "pull", "--quiet", "docker.io/library/hello-world");
   return pulled === undefined ? "Docker cannot pull images here" : undefined;
@@ -51,8 +51,8 @@ async function containersOf(program) {
 let chosen;
 
 /**
- * @param {string | undefined} recorded "docker" or "podman": what an existing cluster runs in. Without it this process looks
- *   once which of them can be used; the answer is not kept longer, since networks come and go.
+ * @param {string | undefined} recorded "docker" or "podman": what an existing cluster runs in. Without it this process checks
+ *   once which of them can be used; the result is not stored, because network access can change.
  * @returns {Promise<Containers>}
  */
 export async function chooseContainers(recorded) {
@@ -67,7 +67,7 @@ export async function chooseContainers(recorded) {
   return chosen;
 }
 
-/** Settings of our own store, so that nothing of the person's own podman is touched. */
+/** Settings of our separate store, so that the user's podman is not affected. */
 async function writePodmanSettings() {
   mkdirSync(CACHE, { recursive: true });
   // kind mounts it into the node; a virtual machine with everything built into the kernel has none.
@@ -78,7 +78,7 @@ async function writePodmanSettings() {
   const processes = mayStart === "unlimited" ? exist : Math.min(Number(mayStart), Number(exist));
   // cgroupfs and file: the host may run no systemd and no journal. runc: containerd in the node needs it anyway.
   // ulimits: podman asks for more open files than the hard limit, and for as many processes as pid_max, which can be more than
-  // we may start; without CAP_SYS_RESOURCE it then cannot start a container. These are what we have.
+  // we may start; without CAP_SYS_RESOURCE it then cannot start a container. These are our own limits.
   const containers = `[engine]
 cgroup_manager = "cgroupfs"
 events_logger = "file"

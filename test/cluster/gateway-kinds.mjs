@@ -1,5 +1,5 @@
 /**
- * The kinds of the Gateway API that the operator makes routes of, as their project publishes them in its Go module. They are
+ * The Gateway API CRDs for the routes that the operator creates, from that project's Go module. They are
  * kept in the cache. Node 20, no dependencies.
  */
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Files out of published Go modules, which hold more than Go. Node 20, no dependencies. */
+/** Downloads published Go modules for the other files that they contain. Node 20, no dependencies. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { logged, output, succeeds } from "../run/command.mjs";
@@ -9,7 +9,7 @@ const PACKAGE = "go-nocgo=1.26.3";
 const FOLDER = join(CACHE, "go");
 const PROGRAM = join(FOLDER, "bin", "go");
 
-/** Any Go downloads modules. Where there is none, conda-forge's is installed. */
+/** Any Go version can download modules. If there is none, conda-forge's is installed. */
 export async function goProgram() {
   if (await succeeds("go", ["version"])) return "go";
   const args = ["create", "--yes", "--quiet", "--prefix", FOLDER, "--override-channels", "-c", "conda-forge", PACKAGE];
@@ -26,7 +26,7 @@ export async function goProgram() {
  * @param {string} module with its version, for instance `sigs.k8s.io/kind@v0.31.0`
  */
 export async function moduleFolder(module) {
-  // Outside of the project: its go.mod has nothing to do with this.
+  // Outside of the project: its go.mod must not be used.
   const env = { GOTOOLCHAIN: "local", GOFLAGS: "-buildvcs=false" };
   return JSON.parse(await output(await goProgram(), ["mod", "download", "-json", module], { cwd: CACHE, env })).Dir;
 }

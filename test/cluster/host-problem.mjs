@@ -1,4 +1,4 @@
-/** Whether this machine can run clusters: pure. What is missing is said in one line that tells what to do. */
+/** Decides whether this machine can run clusters. Pure. Each problem is one line with its remedy. */
 
 const GIB = 2 ** 30;
 /** Cold: 4 GiB of our own, 1 per cluster, and what tests write. */
@@ -18,12 +18,12 @@ const GO_MINIMUM = [1, 26];
  * @property {boolean} hasGit
  * @property {string | undefined} goVersion what `go env GOVERSION` prints; undefined without Go
  * @property {number} freeBytes
- * @property {string} cache folder that `freeBytes` was asked of
+ * @property {string} cache folder that `freeBytes` refers to
  */
 
 /**
  * @param {HostFacts} facts
- * @returns {string | undefined} the first thing to do something about
+ * @returns {string | undefined} the first problem
  */
 export function hostProblem(facts) {
   return rootProblem(facts) ?? gitProblem(facts) ?? goProblem(facts) ?? diskProblem(facts);

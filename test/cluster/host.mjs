@@ -1,4 +1,4 @@
-/** What the machine must have before anything else: root, Go, disk, Debian packages. One clear line when it has not. */
+/** Checks the prerequisites of the machine (root, Go, disk space), and installs Debian packages. */
 import { accessSync, constants, mkdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { logged, output, succeeds } from "../run/command.mjs";
@@ -17,7 +17,7 @@ export function isProgram(path) {
 
 export const isOnPath = (name) => (process.env.PATH ?? "").split(":").some((folder) => isProgram(join(folder, name)));
 
-/** True where `micromamba` cannot install the cluster's programs, and where `ARCHIVE_KUBERNETES=compiled` asks for others. */
+/** True where `micromamba` cannot install the cluster's programs, and where `ARCHIVE_KUBERNETES=compiled` selects compiled ones. */
 export const mustCompile = () => process.env.ARCHIVE_KUBERNETES === "compiled" || !isOnPath("micromamba");
 
 async function hostFacts(isWarm) {
@@ -37,7 +37,7 @@ async function hostFacts(isWarm) {
 }
 
 /**
- * Checks root, Go and disk before anything is begun. `isWarm`: the cluster's programs are there already.
+ * Checks root, Go and disk before any work starts. `isWarm`: the cluster's programs are there already.
  *
  * @throws {PlainError} one line that says what to do
  */
@@ -48,7 +48,7 @@ export async function checkHost({ isWarm }) {
   });
 }
 
-/** Installs Debian packages that are missing, by their names, and says which. */
+/** Installs the Debian packages that are missing, and prints their names. */
 export async function installPackages(packages) {
   await step("Debian packages", async () => {
     const missing = [];
@@ -59,7 +59,7 @@ export async function installPackages(packages) {
     }
     if (missing.length === 0) return "cached";
     if (!(await succeeds("apt-get", ["--version"]))) {
-      throw new PlainError(`Not found: ${missing.join(" ")}. apt-get is not here either; install them by hand.`);
+      throw new PlainError(`Not found: ${missing.join(" ")}. apt-get is not available; install them manually.`);
     }
     const env = { DEBIAN_FRONTEND: "noninteractive" };
     await logged("apt-update", "apt-get", ["update"], { env });

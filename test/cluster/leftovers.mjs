@@ -1,16 +1,16 @@
 /**
- * What podman leaves on the machine when its last cluster is gone: frames of firewall rules, cgroups, folders below
- * /run, all empty. They are removed only while empty, and podman makes them anew, so a person's own podman may come in
- * between. Node 20, no dependencies.
+ * Removes what podman leaves on the machine after its last cluster: firewall chains, cgroups, folders below
+ * /run, all empty. They are removed only while empty, and podman recreates them, so the user's own podman may run
+ * concurrently. Node 20, no dependencies.
  */
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, succeeds } from "../run/command.mjs";
 
 const CGROUPS = "/sys/fs/cgroup";
-/** Chains that hold the rules of single containers. With one of these in use, all of it is. */
+/** Chains that hold the rules of single containers. If one of these is in use, nothing is removed. */
 const PER_CONTAINER = ["NETAVARK_FORWARD", "NETAVARK-HOSTPORT-DNAT"];
-/** Added whatever runs: jumps into netavark's chains, and the marks for published ports. */
+/** Always added: jumps into netavark's chains, and the marks for published ports. */
 const FRAME = /(-j NETAVARK[\w-]+|-m mark --mark 0x2000\/0x2000 -j MASQUERADE|-j MARK --set-xmark 0x2000\/0x2000)$/;
 
 /** The rules of one table in the form that `iptables` takes, and netavark's chains in it. */

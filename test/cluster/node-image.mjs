@@ -1,4 +1,4 @@
-/** Makes the offline node image once; node-image.sh does the work. Node 20, no dependencies. */
+/** Builds the offline node image once; node-image.sh does the work. Node 20, no dependencies. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -16,8 +16,8 @@ const FILES = ["storage-class.yaml", "Corefile", "coredns-patch.json"].map((name
 const KIND_MODULE = "sigs.k8s.io/kind@v0.31.0";
 
 /**
- * What a cluster is made of: an image in podman's store, and the folder with the programs of Kubernetes that belongs to it. Both are
- * named by their content, so that a cluster which runs keeps its own.
+ * The parts of a cluster: an image in podman's store, and the matching folder with the Kubernetes binaries. Both are
+ * named by their content, so that a running cluster keeps its own.
  */
 export function nodeImage() {
   const { key, version } = programSource();

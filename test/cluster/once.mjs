@@ -19,7 +19,7 @@ function read(path) {
   }
 }
 
-/** A short name for the content of files and further texts: other inputs, other name. */
+/** A short hash of the contents of files and strings. */
 export function keyOf(paths, ...texts) {
   const hash = createHash("sha256");
   for (const path of paths) hash.update(readFileSync(path)).update("\0");
@@ -27,15 +27,15 @@ export function keyOf(paths, ...texts) {
   return hash.digest("hex").slice(0, 16);
 }
 
-/** True when the step `name` ended well with this key. */
+/** True when the step `name` succeeded with this key. */
 export function isDone(name, key) {
   return read(join(DONE, name)) === key;
 }
 
 /**
- * A step that is skipped when it ended well before with the same key.
+ * A step that is skipped when it has succeeded before with the same key.
  *
- * @param {string} name of the step and of its mark in the cache
+ * @param {string} name of the step and of its marker file in the cache
  * @param {string} key what the result depends on; see `keyOf`
  * @param {() => Promise<void>} work
  * @param {{title?: string, expectedMs?: number, present?: () => boolean | Promise<boolean>}} options `present`: is the result still there?

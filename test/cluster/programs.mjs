@@ -1,5 +1,5 @@
 /**
- * The programs that a cluster is made of, and that people use on it: installed where `micromamba` can do that, else compiled with
+ * The server and client programs of a cluster: installed where `micromamba` can do that, else compiled with
  * Go. As a script: `node test/cluster/programs.mjs` provides what the integration tests need. Node 20, no dependencies.
  */
 import { mkdirSync } from "node:fs";
@@ -18,7 +18,7 @@ import { RELEASED } from "./released-programs.mjs";
  * @property {string} version of Kubernetes, as in "v1.34.3"
  * @property {string} key changes when the programs do
  * @property {string} title of the step that provides them
- * @property {number} expectedMs first guess of how long that takes
+ * @property {number} expectedMs initial estimate of its duration
  * @property {readonly string[]} names of the programs
  * @property {() => Promise<void>} provide puts them into BIN
  */
@@ -28,7 +28,7 @@ const TOOLS = ["kind", "kubectl", "helm"];
 const areThere = ({ names }) => names.every((name) => isProgram(join(BIN, name)));
 const isProvided = (source) => isDone("programs", source.key) && areThere(source);
 
-/** Which programs a cluster is made of here. */
+/** The source of the cluster programs on this machine. */
 export const programSource = () => (mustCompile() ? COMPILED : RELEASED);
 
 /** True when every program is there: then neither Go nor `micromamba` is needed. */

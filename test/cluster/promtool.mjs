@@ -1,4 +1,4 @@
-/** Prometheus's own tool for rules. Node 20, no dependencies. */
+/** Installs promtool, which checks Prometheus rules. Node 20, no dependencies. */
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { BIN, CACHE } from "./cache-folder.mjs";

@@ -62,13 +62,13 @@ export async function startServer(command: ServerCommand): Promise<ServerProcess
  */
 export async function untilReady(
   servers: readonly [ServerProcess, ...ServerProcess[]],
-  answers: () => Promise<boolean>,
+  responds: () => Promise<boolean>,
   options: WaitOptions,
 ): Promise<void> {
   const [first] = servers;
   const ended = () => servers.find((server) => server.ended !== undefined);
   try {
-    await waitUntil(`${first.name} to answer`, async () => ended() !== undefined || (await answers()), options);
+    await waitUntil(`${first.name} to respond`, async () => ended() !== undefined || (await responds()), options);
   } catch (error) {
     if (!(error instanceof WaitTimeoutError)) throw error;
     throw new Error(`${error.message}. The end of its log:\n${await endOfLog(first)}`, { cause: error });

@@ -9,7 +9,7 @@ import { SITE_FOLDER, SITE_PACKAGE, SITE_URL, serveSite } from "./documentation-
 
 const FOLDER = join(CACHE, "demo-crawl");
 
-/** What a reader can type to do the same. Files of about 1 MB: enough of them that each archive of the demo gets some. */
+/** The command that the demo prints. Files of about 1 MB: enough of them that each archive of the demo gets some. */
 export const WGET = [
   "wget --mirror --no-verbose --delete-after --no-directories",
   "--warc-file=manual --warc-max-size=1M --warc-tempdir=.",
@@ -33,14 +33,14 @@ export async function crawlSite() {
 }
 
 async function crawl() {
-  // Else the cache would keep a crawl of error pages.
+  // Otherwise the cache would keep a crawl of error pages.
   if (!existsSync(SITE_FOLDER))
     throw new PlainError(`The manual to crawl is not installed: apt-get install ${SITE_PACKAGE}`);
   rmSync(FOLDER, { recursive: true, force: true });
   mkdirSync(FOLDER, { recursive: true });
   const stop = await serveSite();
   try {
-    // Exit code 8: the server answered an error to some request. A site with one dead link is still a crawl.
+    // Exit code 8: some request got an error response, for example because of a dead link.
     await logged("demo-crawl", "bash", ["-c", `${WGET} || [ $? = 8 ]`], { cwd: FOLDER });
   } finally {
     stop();

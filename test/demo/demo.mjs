@@ -1,5 +1,5 @@
 /**
- * `npm run demo`: from nothing to a small federation in a real cluster, showing every command a reader can repeat.
+ * `npm run demo`: sets up a small federation in a real cluster, and prints every command so that users can repeat it.
  * `npm run demo -- --down` removes the cluster. Safe to run again at any time. Node 20, no dependencies.
  */
 import { fileURLToPath } from "node:url";
@@ -20,11 +20,11 @@ import {
   GET_COMMAND,
   holders,
   pageCommand,
-  QUESTIONS,
-  questionCommand,
+  QUERIES,
+  queryCommand,
   READY_COMMANDS,
   until,
-  wideQuestionCommand,
+  wideQueryCommand,
 } from "./federation-story.mjs";
 import { allSearchable, COLLECTIONS, fillArchive, partsOf } from "./fill-archives.mjs";
 import { startOutsideArchive } from "./outside-archive.mjs";
@@ -44,71 +44,71 @@ const NAMESPACE = "demo";
 const FEDERATION = fileURLToPath(new URL("./federation.yaml", import.meta.url));
 const PACKAGES = [SITE_PACKAGE, "wget", "curl", "jq", "iproute2"];
 
-function say(text = "") {
+function print(text = "") {
   process.stdout.write(`${text}\n`);
 }
 
-/** Prints a command and what it prints. */
+/** Prints a command and its output. */
 async function show(cluster, command) {
-  say(`\n$ ${command}`);
-  say(await shell(cluster, NAMESPACE, command));
+  print(`\n$ ${command}`);
+  print(await shell(cluster, NAMESPACE, command));
 }
 
-/** What the steps did until here, as commands that can be repeated as they are. */
-function whatWasDone(cluster, images, parts) {
-  say("\nWhat was done. A shell in this folder needs these lines first, for everything below:\n");
-  say(preamble(cluster, NAMESPACE));
-  say(`\n# the operator\n$ helm ${helmArguments(images).join(" ")}`);
-  say("\n# two archives, a peer each way, a policy: all in one file");
-  say(`$ kubectl get namespace ${NAMESPACE} || kubectl create namespace ${NAMESPACE}`);
-  for (const command of [`kubectl apply -f ${FEDERATION}`, ...READY_COMMANDS]) say(`$ ${command}`);
-  say("\n# other parts of the manual for each; the same files again are no error");
+/** Prints the steps so far as commands that can be repeated. */
+function printCommands(cluster, images, parts) {
+  print("\nThese are the commands so far. To repeat them, first run these lines in this folder:\n");
+  print(preamble(cluster, NAMESPACE));
+  print(`\n# the operator\n$ helm ${helmArguments(images).join(" ")}`);
+  print("\n# two archives, a peer each way, a policy: all in one file");
+  print(`$ kubectl get namespace ${NAMESPACE} || kubectl create namespace ${NAMESPACE}`);
+  for (const command of [`kubectl apply -f ${FEDERATION}`, ...READY_COMMANDS]) print(`$ ${command}`);
+  print("\n# each archive gets a different part of the manual; repeating an upload is harmless");
   for (const name of ["library", "annex"])
-    for (const file of parts[name]) say(`$ ${uploadCommand(ARCHIVES[name], COLLECTIONS[name], file)}`);
+    for (const file of parts[name]) print(`$ ${uploadCommand(ARCHIVES[name], COLLECTIONS[name], file)}`);
 }
 
 async function copied(cluster, parts) {
-  say("\nThe annex copies what it misses of the library, under the policy. It now holds all of both:");
+  print("\nThe policy makes the annex copy the library's files. It now has the files of both:");
   const count = parts.library.length + parts.annex.length;
   await step("wait until the copies are searchable", () => allSearchable(cluster, NAMESPACE, "annex", count));
   await show(cluster, copiedFilesCommand());
 }
 
 async function joinFromOutside(cluster, parts) {
-  say("\nA third archive, outside the cluster, knows one address of the federation:\n");
-  for (const command of OUTSIDE_COMMANDS) say(`$ ${command}`);
+  print("\nA third archive, outside the cluster, knows one address of the federation:\n");
+  for (const command of OUTSIDE_COMMANDS) print(`$ ${command}`);
   const outside = await startOutsideArchive(cluster, NAMESPACE);
   try {
-    for (const file of parts.outside) say(`$ ${uploadCommand(ARCHIVES.outside, COLLECTIONS.outside, file)}`);
+    for (const file of parts.outside) print(`$ ${uploadCommand(ARCHIVES.outside, COLLECTIONS.outside, file)}`);
     await fillArchive(cluster, NAMESPACE, "outside", parts.outside);
     const find = () => discoveredPeer(cluster, NAMESPACE, outside.nodeId);
     let peer = "";
-    await step("wait until the library has written it down as a peer to be approved", async () => {
+    await step("wait until the library has recorded it as a pending peer", async () => {
       peer = await find();
     });
     await show(cluster, PENDING_COMMAND);
-    say(`\n$ ${approveCommand(peer)}`);
-    await step("approve it, and wait until the library speaks with it", () => approve(cluster, NAMESPACE, peer));
-    const question = wideQuestionCommand(10);
+    print(`\n$ ${approveCommand(peer)}`);
+    await step("approve it, and wait until the library is connected to it", () => approve(cluster, NAMESPACE, peer));
+    const query = wideQueryCommand(10);
     const isThere = (printed) => holders(printed).has(outside.nodeId.slice(0, 8));
-    say(`\n$ ${question}`);
-    say(await until("its pages in the answer", cluster, NAMESPACE, question, isThere));
+    print(`\n$ ${query}`);
+    print(await until("its pages in the results", cluster, NAMESPACE, query, isThere));
     await show(cluster, GET_COMMAND);
   } finally {
     await outside.stop();
   }
 }
 
-function whereNext() {
-  say(`
-To go on by hand. The archive outside has ended with this demo; its command above starts it again.
+function printNextSteps() {
+  print(`
+Next steps. The archive outside the cluster stops with this demo; its command above starts it again.
 
-  # how an archive, a peer and a policy are, in the objects that own them
+  # the status of an archive, a peer and a policy
   kubectl -n ${NAMESPACE} describe anode library
   kubectl -n ${NAMESPACE} describe fpeer annex
   kubectl -n ${NAMESPACE} describe spol manuals
 
-  # delete a pod: it comes back with everything in it, and its peers with it
+  # delete a pod: it comes back with its files and its peers
   kubectl -n ${NAMESPACE} delete pod library-0
   kubectl -n ${NAMESPACE} rollout status statefulset/library --timeout=120s
 
@@ -146,18 +146,18 @@ async function main() {
     expectedMs: 30_000,
   });
   for (const name of ["library", "annex"]) await fillArchive(cluster, NAMESPACE, name, parts[name]);
-  await step("wait until the archives speak with each other", () =>
+  await step("wait until the archives are connected", () =>
     shell(cluster, NAMESPACE, READY_COMMANDS.join("\n")).then(() => undefined),
   );
-  whatWasDone(cluster, images, parts);
+  printCommands(cluster, images, parts);
   await show(cluster, GET_COMMAND);
-  say("\nOne question to the library, answered by both archives:");
-  for (const question of QUESTIONS) await show(cluster, questionCommand(question));
+  print("\nA search on the library covers both archives:");
+  for (const query of QUERIES) await show(cluster, queryCommand(query));
   await show(cluster, pageCommand());
   await copied(cluster, parts);
   await joinFromOutside(cluster, parts);
-  whereNext();
-  say(`\nDone in ${formatDuration(performance.now() - start)}.`);
+  printNextSteps();
+  print(`\nDone in ${formatDuration(performance.now() - start)}.`);
   return 0;
 }
 

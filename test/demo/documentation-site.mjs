@@ -19,7 +19,7 @@ export const SITE_URL = `http://127.0.0.1:${PORT}/`;
 
 const TYPES = { ".html": "text/html; charset=utf-8", ".css": "text/css", ".svg": "image/svg+xml", ".png": "image/png" };
 
-async function answer(request, response) {
+async function respond(request, response) {
   const path = normalize(decodeURIComponent(new URL(request.url, SITE_URL).pathname));
   const file = join(SITE_FOLDER, path.endsWith("/") ? `${path}index.html` : path);
   const found = await stat(file).catch(() => undefined);
@@ -41,12 +41,12 @@ async function answer(request, response) {
 
 /**
  * @param {number} port another one in tests only
- * @returns {Promise<() => void>} ends the server
+ * @returns {Promise<() => void>} stops the server
  * @throws {PlainError} the port is taken
  */
 export function serveSite(port = PORT) {
   const server = createServer((request, response) => {
-    answer(request, response).catch((error) => response.destroy(error));
+    respond(request, response).catch((error) => response.destroy(error));
   });
   return new Promise((resolve, reject) => {
     server.once("error", (error) => {

@@ -1,5 +1,5 @@
 # The demo's federation: two archives that peer with each other, and one that copies what the other has.
-# `kubectl explain archivenode.spec` (federationpeer, syncpolicy) says what else can be set; all of it is optional.
+# `kubectl explain archivenode.spec` (federationpeer, syncpolicy) lists the other fields; all are optional.
 apiVersion: archivestream.io/v1alpha1
 kind: ArchiveNode
 metadata:
@@ -12,15 +12,15 @@ spec:
     # One volume of the cluster's default StorageClass. It can grow later, never shrink.
     size: 2Gi
   collections:
-    # Uploads name the collection they go to; a public one can be read by everybody.
+    # Uploads name the collection they go to; a public one can be read without a token.
     - name: manuals
       access: Public
   discovery:
-    # Archives that prove who they are become FederationPeers to be approved or blocked by a person.
+    # Archives that prove their identity become FederationPeers, which an administrator approves or blocks.
     mode: Propose
   endpoint:
     service:
-      # The node's ports are opened on the cluster's machine, so that the demo needs no tunnel. Ask which with
+      # The node's ports are opened on the cluster's machine, so that the demo needs no tunnel. List them with
       #   kubectl -n demo get service library
       type: NodePort
   resources:
@@ -66,7 +66,7 @@ spec:
     matchLabels:
       role: source
 ---
-# And the other way: an archive that does not trust back is not let in.
+# And the other direction: trust must be mutual.
 apiVersion: archivestream.io/v1alpha1
 kind: FederationPeer
 metadata:
@@ -81,7 +81,7 @@ spec:
     matchLabels:
       role: copy
 ---
-# The annex fetches what it misses of the library's manuals.
+# The annex copies the library's manuals that it does not have.
 apiVersion: archivestream.io/v1alpha1
 kind: SyncPolicy
 metadata:

@@ -1,5 +1,5 @@
 /**
- * Fills the demo's archives with the commands that the demo prints: each gets another part of the manual. The demo and the
+ * Fills the demo's archives with the commands that the demo prints: each gets a different part of the manual. The demo and the
  * end-to-end tests share it. Node 20, no dependencies.
  */
 import { setTimeout as delay } from "node:timers/promises";
@@ -9,7 +9,7 @@ import { ARCHIVES, filesCommand, shell, uploadCommand } from "./reader-commands.
 /** Collections of federation.yaml, and the one that an archive without a configuration has. */
 export const COLLECTIONS = { library: "manuals", annex: "manuals", outside: "default" };
 const INDEXED_MS = 120_000;
-const LOOK_MS = 300;
+const POLL_MS = 300;
 
 /**
  * Which files go where: every third to the annex, every third to the archive outside.
@@ -23,8 +23,8 @@ export function partsOf(files) {
 }
 
 /**
- * Uploads files and waits until all is searchable. The same files again are no error: the node answers with the receipt
- * it gave before.
+ * Uploads files and waits until all are searchable. Repeating an upload is harmless: the node responds with the same
+ * receipt.
  *
  * @param {{kubeconfig: string, env: Record<string, string>}} cluster
  * @param {string} namespace
@@ -58,6 +58,6 @@ export async function allSearchable(cluster, namespace, name, count) {
       throw new PlainError(
         `The ${name} archive has ${done} of ${count} searchable files after ${formatDuration(INDEXED_MS)}.`,
       );
-    await delay(LOOK_MS);
+    await delay(POLL_MS);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The third archive of the demo: a process on this machine, outside the cluster, that was told one address of the
+ * The third archive of the demo: a process on this machine, outside the cluster, that knows one address of the
  * federation. Node 20, no dependencies.
  */
 import { rmSync } from "node:fs";
@@ -13,8 +13,8 @@ const READY_MS = 60_000;
 /**
  * Starts it from an empty folder with the command that the demo prints.
  *
- * @returns {Promise<{nodeId: string, stop: () => Promise<void>}>} once it answers
- * @throws {PlainError} it ends, or does not answer in time; with what it printed
+ * @returns {Promise<{nodeId: string, stop: () => Promise<void>}>} once it is ready
+ * @throws {PlainError} it exits, or is not ready in time; the message contains its output
  */
 export async function startOutsideArchive(cluster, namespace) {
   rmSync(OUTSIDE_FOLDER, { recursive: true, force: true });
@@ -26,16 +26,16 @@ export async function startOutsideArchive(cluster, namespace) {
   let printed = "";
   const nodeId = await new Promise((resolve, reject) => {
     const fail = (why) => reject(new PlainError(`The archive outside the cluster ${why}:\n${printed}`));
-    const timer = setTimeout(() => fail("did not answer in time"), READY_MS);
-    const look = (chunk) => {
+    const timer = setTimeout(() => fail("was not ready in time"), READY_MS);
+    const onOutput = (chunk) => {
       printed += chunk;
       const id = /^archive-node ready .*node=([0-9a-f]{64})/m.exec(printed)?.[1];
       if (id === undefined) return;
       clearTimeout(timer);
       resolve(id);
     };
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", look);
-    exited.then((code) => fail(`ended with ${code}`));
+    for (const stream of [child.stdout, child.stderr]) stream.setEncoding("utf8").on("data", onOutput);
+    exited.then((code) => fail(`exited with ${code}`));
   });
   return {
     nodeId,

@@ -1,5 +1,5 @@
 /**
- * The shell lines that the demo runs and prints: a reader who pastes them gets what the demo got.
+ * The shell lines that the demo runs and prints: users who paste them get the same results.
  * Node 20, no dependencies.
  */
 import { basename, join } from "node:path";
@@ -8,11 +8,11 @@ import { output } from "../run/command.mjs";
 
 const ADDRESS_OF_NODE = `{.items[0].status.addresses[?(@.type=="InternalIP")].address}`;
 
-/** Where the archive outside the cluster takes uploads; on loopback, because that is plain HTTP. */
+/** Where the archive outside the cluster accepts uploads; on loopback, because that is plain HTTP. */
 const OUTSIDE_WEB = "127.0.0.1:9080";
 export const OUTSIDE_FOLDER = join(CACHE, "demo-outside");
 
-/** Which cluster, and what reads its ports and tokens. */
+/** Selects the cluster, and defines functions that read ports and tokens. */
 const helpers = ({ kubeconfig }, namespace) =>
   [
     `export KUBECONFIG=${kubeconfig} PATH=${join(CACHE, "bin")}:$PATH NAMESPACE=${namespace}`,
@@ -20,7 +20,7 @@ const helpers = ({ kubeconfig }, namespace) =>
     "token() { kubectl -n $NAMESPACE get secret $1-access -o jsonpath='{.data.token}' | base64 -d; }",
   ].join("\n");
 
-/** Where the cluster's archives answer. */
+/** URLs of the cluster's archives. */
 const ADDRESSES = [
   `HOST=$(kubectl get node -o jsonpath='${ADDRESS_OF_NODE}')`,
   "LIBRARY=http://$HOST:$(port library web)",
@@ -28,14 +28,14 @@ const ADDRESSES = [
 ].join("\n");
 
 /**
- * What a shell needs first: the cluster, where its archives answer, and the tokens that may upload.
+ * Shell setup for all commands: the cluster, the URLs of its archives, and their tokens.
  *
  * @param {{kubeconfig: string}} cluster
  * @param {string} namespace with the ArchiveNodes of federation.yaml
  */
 export const preamble = (cluster, namespace) => `${helpers(cluster, namespace)}\n${ADDRESSES}`;
 
-/** Found by the first command for a namespace: asking each time would take longer than most commands. */
+/** Cached per namespace: looking them up each time would take longer than most commands. */
 const addresses = new Map();
 
 async function addressesIn(cluster, namespace) {
@@ -48,14 +48,14 @@ async function addressesIn(cluster, namespace) {
   return addresses.get(key);
 }
 
-/** Runs shell lines behind the preamble, as a reader would. */
+/** Runs shell lines after the preamble, as a user would. */
 export async function shell(cluster, namespace, command) {
   const known = await addressesIn(cluster, namespace);
   const script = `set -euo pipefail\n${helpers(cluster, namespace)}\n${known}\n${command}`;
   return await output("bash", ["-c", script], { env: cluster.env });
 }
 
-/** The retries are for the second in which a Service has not seen yet that its pod is back. */
+/** Retries, because a Service routes to a restarted pod only after a moment. */
 const CURL = "curl -sS --fail-with-body --retry 5 --retry-connrefused";
 
 /** Web ports of the archives, as a shell writes them after the preamble, and how it gets their tokens. */
@@ -71,19 +71,19 @@ export const uploadCommand = (archive, collection, file) =>
 
 export const filesCommand = (archive, collection) => `${CURL} ${archive.url}/api/v1/collections/${collection}/warcs`;
 
-/** The names of files that an archive holds, one on a line. */
+/** The names of files that an archive holds, one per line. */
 export const fileNamesCommand = (archive, collection) =>
   `${filesCommand(archive, collection)} | jq -r '.blobs[] | "  \\(.filename)  \\(.size) bytes  \\(.state)"' | sort`;
 
-/** In the format of CDX servers: which captures of an address there are. */
+/** Lists the captures of a URL in CDX format. */
 export const lookUpCommand = (archive, collection, url) => `${CURL} "${archive.url}/${collection}/cdx?url=${url}"`;
 
 const COVERAGE = String.raw`"\(.total) pages in \(.tookMs | round) ms; \(.coverage.peers.answered) of \(.coverage.peers.selected) peers answered"`;
 const HITS = String.raw`(.hits[] | "  \(.title)\n    \(.url)\n    held by \(.sources | map(.[:8]) | join(", "))")`;
 
-/** A question to one archive and its peers: how many pages, which peers answered, and who holds what. */
-export const searchCommand = (archive, question, limit = 3) =>
-  `${CURL} -G ${archive.url}/api/v1/search --data-urlencode 'q=${question}' -d limit=${limit} | jq -r '${COVERAGE}, ${HITS}'`;
+/** A federated search. Prints the number of pages, how many peers responded, and which archives hold each hit. */
+export const searchCommand = (archive, query, limit = 3) =>
+  `${CURL} -G ${archive.url}/api/v1/search --data-urlencode 'q=${query}' -d limit=${limit} | jq -r '${COVERAGE}, ${HITS}'`;
 
 /** An archive outside the cluster that knows one address of the federation: the library's, through its NodePort. */
 export const OUTSIDE_COMMANDS = [
@@ -97,6 +97,6 @@ export const OUTSIDE_COMMANDS = [
 export const PENDING_COMMAND =
   "kubectl -n $NAMESPACE get fpeer -l archivestream.io/origin=discovered -o custom-columns=NAME:.metadata.name,ADMISSION:.spec.admission,NODEID:.spec.nodeID";
 
-/** @param {string} peer name of a FederationPeer that discovery made */
+/** @param {string} peer name of a FederationPeer that discovery created */
 export const approveCommand = (peer) =>
   `kubectl -n $NAMESPACE patch fpeer ${peer} --type=merge -p '{"spec":{"admission":"Approved"}}'`;

@@ -1,5 +1,5 @@
 /**
- * The operator in a cluster by its Helm chart, and ArchiveNodes until they are ready: the part of the demo that the
+ * Installs the operator with its Helm chart, and applies ArchiveNodes: the part of the demo that the
  * end-to-end tests share. Node 20, no dependencies.
  */
 import { join } from "node:path";
@@ -22,7 +22,7 @@ const imageValues = (key, { repository, tag }) => [
 /** @typedef {{env: Record<string, string>}} Cluster */
 /** @typedef {{repository: string, tag: string}} Image */
 
-/** What helm is called with; `images` as for `installOperator`. */
+/** Arguments for helm; `images` as for `installOperator`. */
 export function helmArguments(images, chart = CHART) {
   const release = ["upgrade", "--install", RELEASE, chart, "--namespace", OPERATOR_NAMESPACE, "--create-namespace"];
   const names = { image: images?.operator, nodeImage: images?.node, browserImage: images?.browser };
@@ -58,8 +58,8 @@ export async function provideNamespace({ env }, name) {
  *
  * @param {Cluster} cluster
  * @param {{namespace: string, names: string[], file: string, version?: string}} archives `version`: of the node that must
- *   run; without it, an archive that still runs a former one would count as ready
- * @throws {PlainError} not ready in time; the message holds what `kubectl describe` says of it
+ *   run; without it, an archive that still runs an older one would count as ready
+ * @throws {PlainError} not ready in time; the message contains the output of `kubectl describe`
  */
 export async function applyArchives({ env }, { namespace, names, file, version }) {
   await provideNamespace({ env }, namespace);

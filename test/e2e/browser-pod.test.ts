@@ -66,7 +66,7 @@ afterAll(async () => {
   await folder.remove();
 });
 
-test.skipIf(images?.browser === undefined)("the text is found that a script has written", async () => {
+test.skipIf(images?.browser === undefined)("text that a script has written is found", async () => {
   // A crawl that finds no site ends.
   const site = siteManifest(`${images?.node.repository}:${images?.node.tag}`);
   await inNamespace(["apply", "-f", "-"], site);

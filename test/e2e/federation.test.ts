@@ -1,6 +1,6 @@
 /**
- * The demo's story in a real cluster, with operators and pods that are killed in the middle of it: two archives that know, search and
- * copy each other, and others that are found, approved and shut out. The tests build on each other, in order.
+ * The demo's scenario in a real cluster, while operators and pods are killed: two archives that peer, search and
+ * copy, and others that are discovered, approved and blocked. The tests build on each other, in order.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,11 +13,11 @@ import {
   GET_COMMAND,
   holders,
   pageCommand,
-  QUESTIONS,
-  questionCommand,
+  QUERIES,
+  queryCommand,
   READY_COMMANDS,
   until,
-  wideQuestionCommand,
+  wideQueryCommand,
 } from "../demo/federation-story.mjs";
 import { allSearchable, fillArchive, partsOf } from "../demo/fill-archives.mjs";
 import { startOutsideArchive } from "../demo/outside-archive.mjs";
@@ -38,12 +38,12 @@ import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const NAMESPACE = "archive-e2e-federation";
-/** Of a team that knows the library, and was told of nobody else. */
+/** The archive of a team whose only configured peer is the library. */
 const BRANCH = { namespace: "archive-e2e-branch", name: "branch" };
 const SHORT_ID = 8;
 const SOON = { deadlineMs: 120_000, everyMs: 500 };
-/** From the change of a FederationPeer until no pod lets the peer in. */
-const SHUT_OUT_MS = 5_000;
+/** From the change of a FederationPeer until every pod refuses the peer. */
+const BLOCKED_MS = 5_000;
 
 const cluster = e2eCluster();
 let folder: TempDir;
@@ -55,10 +55,10 @@ const run = (command: string): Promise<string> => shell(cluster, NAMESPACE, comm
 const field = (object: string, path: string) => run(`kubectl -n $NAMESPACE get ${object} -o jsonpath='${path}'`);
 const nodeIdOf = (name: string) => field(`anode/${name}`, "{.status.nodeID}");
 const idOf = async (name: string) => (await nodeIdOf(name)).slice(0, SHORT_ID);
-/** Runs what is for the namespace of the demo in that of the other team. */
+/** Runs a command of the demo in the other team's namespace. */
 const runInBranch = (command: string) => run(command.replaceAll("$NAMESPACE", BRANCH.namespace));
 const federationUrl = (name: string) => run(`echo https://$HOST:$(port ${name} federation)`);
-const questionsAt = async (name: "library" | "annex") =>
+const searchesAt = async (name: "library" | "annex") =>
   questionsTo(await run(`echo $${name.toUpperCase()}`), await run(`token ${name}`));
 const patch = (object: string, spec: object) =>
   run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '${JSON.stringify({ spec })}'`);
@@ -76,7 +76,7 @@ afterAll(async () => {
   await folder.remove();
 });
 
-test("one file makes two archives that speak with each other", async () => {
+test("one file creates two connected archives", async () => {
   const file = join(folder.path, "federation.yaml");
   const text = await readFile(new URL("../demo/federation.yaml", import.meta.url), "utf8");
   await writeFile(file, text.replaceAll("namespace: demo", `namespace: ${NAMESPACE}`));
@@ -86,7 +86,7 @@ test("one file makes two archives that speak with each other", async () => {
   const shown = await run(GET_COMMAND);
   expect(shown).toMatch(/fpeer|federationpeer/);
   expect(shown).toMatch(/syncpolicy.*\/manuals +True +1 +1 /);
-  // What the later tests look at takes its time meanwhile.
+  // Applied now, so that gossip for the later tests proceeds meanwhile.
   const [library, branch] = await Promise.all(
     [{ namespace: NAMESPACE, name: "library" }, BRANCH].map((place) => peerAt(cluster, place)),
   );
@@ -103,19 +103,19 @@ test("one file makes two archives that speak with each other", async () => {
   await patch("anode/library", { discovery, trust: { caBundleRefs: [{ name: "partners" }] } });
 });
 
-test("a question to one archive is answered by both", async () => {
+test("a search on one archive covers both", async () => {
   for (const name of ["library", "annex"] as const) await fillArchive(cluster, NAMESPACE, name, parts[name]);
   const both = [await idOf("library"), await idOf("annex")];
-  const command = questionCommand(QUESTIONS[0] ?? "");
+  const command = queryCommand(QUERIES[0] ?? "");
   await until("hits of both archives", cluster, NAMESPACE, command, (printed: string) =>
     both.every((id) => holders(printed).has(id)),
   );
-  const isWhole = (printed: string) => /^[1-9]\d* pages in \d+ ms; 1 of 1 peers answered$/m.test(printed);
-  for (const question of QUESTIONS) {
+  const isComplete = (printed: string) => /^[1-9]\d* pages in \d+ ms; 1 of 1 peers answered$/m.test(printed);
+  for (const query of QUERIES) {
     // On a busy machine the peer's part may come too late at first.
-    const printed = await until("an answer of both", cluster, NAMESPACE, questionCommand(question), isWhole);
+    const printed = await until("results from both", cluster, NAMESPACE, queryCommand(query), isComplete);
     const [, ...hits] = printed.split("\n");
-    expect(hits).toHaveLength(9); // a title, an address and the holders for each of three
+    expect(hits).toHaveLength(9); // a title, a URL and the holders for each of three
   }
   expect(await run(pageCommand())).toContain("sql-vacuum.html");
 });
@@ -123,7 +123,7 @@ test("a question to one archive is answered by both", async () => {
 test("an archive that a third one knows by gossip alone is approved there by a patch", async () => {
   const annex = await nodeIdOf("annex");
   const found = async () => (await runInBranch(PENDING_COMMAND)).split("\n").find((line) => line.includes(annex));
-  const [peer = ""] = (await waitUntil("the annex to be heard of", found, SOON)).split(/\s+/);
+  const [peer = ""] = (await waitUntil("the annex to be discovered", found, SOON)).split(/\s+/);
   await patch("fpeer/branch", { nodeSelector: null });
   await runInBranch(approveCommand(peer));
   await runInBranch(`kubectl -n $NAMESPACE wait fpeer/${peer} --for=condition=Ready --timeout=120s`);
@@ -144,30 +144,30 @@ test("a peer that is blocked is refused by the last pod within five seconds", as
   expect(await Promise.all(sessions.map(ask))).toEqual([200, 200]);
   await patch("fpeer/visitor", { admission: "Blocked" });
   const isRefused = async () => (await Promise.all(sessions.map(ask))).every((status) => status === 401);
-  await waitUntil("both archives to refuse it", isRefused, { deadlineMs: SHUT_OUT_MS });
+  await waitUntil("both archives to refuse it", isRefused, { deadlineMs: BLOCKED_MS });
 });
 
-test("an archive moves to a new identity while the operators are killed, and no question among peers fails", async () => {
+test("an archive moves to a new identity while the operators are killed, and no federated search fails", async () => {
   const before = await nodeIdOf("annex");
   const library = await nodeIdOf("library");
-  await using toLibrary = await questionsAt("library");
-  await using toAnnex = await questionsAt("annex");
-  await waitUntil("answers of both", () => toLibrary.answered.has(before) && toAnnex.answered.has(library), SOON);
-  // Another value than at a first try, which may have moved it already.
+  await using toLibrary = await searchesAt("library");
+  await using toAnnex = await searchesAt("annex");
+  await waitUntil("responses from both", () => toLibrary.answered.has(before) && toAnnex.answered.has(library), SOON);
+  // A different value on a retry, because the first attempt may have rotated it already.
   await patch("anode/annex", { identity: { rotation: before.slice(0, SHORT_ID) } });
   const operators = ["-l", "app.kubernetes.io/name=archive-operator", "--grace-period=0", "--force"];
   await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "pod", ...operators]);
   const hasMoved = async () => {
-    // The kubelet looks at the Secrets of a pod once a minute, and at once when the pod changes.
-    await run("kubectl -n $NAMESPACE annotate pod annex-0 --overwrite looked=$RANDOM");
+    // The kubelet refreshes the Secrets of a pod once a minute, and immediately when the pod changes.
+    await run("kubectl -n $NAMESPACE annotate pod annex-0 --overwrite refreshed=$RANDOM");
     const after = await nodeIdOf("annex");
     return after !== before && toLibrary.answered.has(after);
   };
-  await waitUntil("answers of the new identity", hasMoved, { ...SOON, everyMs: 2_000 });
+  await waitUntil("responses from the new identity", hasMoved, { ...SOON, everyMs: 2_000 });
   expect([...toLibrary.failures, ...toAnnex.failures]).toEqual([]);
 });
 
-test("the policy goes on while the operator is down and the copying pod is killed", async () => {
+test("the policy continues while the operator is down and the copying pod is killed", async () => {
   await kubectl(cluster, ["scale", ...deploymentArgs, "--replicas=0"]);
   try {
     await run("kubectl -n $NAMESPACE delete pod annex-0 --grace-period=0 --force");
@@ -187,7 +187,7 @@ test("the policy goes on while the operator is down and the copying pod is kille
   for (const command of READY_COMMANDS) await run(command);
 });
 
-test("an archive outside the cluster is written down, approved by a patch, and asked", async () => {
+test("an archive outside the cluster is discovered, approved by a patch, and searched", async () => {
   const outside = await startOutsideArchive(cluster, NAMESPACE);
   try {
     await fillArchive(cluster, NAMESPACE, "outside", parts.outside);
@@ -196,12 +196,12 @@ test("an archive outside the cluster is written down, approved by a patch, and a
     expect(await field(object, "{.spec.origin}")).toBe("Discovered");
     expect(await field(object, `{.status.conditions[?(@.type=="Ready")].reason}`)).toBe("AdmissionPending");
     await approve(cluster, NAMESPACE, peer);
-    const question = wideQuestionCommand(100);
-    await until("pages of the archive outside", cluster, NAMESPACE, question, (printed: string) =>
+    const query = wideQueryCommand(100);
+    await until("pages of the archive outside", cluster, NAMESPACE, query, (printed: string) =>
       holders(printed).has(outside.nodeId.slice(0, SHORT_ID)),
     );
     await run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '{"spec":{"admission":"Blocked"}}'`);
-    await until("no page of a blocked archive", cluster, NAMESPACE, question, (printed: string) => {
+    await until("no page of a blocked archive", cluster, NAMESPACE, query, (printed: string) => {
       return !holders(printed).has(outside.nodeId.slice(0, SHORT_ID));
     });
   } finally {
@@ -209,7 +209,7 @@ test("an archive outside the cluster is written down, approved by a patch, and a
   }
 });
 
-test("an archive outside with a certificate of the library's authority is approved by nobody's hand", async () => {
+test("an outside archive with a certificate from a CA that the library trusts is approved automatically", async () => {
   const partner = await startCertified(join(folder.path, "partner"), partners, await federationUrl("library"));
   try {
     const isApproved = async () =>
@@ -220,13 +220,13 @@ test("an archive outside with a certificate of the library's authority is approv
   }
 });
 
-test("an archive that is stopped is named by the peer that misses it", async () => {
+test("a stopped archive is reported as unreachable by its peer", async () => {
   await run("kubectl -n $NAMESPACE scale anode/annex --replicas=0");
   await waitUntil(
-    "the peer to be not reachable",
+    "the peer to be unreachable",
     async () => (await field("fpeer/annex", `{.status.conditions[?(@.type=="Reachable")].status}`)) !== "True",
     { deadlineMs: 180_000, everyMs: 1_000 },
   );
-  const answer = await run(questionCommand(QUESTIONS[0] ?? ""));
-  expect(answer).toMatch(/; 0 of \d+ peers answered$/m);
+  const printed = await run(queryCommand(QUERIES[0] ?? ""));
+  expect(printed).toMatch(/; 0 of \d+ peers answered$/m);
 });

@@ -1,6 +1,5 @@
 /**
- * Promotions in a real cluster: one on request, a failover, and scaling down. The tests build on each other. They cordon the machine, and
- * take minutes, so they run only in `test:full`.
+ * Promotions in a real cluster: one on request, a failover, and scaling down. The tests build on each other. They cordon the machine.
  */
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";

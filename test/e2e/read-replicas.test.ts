@@ -1,5 +1,5 @@
 /**
- * An archive of three pods in a real cluster goes on answering readers: while the pod that takes files is gone, and while all of them
+ * An archive of three pods in a real cluster keeps serving reads: while the primary is gone, and while all of them
  * are replaced. The tests build on each other, in order.
  */
 import { beforeAll, expect, test } from "vitest";
@@ -30,18 +30,18 @@ const letter = (word: string) =>
     pageRecord(`http://letters.example/${word}`, `<html><body>A letter about ${word}.</body></html>`),
   ]);
 
-/** The Service leads to the pod that takes files a moment after that is ready. */
+/** Retries, because the Service routes to the primary a moment after it is ready. */
 const uploaded = (word: string) =>
   waitUntil(
-    `the letter about ${word} to be taken`,
+    `the letter about ${word} to be stored`,
     async () => {
-      const answer = await archive.upload(letter(word), COLLECTION).catch(() => undefined);
-      return answer?.status === 201 || answer?.status === 200;
+      const response = await archive.upload(letter(word), COLLECTION).catch(() => undefined);
+      return response?.status === 201 || response?.status === 200;
     },
     SOON,
   );
 
-/** How many pages a pod itself finds, whatever the Services lead to. */
+/** How many pages a pod itself finds, bypassing the Services. */
 async function foundBy(pod: string, word: string): Promise<number> {
   const path = `/api/v1/namespaces/${NAMESPACE}/pods/${pod}:8080/proxy/api/v1/search?q=${word}`;
   return (JSON.parse(await kubectl(cluster, ["get", "--raw", path])) as { readonly total: number }).total;
@@ -54,7 +54,7 @@ const everyPodFinds = (word: string) =>
     SOON,
   );
 
-/** Reads went on, and every one was answered. */
+/** Reads continued, and all succeeded. */
 async function expectNoFailedRead(since: number): Promise<void> {
   await waitUntil("more reads", async () => (await reader.soFar()).answered > since, SOON);
   expect((await reader.soFar()).failures).toEqual([]);
@@ -62,7 +62,7 @@ async function expectNoFailedRead(since: number): Promise<void> {
 
 beforeAll(() => provideRestrictedNamespace(cluster, NAMESPACE));
 
-test("a file that the first pod takes is found on every pod", async () => {
+test("a file uploaded to the primary is found on every pod", async () => {
   await applyObjects(cluster, {
     apiVersion: "archivestream.io/v1alpha1",
     kind: "ArchiveNode",
@@ -83,7 +83,7 @@ test("a file that the first pod takes is found on every pod", async () => {
   await everyPodFinds("lighthouses");
 });
 
-test("while the pod that takes files is gone, every reader is answered, and then it takes files again", async () => {
+test("no read fails while the primary is gone, and it then accepts uploads again", async () => {
   const url = `http://${NAME}-read.${NAMESPACE}.svc:8080/api/v1/search?q=lighthouses`;
   const image = await field(`pod ${NAME}-0`, "{.spec.containers[0].image}");
   reader = await readInCluster(cluster, { namespace: NAMESPACE, image, url });
@@ -102,7 +102,7 @@ test("while the pod that takes files is gone, every reader is answered, and then
   await expectNoFailedRead(answered);
 });
 
-test("an update replaces the pods one after the other, the one that takes files last, and every reader is answered", async () => {
+test("an update replaces the pods one after the other, the primary last, and no read fails", async () => {
   const uids = async () =>
     (await inNamespace("get", "pod", ...PODS, "-o", "jsonpath={.items[*].metadata.uid}")).split(" ");
   const [before, { answered }] = await Promise.all([uids(), reader.soFar()]);

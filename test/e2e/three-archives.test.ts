@@ -1,6 +1,6 @@
 /**
- * Three archives in a real cluster, each with a book of its own, crawled by GNU wget: a question that needs all three, a book that is
- * copied, and an archive that is stopped. Peers call each other by certificate. The tests build on each other, in order.
+ * Three archives in a real cluster, each with a book of its own, crawled by GNU wget: a search across all three, a book that is
+ * copied, and an archive that is stopped. Peers use mutual TLS. The tests build on each other, in order.
  */
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -25,13 +25,13 @@ const BOOKS = { north: "python", east: "git", south: "postgresql" } as const;
 type Name = keyof typeof BOOKS;
 const NAMES = Object.keys(BOOKS) as Name[];
 const SOON = { deadlineMs: 180_000, everyMs: 500 };
-const QUESTION_MS = 10_000;
+const QUERY_MS = 10_000;
 const MINUTE_MS = 60_000;
-/** Bytes a second. */
+/** Bytes per second. */
 const SPEED = 512 * 1024;
 const MEASURED_MS = 12_000;
 const SLOW_SECONDS = 40;
-/** Of some 120 MB each, so that more than 2 GB are copied. */
+/** About 120 MB each, so that more than 2 GB are copied. */
 const DOWNLOADS = 17;
 
 const cluster = e2eCluster();
@@ -71,7 +71,7 @@ const policy = (name: string) => ({
   },
 });
 
-/** `22:00`, so long from now, in UTC. */
+/** `22:00`, at this offset from now, in UTC. */
 const clockAt = (aheadMs: number) => new Date(Date.now() + aheadMs).toISOString().slice(11, 16);
 
 async function reach(name: Name): Promise<NodeArchive> {
@@ -93,14 +93,14 @@ async function fill(name: Name): Promise<void> {
   }
 }
 
-async function asked(name: Name, question: string, more = ""): Promise<FederatedAnswer> {
-  const query = `q=${encodeURIComponent(question)}&limit=50&timeout_ms=${QUESTION_MS}${more}`;
-  const { status, json } = await archives[name].get(`/api/v1/search?${query}`);
+async function search(name: Name, query: string, more = ""): Promise<FederatedAnswer> {
+  const parameters = `q=${encodeURIComponent(query)}&limit=50&timeout_ms=${QUERY_MS}${more}`;
+  const { status, json } = await archives[name].get(`/api/v1/search?${parameters}`);
   expect(status).toBe(200);
   return json as FederatedAnswer;
 }
 
-/** Archives that hold a hit of the answer. */
+/** Archives that hold a hit of the result. */
 const holders = ({ hits }: FederatedAnswer) =>
   NAMES.filter((name) => hits.some(({ sources }) => sources.includes(ids.get(name) ?? "")));
 
@@ -121,27 +121,27 @@ afterAll(async () => {
   await folder.remove();
 });
 
-test("a question that needs three archives is answered by all of them", async () => {
+test("a search returns pages of all three archives", async () => {
   await Promise.all(NAMES.map(fill));
-  const answer = await waitUntil(
+  const result = await waitUntil(
     "pages of all three",
     async () => {
-      const found = await asked("east", "regular expression");
+      const found = await search("east", "regular expression");
       return holders(found).length === NAMES.length && found;
     },
     SOON,
   );
-  expect(answer.coverage).toMatchObject({ documents: 1, peers: { selected: 2, answered: 2, failed: 0 } });
+  expect(result.coverage).toMatchObject({ documents: 1, peers: { selected: 2, answered: 2, failed: 0 } });
 });
 
-test("peers call each other by certificate where both open that port", async () => {
+test("peers use mutual TLS if both enable it", async () => {
   const metrics = `/api/v1/namespaces/${NAMESPACE}/pods/east-0:9090/proxy/metrics`;
-  const areCalled = async () =>
+  const areConnected = async () =>
     (await kubectl(cluster, ["get", "--raw", metrics])).includes('archivestream_peers_connected{profile="mtls"} 2');
-  await waitUntil("both peers to be called by certificate", areCalled, SOON);
+  await waitUntil("both peers to be connected by mutual TLS", areConnected, SOON);
 });
 
-test("an applied policy copies a book, and `kubectl get` says when all is there", async () => {
+test("an applied policy copies a book, and `kubectl get` reports when it is complete", async () => {
   await applyObjects(cluster, policy("library"));
   const isDone = async () => /^library +True +1 +1 .*Succeeded/m.test(await inNamespace("get", "spol"));
   await waitUntil("the run to succeed", isDone, SOON);
@@ -151,7 +151,7 @@ test("an applied policy copies a book, and `kubectl get` says when all is there"
   const [url = ""] = books.north.urls;
   expect(await archives.east.cdx(url, COLLECTION)).toHaveLength(1);
   const isFoundHere = async () =>
-    (await asked("east", "asyncio", "&scope=local")).hits.some(({ url }) =>
+    (await search("east", "asyncio", "&scope=local")).hits.some(({ url }) =>
       url.startsWith("http://python.example.org/"),
     );
   await waitUntil("the copied pages to be found by the archive itself", isFoundHere, SOON);
@@ -162,13 +162,13 @@ test("two policies for the same archives name each other", async () => {
   const conflict = (name: string) => field(`spol ${name}`, `{.status.conditions[?(@.type=="Conflicted")].message}`);
   await waitUntil("the newer one to yield", async () => (await conflict("rival")).includes("library wins"), SOON);
   await waitUntil(
-    "the older one to tell",
+    "the older one to report the conflict",
     async () => (await conflict("library")).includes("wins over SyncPolicy rival"),
     SOON,
   );
 });
 
-test("a policy copies as fast as its open window says", async () => {
+test("a policy copies at the bandwidth of its current window", async () => {
   const bytes = sampleFile({ name: "slow", pages: 1, padding: randomBytes(SLOW_SECONDS * SPEED) }).bytes;
   expect((await archives.south.upload(bytes, BULK)).status).toBe(201);
   const between = (fromMs: number, toMs: number) => ({ start: clockAt(fromMs), end: clockAt(toMs) });
@@ -215,14 +215,14 @@ test("a policy copies as fast as its open window says", async () => {
   await inNamespace("delete", "spol/slow");
 });
 
-test("an answer says what is missing while an archive is stopped", async () => {
+test("a search reports what is missing while an archive is stopped", async () => {
   await inNamespace("scale", "anode/south", "--replicas=0");
   await inNamespace("wait", "pod/south-0", "--for=delete", "--timeout=120s");
-  const answer = await asked("east", "regular expression");
-  expect(holders(answer)).toEqual(["north", "east"]);
-  const missing = answer.peers.find(({ node_id }) => node_id === ids.get("south"));
+  const result = await search("east", "regular expression");
+  expect(holders(result)).toEqual(["north", "east"]);
+  const missing = result.peers.find(({ node_id }) => node_id === ids.get("south"));
   expect(missing?.status).toMatch(/^(unreachable|timeout|breaker_open|dead)$/);
   expect(missing?.reason).toBeTruthy();
-  expect(answer.coverage.documents).toBeLessThan(1);
-  expect(answer.totalIsLowerBound).toBe(true);
+  expect(result.coverage.documents).toBeLessThan(1);
+  expect(result.totalIsLowerBound).toBe(true);
 });

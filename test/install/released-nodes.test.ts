@@ -14,7 +14,7 @@ const TEST_MS = 10 * 60_000;
 const CURRENT = join(import.meta.dirname, "../../node/bin/archive-node");
 const run = promisify(execFile);
 
-/** A node and the program with which it is commanded. */
+/** A node and its command line program. */
 interface Member {
   readonly program: string;
   readonly node: ArchiveNodeProcess;
@@ -87,7 +87,7 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"]).each(VERSIONS)("version $commit
       const hashes = files.map(({ sha256 }) => sha256).toSorted();
       for (const archive of [formerArchive, currentArchive]) {
         const hasBoth = async () => (await archive.hashes()).toSorted().join() === hashes.join();
-        await waitUntil("both files to be at both archives", hasBoth, WAIT);
+        await waitUntil("both archives to have both files", hasBoth, WAIT);
       }
     },
     TEST_MS,
@@ -118,7 +118,7 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"]).each(["70ca40c", "6c026ec4"])("
         [currentArchive, ofFormer],
       ] as const) {
         await waitUntil("the peer's page to be found", async () => (await hitsOf(archive, word)).length === 1, WAIT);
-        // A peer whose responses count as failures is not asked any more after a few.
+        // A peer whose responses count as failures is no longer queried after a few of them.
         for (let round = 0; round < 8; round += 1) expect(await hitsOf(archive, word)).toHaveLength(1);
       }
       const [hit] = await hitsOf(currentArchive, ofFormer.word);

@@ -17,7 +17,7 @@
   unseen:
     create: applying an absent object is logged as patch and checked for create
     patch: needs a node with discovery that found a peer
-    delete: a discovered peer that somebody wrote down, or that nobody vouches for any more
+    delete: a discovered peer that a user has declared, or that no node reports any more
 - apiGroups: [archivestream.io]
   resources: [archivenodes/status, federationpeers/status, syncpolicies/status]
   verbs: [patch]
@@ -41,23 +41,23 @@
   why: the file a node reads at start, and its federation document
   unseen:
     list: for API servers that refuse to stream lists
-    delete: OwnerReferencesPermissionEnforcement asks for it when an owner reference is put back; never requested
+    delete: OwnerReferencesPermissionEnforcement requires it when an owner reference is restored; never requested
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [""]
   resources: [services]
   verbs: [get, list, watch, create, patch, delete]
   why: children
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
-    delete: only that of a browser pod which is not needed any more; OwnerReferencesPermissionEnforcement asks for it too
+    delete: only that of a browser pod which is not needed any more; OwnerReferencesPermissionEnforcement requires it too
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [""]
   resources: [serviceaccounts]
   verbs: [get, list, watch, create, patch, delete]
-  why: the pods' account; goes when spec.podTemplate names another
+  why: the pods' account; deleted when spec.podTemplate names another
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [""]
@@ -78,9 +78,9 @@
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]
-  why: the pods; delete is for replacing one around its pods
+  why: the pods; delete is for replacing a StatefulSet while keeping its pods
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [policy]
@@ -88,7 +88,7 @@
   verbs: [get, list, watch, create, patch, delete]
   why: children of nodes with more than one replica
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
     patch: needs a node with more than one replica
@@ -96,9 +96,9 @@
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-  why: children; goes when spec.networkPolicy is Disabled
+  why: children; deleted when spec.networkPolicy is Disabled
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [monitoring.coreos.com]
@@ -106,7 +106,7 @@
   verbs: [get, list, watch, create, patch, delete]
   why: children, where that kind exists
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
 - apiGroups: [cert-manager.io]
@@ -114,25 +114,25 @@
   verbs: [get, list, watch, create, patch, delete]
   why: the federation port's certificate of nodes with spec.tls.certManager, where that kind exists
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
     patch: needs a node with spec.tls.certManager
-    delete: goes when spec.tls names another source
+    delete: when spec.tls names another source
 - apiGroups: [gateway.networking.k8s.io]
   resources: [httproutes, tlsroutes]
   verbs: [get, list, watch, create, patch, delete]
   why: routes to nodes with spec.endpoint.gateway, where those kinds exist
   unseen:
-    get: reads a stranger's object that stands in a child's place
+    get: reads an object of another owner that has a child's name
     list: for API servers that refuse to stream lists
     create: applying an absent object is logged as patch and checked for create
     patch: needs a node with spec.endpoint.gateway
-    delete: goes with spec.endpoint.gateway
+    delete: when spec.endpoint.gateway is removed
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [list, create, patch]
-  why: Events on transitions; those of a StatefulSet whose pods are missing say why they are
+  why: Events on transitions; those of a StatefulSet whose pods are missing give the cause
   unseen:
     patch: a series of equal Events, which begins when one repeats within six minutes
 - apiGroups: [coordination.k8s.io]
@@ -140,4 +140,4 @@
   verbs: [list]
   why: notices another installation that serves the same class, which would undo this one's work
   unseen:
-    list: an operator that runs without a Lease does not look
+    list: an operator that runs without a Lease does not check

@@ -1,6 +1,6 @@
 {{/*
-Values that came with a later chart than the first, and their defaults. `helm upgrade --reuse-values` hands over the
-defaults of the chart before, which lack them. The rest is not filled in: whoever sets one of those to null means it.
+Values that were added after the first chart, and their defaults. `helm upgrade --reuse-values` passes the
+defaults of the previous chart, which lack them. Other values are not filled in, so that users can set them to null.
 */}}
 {{- define "archive-operator.addedValues" -}}
 nodeImage: { digest: "", pullSecrets: [] }

@@ -1,4 +1,4 @@
-{{/* Names are fixed but for the release: two releases in one namespace get two sets of objects. */}}
+{{/* Names depend only on the release name: two releases in one namespace get two sets of objects. */}}
 {{- define "archive-operator.name" -}}
 {{- if contains "archive-operator" .Release.Name }}{{ .Release.Name | trunc 52 | trimSuffix "-" }}{{ else }}{{ printf "%s-archive-operator" .Release.Name | trunc 52 | trimSuffix "-" }}{{ end -}}
 {{- end }}
@@ -32,7 +32,7 @@ three-way merge with an older chart, and hide the downgrade.
 {{- include "archive-operator.imageOf" (list .Values.image .Chart.AppVersion) -}}
 {{- end }}
 
-{{/* Of an image with repository, tag and digest, and the tag where there is none. */}}
+{{/* Image reference. Arguments: an image with repository, tag and digest, and the default tag. */}}
 {{- define "archive-operator.imageOf" -}}
 {{- $image := first . }}
 {{- if $image.digest }}{{ printf "%s@%s" $image.repository $image.digest }}{{ else }}{{ printf "%s:%s" $image.repository (default (last .) $image.tag) }}{{ end -}}
@@ -43,7 +43,7 @@ three-way merge with an older chart, and hide the downgrade.
 {{- if .Values.watchNamespaces }}{{ join "," .Values.watchNamespaces }}{{ else if eq .Values.rbac.scope "Namespaced" }}{{ .Release.Namespace }}{{ end -}}
 {{- end }}
 
-{{/* Without what was set to null: --reuse-values hands that over, where an installation leaves it out. */}}
+{{/* Omits null values: --reuse-values passes them on, whereas an installation drops them. */}}
 {{- define "archive-operator.resources" -}}
 {{- $resources := dict }}
 {{- range $kind, $amounts := .Values.resources }}
@@ -84,7 +84,7 @@ seccompProfile:
 {{- if .Values.metrics.secure.enabled }}{{ .Values.metrics.secure.certificateSecret }}{{ end -}}
 {{- end }}
 
-{{/* ClusterRole for whoever scrapes the secure metrics port. */}}
+{{/* ClusterRole for clients that scrape the secure metrics port. */}}
 {{- define "archive-operator.metricsReader" -}}
 {{ printf "%s-%s-metrics-reader" .Release.Namespace (include "archive-operator.name" .) }}
 {{- end }}

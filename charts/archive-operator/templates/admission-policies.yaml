@@ -5,7 +5,7 @@
 {{- $operators := prepend .Values.admissionPolicies.otherOperators $operator | uniq | toJson }}
 {{- $labels := include "archive-operator.labels" . }}
 {{- $namespaces := include "archive-operator.watchNamespaces" . }}
-# What the schema cannot say, enforced by the API server itself: no webhook, nothing to keep running. One version is
+# Rules that the schema cannot express, enforced by the API server itself without a webhook. One version is
 # named, so that the API server type-checks the expressions; requests in other versions are converted to it first.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -21,13 +21,13 @@ spec:
         operations: [UPDATE]
         resources: [archivenodes]
   variables:
-    # 10Gi is what the operator takes when there is no size.
+    # 10Gi is the operator's default size.
     - name: oldSize
       expression: "has(oldObject.spec.storage) && has(oldObject.spec.storage.size) ? string(oldObject.spec.storage.size) : '10Gi'"
     - name: newSize
       expression: "has(object.spec.storage) && has(object.spec.storage.size) ? string(object.spec.storage.size) : '10Gi'"
-    # The smallest volume, once there is one: a growth that the StorageClass refused can be taken back. Before there is one,
-    # every size can; an object without a status has not been looked at, and may find volumes of its name.
+    # The smallest volume, once there is one: a growth that the StorageClass refused can be reverted. Before there is one,
+    # any size is allowed; an object without a status has not been reconciled, and may adopt existing volumes.
     - name: capacity
       expression: >-
         !has(oldObject.status) || !has(oldObject.status.storage) ? variables.oldSize :
@@ -73,10 +73,10 @@ spec:
         dyn(object.spec).all(field, field == 'admission' || (field in dyn(oldObject.spec) && dyn(object.spec)[field] == dyn(oldObject.spec)[field])) &&
         dyn(oldObject.spec).all(field, field == 'admission' || field in dyn(object.spec)))
       reason: Forbidden
-      message: "of a discovered peer only spec.admission may be changed: write an authored FederationPeer with this nodeID for the rest"
+      message: "only spec.admission of a discovered peer may be changed: for other settings, create a FederationPeer with this nodeID"
     - expression: "request.operation != 'UPDATE' || variables.originLabel == variables.oldOriginLabel"
       reason: Forbidden
-      message: "label archivestream.io/origin of a discovered peer is the operator's: leave it as it is"
+      message: "label archivestream.io/origin of a discovered peer is managed by the operator and cannot be changed"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -99,7 +99,7 @@ spec:
   validations:
     - expression: "oldObject != null && object.spec == oldObject.spec"
       reason: Forbidden
-      message: "spec belongs to whoever wrote the object: the operator reports in status instead"
+      message: "spec belongs to the user who wrote it: the operator reports in status instead"
 {{- range list "storage-grows" "discovered-peers" "authored-spec" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1

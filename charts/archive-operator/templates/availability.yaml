@@ -8,7 +8,7 @@ metadata:
   labels: {{- include "archive-operator.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
-  # An operator that stands by for another installation is not ready.
+  # An operator that is on standby for another installation is not ready.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "archive-operator.selector" . | nindent 6 }}

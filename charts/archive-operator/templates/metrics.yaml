@@ -65,7 +65,7 @@ spec:
 {{- end }}
 {{- if and $secure .Values.rbac.create }}
 ---
-# What the operator asks the API server about who wants to read metrics.
+# Lets the operator authenticate and authorize metrics clients through the API server.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -93,7 +93,7 @@ subjects:
     name: {{ include "archive-operator.serviceAccount" . }}
     namespace: {{ .Release.Namespace }}
 ---
-# For whoever scrapes: bind it to that account.
+# Bind it to the ServiceAccount that scrapes metrics.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -6,7 +6,7 @@
 {{- $annotations := dict "argocd.argoproj.io/sync-options" "PruneLast=true" }}
 {{- /* Archives outlive `helm uninstall`, so the guard does too. */}}
 {{- if .Values.crds.keep }}{{ $_ := set $annotations "helm.sh/resource-policy" "keep" }}{{ end }}
-# An archive does not start on a catalog that a newer release wrote. Older charts know nothing of that, so the API server
+# An archive does not start on a catalog that a newer release wrote. Older charts have no such check, so the API server
 # refuses their objects: all of them, because Helm continues after a refused update.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

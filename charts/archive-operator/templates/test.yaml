@@ -3,7 +3,7 @@
 {{- $name := printf "%s-test" (include "archive-operator.name" .) }}
 {{- $namespace := splitList "," (include "archive-operator.watchNamespaces" .) | first | default .Release.Namespace }}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-# `helm test`: a small ArchiveNode is made in {{ $namespace }}, becomes Ready, and is deleted with its volume.
+# `helm test`: a small ArchiveNode is created in {{ $namespace }}, becomes Ready, and is deleted with its volume.
 # One name for all four: with --logs, helm asks for the log of a pod with the name of each hook.
 apiVersion: v1
 kind: ServiceAccount

@@ -4,7 +4,7 @@
 {{- $write := list "create" "update" "patch" "delete" "deletecollection" }}
 {{- range $role, $verbs := dict "view" $read "edit" $write }}
 ---
-# What the ClusterRole {{ $role }} of Kubernetes gains. The role admin has all that edit has, and edit all that view has.
+# Aggregated into the built-in ClusterRole {{ $role }}. The role admin includes edit, and edit includes view.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
