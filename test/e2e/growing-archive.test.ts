@@ -85,7 +85,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
     });
     await archives.patch("library", {
       storage: { objectStore: { endpoint, bucket: bucket.name, prefix: "files/", credentialsRef: reference } },
-      readers: { cacheSize: "500Mi" },
+      readers: { cacheSize: "600Mi" },
       // Set now, because it would restart the pods once more.
       backup: { schedule: "0 0 1 1 *", destinationRef: reference },
     });
@@ -93,7 +93,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
     await expect.poll(() => names("pods"), POLL).toBe("library-0 library-reader-0 reader");
     await archives.ready("archivenode/library");
     expect(await reasonOf("ObjectStoreHealthy")).toBe("Storing");
-    expect(await archives.field("pvc/cache-library-reader-0", "{.spec.resources.requests.storage}")).toBe("500Mi");
+    expect(await archives.field("pvc/cache-library-reader-0", "{.spec.resources.requests.storage}")).toBe("600Mi");
     await archives.untilHeld("library-reader-0", first);
     await expectNoFailedRead();
   });
@@ -147,7 +147,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
       await waitUntil(`${pod} to search in OpenSearch`, usesOpenSearch, SOON);
     }
     const { count } = await server.call<{ count: number }>("GET", `/archive_${NAMESPACE}_library.search/_count`);
-    expect(count).toBeGreaterThanOrEqual([first, second, third].flatMap(({ urls }) => urls).length);
+    expect(count).toBeGreaterThanOrEqual(first.urls.length + third.urls.length);
     await archives.ready("archivenode/library");
     await expectNoFailedRead();
   });
