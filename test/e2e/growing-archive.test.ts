@@ -92,7 +92,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
 
     await expect.poll(() => names("pods"), POLL).toBe("library-0 library-reader-0 reader");
     await archives.ready("archivenode/library");
-    expect(await reasonOf("ObjectStoreHealthy")).toBe("Storing");
+    await expect.poll(() => reasonOf("ObjectStoreHealthy"), POLL).toBe("Storing");
     expect(await archives.field("pvc/cache-library-reader-0", "{.spec.resources.requests.storage}")).toBe("600Mi");
     await archives.untilHeld("library-reader-0", first);
     await expectNoFailedRead();
@@ -135,7 +135,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
     const openSearch = { enabled: true, endpoints: [server.endpoint], embeddedIndex: "Delete" };
     await archives.patch("library", { index: { openSearch } });
     await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexDeleted");
-    expect(await reasonOf("OpenSearchHealthy")).toBe("Healthy");
+    await expect.poll(() => reasonOf("OpenSearchHealthy"), POLL).toBe("Healthy");
 
     const third = sampleFile({ name: "third", pages: 1 });
     await archives.upload("library", third);
