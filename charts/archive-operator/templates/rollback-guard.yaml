@@ -16,13 +16,18 @@ metadata:
   annotations: {{- toYaml $annotations | nindent 4 }}
 spec:
   failurePolicy: Fail
+  # Lists the API server's defaults too. The field is atomic, so without them a server-side apply by another tool would
+  # conflict with the guard that `helm uninstall` has left.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchLabels: {{- include "archive-operator.selector" . | nindent 8 }}
     resourceRules:
       - apiGroups: ["", apps, policy, apiextensions.k8s.io, networking.k8s.io, rbac.authorization.k8s.io]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
+        scope: "*"
         resources:
           - clusterrolebindings
           - clusterroles
