@@ -52,6 +52,9 @@ export default defineConfig({
         ...waitingTests(2),
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
+        // The other files are long scenarios.
+        // biome-ignore lint/style/noProcessEnv: a setting of the test run
+        exclude: process.env["ARCHIVE_TEST_FULL"] ? [] : ["test/e2e/!(smoke).test.ts"],
         globalSetup: "test/testkit/e2e-cluster.setup.ts",
         // Some of them measure speeds, which others beside them would change.
         maxWorkers: 1,

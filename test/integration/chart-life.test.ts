@@ -123,7 +123,7 @@ describe("helm", () => {
 
   it("uninstalls the operator and leaves the kinds and every archive", async () => {
     const before = await identities();
-    await helm("uninstall", "archive-operator");
+    await helm("uninstall", "archive-operator", "--no-hooks");
     expect(await stored(`/apis/apps/v1/namespaces/${NAMESPACE}/deployments/archive-operator`)).toBeUndefined();
     expect(await identities()).toEqual(before);
     expect((await stored(pathOf("ArchiveNode", NAMESPACE, "kept")))?.deletionTimestamp).toBeUndefined();
@@ -133,7 +133,7 @@ describe("helm", () => {
     const before = await identities();
     await helm("install", "archive-operator", CHART, "--set", "crds.keep=false");
     expect(await identities()).toEqual(before);
-    await helm("uninstall", "archive-operator");
+    await helm("uninstall", "archive-operator", "--no-hooks");
     for (const name of KINDS)
       await waitUntil(`${name} to be gone`, async () => (await stored(`${CRDS}/${name}`)) === undefined, {
         deadlineMs: 60_000,

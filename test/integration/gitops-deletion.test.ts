@@ -81,7 +81,7 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"])("in any order", () => {
     await kubectl(["delete", "namespace", "namespace-first", TIMEOUT]);
   });
 
-  // With `spec.deletion.announce`, this order needs the chart's uninstall hook: test/e2e/uninstall.test.ts.
+  // With `spec.deletion.announce`, this order needs the chart's uninstall hook: test/e2e/smoke.test.ts.
   test("operator first", async () => {
     const namespace = await populated("operator-first", DELETING);
     await operator[Symbol.asyncDispose]();

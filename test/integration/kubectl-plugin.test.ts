@@ -66,6 +66,14 @@ test("mistakes are explained in a line", async () => {
   await expect(archive("status", "--everywhere")).rejects.toThrow("Unknown option '--everywhere'");
 });
 
+// Running the command in the pod needs a kubelet: test/e2e/growing-archive.test.ts.
+test("backups runs in the primary, and fails with the reason if that pod does not run", async () => {
+  await waitUntil("the pod", () => world.get("Pod", "lost-0"), WAIT);
+  await expect(archive("backups", "lost")).rejects.toThrow("pod lost-0 does not have a host assigned");
+  await expect(archive("backups", "unknown")).rejects.toThrow('"unknown" not found');
+  await expect(archive("backups")).rejects.toMatchObject({ code: 2 });
+});
+
 test("promote says that an archive with a bucket has no promotion", async () => {
   const objectStore = { endpoint: "https://s3.example.org", bucket: "library" };
   await world.create("offloaded", { replicas: 2, storage: { objectStore } });

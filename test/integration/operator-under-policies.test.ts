@@ -47,7 +47,7 @@ it("makes a node ready, grows its volume, and may still not touch its spec", asy
     },
     DEADLINE,
   );
-  expect(refused.body.message).toContain("spec belongs to whoever wrote the object");
+  expect(refused.body.message).toContain("spec belongs to the user who wrote it");
 
   await world.edit("ArchiveNode", "bound", { spec: { storage: { size: "2Gi" } } });
   await waitUntil(

@@ -52,6 +52,11 @@ export async function renderRelease(release: Release, values: readonly string[])
   return manifestsOf(await template(values, ["template", "--skip-tests"], release));
 }
 
+/** As Argo CD renders it: with the kinds that the cluster serves. */
+export async function renderForCluster(...values: readonly string[]): Promise<readonly Manifest[]> {
+  return manifestsOf(await template(values, ["template", "--skip-tests", "--api-versions", "batch/v1/Job"]));
+}
+
 /** What `helm test` makes, runs and removes. */
 export async function renderTests(...values: readonly string[]): Promise<readonly Manifest[]> {
   const all = manifestsOf(await template(values, ["template"]));

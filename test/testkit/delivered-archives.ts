@@ -53,6 +53,10 @@ export class DeliveredArchives {
     await applyObjects(this.#cluster, object("ArchiveNode", name, { ...usual, ...spec }));
   }
 
+  async patch(name: string, spec: object): Promise<void> {
+    await this.kubectl("patch", "archivenode", name, "--type=merge", "-p", JSON.stringify({ spec }));
+  }
+
   /** Two archives that trust each other; `annex` copies from `library`. @param spec - of `library` */
   async applyPair(spec: object = {}): Promise<void> {
     await this.applyArchive("library", spec);

@@ -3,8 +3,7 @@
  * the operator goes after the last test.
  */
 import type { TestProject } from "vitest/node";
-import { provideBrowserImage, provideImages } from "../cluster/images.mjs";
-import { clusterUp } from "../cluster/kind.mjs";
+import { clusterWithImages, provideBrowserImage } from "../cluster/images.mjs";
 import { type E2eCluster, givenCluster, reinstallOperator, removeOperator } from "./e2e-cluster.ts";
 
 /** The image with Chromium takes a minute and more to build. */
@@ -21,8 +20,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
 async function provideCluster(): Promise<E2eCluster> {
   const given = givenCluster();
   if (given !== undefined) return given;
-  const cluster = await clusterUp("archive-test");
-  const { node, operator } = await provideImages(cluster);
+  const { cluster, images } = await clusterWithImages("archive-test");
   const browser = FULL ? { browser: await provideBrowserImage(cluster) } : {};
-  return { kubeconfig: cluster.kubeconfig, env: cluster.env, images: { node, operator, ...browser } };
+  return { kubeconfig: cluster.kubeconfig, env: cluster.env, images: { ...images, ...browser } };
 }

@@ -89,7 +89,7 @@ export function machineAddress(cluster: E2eCluster): Promise<string> {
 export async function removeOperator(cluster: E2eCluster): Promise<void> {
   // First, while the operator is there to clean up behind the objects.
   await kubectl(cluster, ["delete", "namespace", ...E2E_NAMESPACES, "--ignore-not-found", "--timeout=120s"]);
-  await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--ignore-not-found", "--wait"]);
+  await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--ignore-not-found", "--no-hooks", "--wait"]);
   await kubectl(cluster, ["delete", "namespace", OPERATOR_NAMESPACE, "--ignore-not-found", "--timeout=120s"]);
   await kubectl(cluster, ["delete", "crd", "--ignore-not-found", ...KINDS]);
   const guard = [

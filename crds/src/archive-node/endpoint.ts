@@ -77,6 +77,14 @@ export const endpoint = object(
               },
               ["ClusterIP", "NodePort", "LoadBalancer"],
             ),
+            ipFamilyPolicy: enumOf(
+              {
+                description:
+                  "`PreferDualStack` gives this Service and the read Service an IPv4 and an IPv6 address in a dual-stack cluster. A load balancer must support both families.",
+                absent: "New Services get the cluster's first family; existing ones keep their families.",
+              },
+              ["SingleStack", "PreferDualStack"],
+            ),
             annotations: annotationMap({ description: "Its annotations, as load balancers want them." }),
           },
         },

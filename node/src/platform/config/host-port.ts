@@ -28,7 +28,7 @@ export function parseHostPort(value: string, field: string): HostPort {
 
 /**
  * The address to listen on. `0.0.0.0` means all addresses, and becomes the dual-stack `::` on machines without IPv4 and
- * in pods with an IPv6 address.
+ * in pods with an IPv6 address that is not link-local.
  *
  * @param interfaces - of the machine
  * @param pod - the pod's IP address
@@ -36,7 +36,9 @@ export function parseHostPort(value: string, field: string): HostPort {
 export function listeningHost(host: string, interfaces = networkInterfaces(), pod = podAddress()): string {
   const addresses = Object.values(interfaces).flatMap((all = []) => all.filter(({ internal }) => !internal));
   const isOnlyIPv6 = addresses.length > 0 && addresses.every(({ family }) => family === "IPv6");
-  return host === "0.0.0.0" && (isOnlyIPv6 || isIPv6(pod ?? "")) ? "::" : host;
+  const hasIPv6 = addresses.some(({ family, scopeid }) => family === "IPv6" && scopeid === 0);
+  const isIPv6Pod = pod !== undefined && (isIPv6(pod) || hasIPv6);
+  return host === "0.0.0.0" && (isOnlyIPv6 || isIPv6Pod) ? "::" : host;
 }
 
 export function formatHostPort({ host, port }: HostPort): string {

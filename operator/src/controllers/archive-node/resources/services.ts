@@ -22,6 +22,12 @@ function servicePorts(node: EffectiveNode, names: readonly PortName[]) {
   return openPorts(node, names).map(({ name, port }) => ({ name, port, targetPort: name, protocol: "TCP" }));
 }
 
+/** No default: pods of older releases listen on the first family only, and a load balancer may not support both. */
+function ipFamilies({ spec }: EffectiveNode) {
+  const ipFamilyPolicy = spec.endpoint?.service?.ipFamilyPolicy;
+  return ipFamilyPolicy === undefined ? {} : { ipFamilyPolicy };
+}
+
 /** Publishes pods before they are ready, because the operator polls starting pods for progress. */
 export function headlessService(node: EffectiveNode): Child {
   const metadata = childMetadata(node, childNames(node.name).headlessService);
@@ -48,6 +54,7 @@ export function clientService(node: EffectiveNode): Child {
     metadata: wanted?.annotations === undefined ? metadata : { ...metadata, annotations: wanted.annotations },
     spec: {
       type: wanted?.type ?? "ClusterIP",
+      ...ipFamilies(node),
       selector: { ...podSelector(node.name), [POD_NAME_LABEL]: primaryPod(node) },
       ports: servicePorts(node, CLIENT_PORTS),
     },
@@ -60,6 +67,11 @@ export function readService(node: EffectiveNode): Child {
     apiVersion: "v1",
     kind: "Service",
     metadata: childMetadata(node, childNames(node.name).readService),
-    spec: { type: "ClusterIP", selector: podSelector(node.name), ports: servicePorts(node, READ_PORTS) },
+    spec: {
+      type: "ClusterIP",
+      ...ipFamilies(node),
+      selector: podSelector(node.name),
+      ports: servicePorts(node, READ_PORTS),
+    },
   };
 }
