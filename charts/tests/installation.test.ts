@@ -113,7 +113,7 @@ describe("the notes", () => {
   it("name namespaces and class, and warn that CRDs are missing", async () => {
     const notes = await renderNotes("watchNamespaces={alpha}", "className=blue", "crds.enabled=false");
     expect(notes).toContain("It acts on ArchiveNodes in namespace(s) alpha with spec.className blue.");
-    expect(notes).toContain("the kinds must be installed");
+    expect(notes).toContain("the CRDs must be installed");
   });
 
   it.each([

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compiledProgram } from "../cluster/go-programs.mjs";
 import { installPackages } from "../cluster/host.mjs";
-import { provideImages } from "../cluster/images.mjs";
-import { CLUSTERS, clusterDown, clusterUp, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
+import { clusterWithImages } from "../cluster/images.mjs";
+import { CLUSTERS, clusterDown, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
 import { startServer } from "../cluster/server-process.ts";
 import { helmArguments, OPERATOR_NAMESPACE, provideNamespace } from "../demo/release.mjs";
 import { COLLECTION, DeliveredArchives, kindName, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
@@ -45,9 +45,8 @@ async function provideCluster(): Promise<E2eCluster> {
     return given;
   }
   cleanUp.defer(() => clusterDown(CLUSTER));
-  const own = await clusterUp(CLUSTER);
-  const { node, operator } = await provideImages(own);
-  return { kubeconfig: own.kubeconfig, env: own.env, images: { node, operator } };
+  const { cluster: own, images } = await clusterWithImages(CLUSTER);
+  return { kubeconfig: own.kubeconfig, env: own.env, images };
 }
 
 async function enforceNetworkPolicies(): Promise<void> {
@@ -125,7 +124,7 @@ const connect = (namespace: string, pod: string, host: string, port: number) =>
      net.connect(${port}, "${host}", () => end("open")).on("error", ({ code }) => end(code));`,
   );
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] && (await canRun()))("a restrictive dual-stack cluster", () => {
+describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
   const four = sampleFile({ name: "four", pages: 1 });
   let urlOfFour: string;
 
@@ -174,5 +173,26 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"] && (await canRun()))("a restrict
       const isOpen = async () => (await connect(NAMESPACE, "annex-0", hostname, SITE_PORT)) === "open";
       await waitUntil(`a connection to ${hostname}`, isOpen, SOON);
     }
+  });
+
+  test("ipFamilyPolicy adds an IPv6 address to the Services of a running archive, and removes it again", async () => {
+    const addresses = async () =>
+      (await archives.kubectl("get", "service", "library", "library-read", "-o", "jsonpath={..clusterIPs[*]}")).split(
+        " ",
+      );
+    const setPolicy = async (ipFamilyPolicy: string, count: number) => {
+      await archives.patch("library", { endpoint: { service: { ipFamilyPolicy } } });
+      await waitUntil(`${count} addresses`, async () => (await addresses()).length === count, SOON);
+    };
+    const before = await addresses();
+    expect(before).toHaveLength(2);
+
+    await setPolicy("PreferDualStack", 4);
+    for (const address of await addresses()) {
+      const isOpen = async () => (await connect(SITES, "four", address, 8080)) === "open";
+      await waitUntil(`a connection to ${address}`, isOpen, SOON);
+    }
+    await setPolicy("SingleStack", 2);
+    expect(await addresses()).toEqual(before);
   });
 });

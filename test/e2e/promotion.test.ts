@@ -1,6 +1,5 @@
 /**
- * Promotions in a real cluster: one on request, a failover, and scaling down. The tests build on each other. They cordon the machine, and
- * take minutes, so they run only in `test:full`.
+ * Promotions in a real cluster: one on request, a failover, and scaling down. The tests build on each other. They cordon the machine.
  */
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -44,7 +43,7 @@ async function expectUploadAt(name: string, ...ordinals: readonly number[]): Pro
   }
 }
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"] === "1")("an archive with two pods", () => {
+describe("an archive with two pods", () => {
   beforeAll(async () => {
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await applyObjects(cluster, {

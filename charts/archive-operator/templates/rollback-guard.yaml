@@ -6,7 +6,7 @@
 {{- $annotations := dict "argocd.argoproj.io/sync-options" "PruneLast=true" }}
 {{- /* Archives outlive `helm uninstall`, so the guard does too. */}}
 {{- if .Values.crds.keep }}{{ $_ := set $annotations "helm.sh/resource-policy" "keep" }}{{ end }}
-# An archive does not start on a catalog that a newer release wrote. Older charts know nothing of that, so the API server
+# An archive does not start on a catalog that a newer release wrote. Older charts have no such check, so the API server
 # refuses their objects: all of them, because Helm continues after a refused update.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -16,13 +16,18 @@ metadata:
   annotations: {{- toYaml $annotations | nindent 4 }}
 spec:
   failurePolicy: Fail
+  # Lists the API server's defaults too. The field is atomic, so without them a server-side apply by another tool would
+  # conflict with the guard that `helm uninstall` has left.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     objectSelector:
       matchLabels: {{- include "archive-operator.selector" . | nindent 8 }}
     resourceRules:
       - apiGroups: ["", apps, policy, apiextensions.k8s.io, networking.k8s.io, rbac.authorization.k8s.io]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
+        scope: "*"
         resources:
           - clusterrolebindings
           - clusterroles
