@@ -41,13 +41,13 @@ export async function limitStrangers(
     timeWindow: WINDOW_MS,
     store: storeOf(costly),
     allowList: (request) => !isCostly(request) || isKnown(callerOf(request)),
-    errorResponseBuilder: (_request, context) =>
-      new HttpProblem("rate-limited", `at most ${context.max} such requests a minute`, { retryAfterMs: context.ttl }),
+    errorResponseBuilder: (_request, { max, after, ttl }) =>
+      new HttpProblem("rate-limited", `the limit of ${max} such requests is reached; retry in ${after}`, { retryAfterMs: ttl }),
   });
   app.addHook("onRequest", async (request, reply) => {
     if (isCostly(request) || isKnown(callerOf(request))) return;
     const end = await share.take(request.ip, requestSignal(request));
-    if (end === undefined) throw new HttpProblem("overloaded", "too many requests from this network wait already");
+    if (end === undefined) throw new HttpProblem("overloaded", "too many requests from this network are already waiting");
     ends.set(reply.raw, end);
     if (reply.raw.destroyed) end();
     else reply.raw.once("close", end);
@@ -66,8 +66,8 @@ export function answerBegins(response: ServerResponse): void {
 /** The plugin takes its store as a class. */
 function storeOf(counts: RequestCounts, prefix = ""): new () => FastifyRateLimitStore {
   return class {
-    incr(address: string, done: (error: Error | null, count?: RequestCount) => void): void {
-      callbackify(() => counts.add(prefix + address, WINDOW_MS))(done);
+    incr(address: string, done: (error: Error | null, count?: RequestCount) => void, windowMs: number): void {
+      callbackify(() => counts.add(prefix + address, windowMs))(done);
     }
 
     /** A route with its own limit, such as the login, counts separately. */
