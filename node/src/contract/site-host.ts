@@ -137,10 +137,14 @@ export interface SiteView {
   readonly origin: string;
 }
 
+export function labelOrigin({ scheme, domain }: SiteSpace, label: string): string {
+  return `${scheme}//${label}.${domain}`;
+}
+
 /** @returns `undefined` for a site whose host cannot be named */
-export function siteOrigin({ scheme, domain }: SiteSpace, site: ArchivedSite): string | undefined {
+export function siteOrigin(space: SiteSpace, site: ArchivedSite): string | undefined {
   const label = siteLabel(site);
-  return label === undefined ? undefined : `${scheme}//${label}.${domain}`;
+  return label === undefined ? undefined : labelOrigin(space, label);
 }
 
 /**

@@ -12,6 +12,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS, grantsOf } from "../../archive/caller.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
+import { labelOrigin } from "../../contract/site-host.ts";
 import { PRIVATE } from "../login/private-answers.ts";
 import type { SiteAccess } from "../login/site-access.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
@@ -77,7 +78,7 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
     const reader = isSameCollection(own, other) ? siteAccess.readerOf(request, own.label) : undefined;
     const code = reader && siteAccess.newCode(other.label, reader);
     if (code === undefined) return reply.redirect(archiveAddress(request, other, path));
-    return reply.redirect(originOf(other) + stepPath("enter", { code, path }), SAME_REQUEST);
+    return reply.redirect(labelOrigin(other.space, other.label) + stepPath("enter", { code, path }), SAME_REQUEST);
   });
 
   app.all(`${SITE_PATH}enter`, { schema: { querystring: Enter } }, async (request, reply) => {
@@ -92,7 +93,7 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
     if (needsCode(request, requested, options)) {
       return reply.redirect(`${archiveAddress(request, requested, path)}#rewritten`);
     }
-    return reply.redirect(originOf(requested) + localPath(path), SAME_REQUEST);
+    return reply.redirect(labelOrigin(requested.space, requested.label) + localPath(path), SAME_REQUEST);
   });
 };
 
@@ -119,7 +120,7 @@ export function sendForCode(
     return reply.redirect(archiveAddress(request, own, path));
   }
   const query = { host: String(request.headers.host), path };
-  return reply.redirect(originOf(from) + stepPath("delegate", query), SAME_REQUEST);
+  return reply.redirect(labelOrigin(from.space, from.label) + stepPath("delegate", query), SAME_REQUEST);
 }
 
 /** For a request that the browser sends itself. The service worker names the parent of a frame in a parameter. */
@@ -147,10 +148,6 @@ function isSameCollection(one: SiteRequest, other: SiteRequest): boolean {
 
 function stepPath(step: "delegate" | "enter", query: Readonly<Record<string, string>>): string {
   return `${SITE_PATH}${step}?${new URLSearchParams(query).toString()}`;
-}
-
-function originOf({ label, space }: SiteRequest): string {
-  return `${space.scheme}//${label}.${space.domain}`;
 }
 
 /** Reduces the text to a path and query, dropping any host. */
