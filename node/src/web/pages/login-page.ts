@@ -52,10 +52,17 @@ function accounts(provider: string, next: string, language: Language): Html {
 <h2>${t.withToken}</h2>`;
 }
 
-/** After an OpenID login: the next person at this browser could otherwise log in with one click. */
-export function loggedOutPage(provider: string, language: Language): string {
+export interface LoggedOutPage {
+  /** `false`: only this browser's cookie was deleted. */
+  readonly isRevoked: boolean;
+  /** After an OpenID login: the next person at this browser could otherwise log in with one click. */
+  readonly provider: string | undefined;
+}
+
+export function loggedOutPage({ isRevoked, provider }: LoggedOutPage, language: Language): string {
   const t = TEXTS[language];
   const main = html`<h1>${t.loggedOut}</h1>
-<p>${t.stillLoggedIn(provider)} <a href="${ACCOUNT_LOGOUT_PATH}">${t.logOutThere}</a></p>`;
+${isRevoked ? undefined : html`<p class="notice">${t.notRevoked}</p>`}
+${provider === undefined ? undefined : html`<p>${t.stillLoggedIn(provider)} <a href="${ACCOUNT_LOGOUT_PATH}">${t.logOutThere}</a></p>`}`;
   return pageOf({ language, title: t.loggedOut, main, question: "" });
 }

@@ -16,9 +16,14 @@ export function addForms(app: FastifyInstance, logins: Pick<Logins, "sessionOf">
   app.addHook("preValidation", async (request) => {
     const { form } = request.routeOptions.config;
     if (form === undefined || request.method !== "POST") return;
-    if (!isFromOwnPage(request)) throw new HttpProblem("cross-site", "another website sent this form");
+    checkFormOrigin(request);
     if (form === "checked") checkToken(request, logins);
   });
+}
+
+/** @throws {HttpProblem} `cross-site` */
+export function checkFormOrigin(request: FastifyRequest): void {
+  if (!isFromOwnPage(request)) throw new HttpProblem("cross-site", "another website sent this form");
 }
 
 function checkToken(request: FastifyRequest, logins: Pick<Logins, "sessionOf">): void {

@@ -11,6 +11,20 @@ import { continueIfAsked } from "./continue-if-asked.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
 import { requestSignal } from "./request-signal.ts";
 
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** Handles a write on a read replica if the primary fails or does not respond in time. The body is not parsed. */
+    readonly withoutPrimary?: (request: FastifyRequest, reply: FastifyReply) => FastifyReply;
+  }
+}
+
+interface ForwardedRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: Readable | undefined;
+}
+
 interface PrimaryAnswer {
   readonly status: number;
   /** Lower-case names. */
@@ -27,15 +41,7 @@ export interface PrimaryForwarding {
    */
   readonly questionMs: () => number;
   /** Throws when it cannot be reached. */
-  readonly send: (
-    request: {
-      readonly method: string;
-      readonly path: string;
-      readonly headers: Readonly<Record<string, string>>;
-      readonly body?: Readable | undefined;
-    },
-    signal: AbortSignal,
-  ) => Promise<PrimaryAnswer>;
+  readonly send: (request: ForwardedRequest, signal: AbortSignal) => Promise<PrimaryAnswer>;
 }
 
 const READING: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
@@ -62,11 +68,16 @@ const OF_PRIMARY =
 
 export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwarding): void {
   app.addHook("onRequest", async (request, reply) => {
+    const { form, withoutPrimary } = request.routeOptions.config;
     // Each member of the archive handles logins itself.
-    if (request.routeOptions.config.form === "login") return undefined;
+    if (form === "login") return undefined;
+    if (withoutPrimary !== undefined && !wasSentOn(request)) {
+      const answer = await ask(request, reply, primary);
+      return answer === undefined ? withoutPrimary(request, reply) : pass(reply, answer);
+    }
     if (!READING.has(request.method) || OF_PRIMARY.test(request.originalUrl)) return sendOn(request, reply, primary);
     if (!isForPeers(request) || primary.isAway() || wasSentOn(request)) return undefined;
-    const answer = await ask(request, primary);
+    const answer = await ask(request, reply, primary);
     // If the primary does not respond, the local index is used.
     return answer === undefined ? undefined : pass(reply, answer);
   });
@@ -90,8 +101,10 @@ function isForPeers({ method, originalUrl }: FastifyRequest): boolean {
   return SEARCH_PATHS.has(path) && new URLSearchParams(query).get("scope") !== "local";
 }
 
+/** @returns `undefined` if the primary fails or does not respond in time */
 async function ask(
   request: FastifyRequest,
+  reply: FastifyReply,
   { send, questionMs }: PrimaryForwarding,
 ): Promise<PrimaryAnswer | undefined> {
   // The timeout ends when the response starts, because the body may be large, such as a video.
@@ -99,8 +112,7 @@ async function ask(
   const timer = setTimeout(() => silence.abort(), questionMs());
   const signal = AbortSignal.any([requestSignal(request), silence.signal]);
   try {
-    const { method, originalUrl: path } = request;
-    const answer = await send({ method, path, headers: headersOf(request) }, signal);
+    const answer = await send(forwardedRequest(request, reply), signal);
     if (answer.status < 500 && answer.status !== 429) return answer;
     await answer.body.dump();
     return undefined;
@@ -121,11 +133,7 @@ async function sendOn(
     throw new HttpProblem("loop-detected", "a member of this archive takes this read replica for the primary");
   }
   const signal = requestSignal(request);
-  const { method, originalUrl: path } = request;
-  const headers = headersOf(request);
-  const hasBody = headers["content-length"] !== undefined || request.headers["transfer-encoding"] !== undefined;
-  const body = hasBody ? Readable.from(bodyOf(request, reply), { objectMode: false }) : undefined;
-  const answer = await withoutIdleLimit(request, () => send({ method, path, headers, body }, signal)).catch(
+  const answer = await withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch(
     (error: unknown) => {
       signal.throwIfAborted();
       const detail =
@@ -134,6 +142,13 @@ async function sendOn(
     },
   );
   return pass(reply, answer);
+}
+
+function forwardedRequest(request: FastifyRequest, reply: FastifyReply): ForwardedRequest {
+  const headers = headersOf(request);
+  const hasBody = headers["content-length"] !== undefined || request.headers["transfer-encoding"] !== undefined;
+  const body = hasBody ? Readable.from(bodyOf(request, reply), { objectMode: false }) : undefined;
+  return { method: request.method, path: request.originalUrl, headers, body };
 }
 
 /** Sends "100 Continue" only when the primary starts reading. */

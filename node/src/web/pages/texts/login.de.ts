@@ -11,6 +11,8 @@ export const de: typeof en = {
   withProvider: (provider) => `Mit ${provider} anmelden`,
   withToken: "Mit einem Zugriffstoken",
   loggedOut: "Sie sind von diesem Archiv abgemeldet",
+  notRevoked:
+    "Die Abmeldung gilt nur für diesen Browser, weil das Archiv zurzeit keine Änderungen speichern kann. Eine Kopie Ihres Anmelde-Cookies bliebe bis zu 24 Stunden gültig. Um das zu verhindern, melden Sie sich später erneut an und beenden Sie alle Ihre Sitzungen.",
   stillLoggedIn: (provider) => `Bei ${provider} sind Sie möglicherweise noch angemeldet.`,
   logOutThere: "Auch dort abmelden",
   insecure:

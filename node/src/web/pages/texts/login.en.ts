@@ -10,6 +10,8 @@ export const en = {
   withProvider: (provider: string) => `Log in with ${provider}`,
   withToken: "With an access token",
   loggedOut: "You are logged out of this archive",
+  notRevoked:
+    "The logout applies to this browser only, because the archive cannot save changes at the moment. A copy of your login cookie would stay valid for up to 24 hours. To prevent that, log in again later and end all your sessions.",
   stillLoggedIn: (provider: string) => `You may still be logged in at ${provider}.`,
   logOutThere: "Log out there, too",
   insecure:

@@ -9,9 +9,10 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { Logins } from "../../login/logins.ts";
 import { CALLBACK_PATH, type OpenIdLogin } from "../../login/openid-login.ts";
 import type { Person } from "../../login/person.ts";
-import { isConfidential } from "../../login/session-cookie.ts";
+import { endingCookies, isConfidential } from "../../login/session-cookie.ts";
 import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "../../pages/login-page.ts";
 import { SHARED_PATH } from "../../pages/tokens-page.ts";
+import { checkFormOrigin } from "../../requests/forms.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 
@@ -94,7 +95,18 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     },
   );
 
-  app.post("/logout", { ...PAGE_ROUTE, config: { ...PAGE_ROUTE.config, form: "checked" } }, async (request, reply) => {
+  /** Only the primary can revoke a session. Without it, the cookie is still deleted, which protects a shared computer. */
+  const logOutLocally = (request: FastifyRequest, reply: FastifyReply) => {
+    checkFormOrigin(request);
+    const hasAccount = logins.sessionOf(request)?.hasAccount === true;
+    reply.header("set-cookie", endingCookies(request, "session"));
+    return sendPage(reply, (language) =>
+      loggedOutPage({ isRevoked: false, provider: hasAccount ? provider : undefined }, language),
+    );
+  };
+
+  const logoutConfig = { ...PAGE_ROUTE.config, form: "checked", withoutPrimary: logOutLocally } as const;
+  app.post("/logout", { ...PAGE_ROUTE, config: logoutConfig }, async (request, reply) => {
     const session = logins.sessionOf(request);
     reply.header("set-cookie", await logins.end(request));
     return reply.redirect(session?.hasAccount === true && openId !== undefined ? "/logout" : "/", 303);
@@ -117,7 +129,7 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
   };
 
   app.get("/logout", PAGE_ROUTE, async (_request, reply) =>
-    sendPage(reply, (language) => loggedOutPage(openId.label, language)),
+    sendPage(reply, (language) => loggedOutPage({ isRevoked: true, provider }, language)),
   );
   app.get(ACCOUNT_LOGOUT_PATH, PAGE_ROUTE, async (request, reply) => {
     const url = await openId.logoutUrl(originOf(request)).catch(() => undefined);
@@ -157,6 +169,7 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     },
   );
 };
+
 /** @returns the collection, if the token grants nothing but read access to it */
 function sharedBy({ grants }: Person): string | undefined {
   const [first, ...others] = Object.entries(grants?.collections ?? {});
