@@ -32,15 +32,18 @@ test("an upload that the primary refuses early gets the primary's reason", async
     send: (...sent) => connection.request(...sent),
   });
   const url = await replica.listen({ host: "127.0.0.1", port: 0 });
-  for (const asked of [url, url, url]) {
+  for (let attempt = 0; attempt < 3; attempt += 1) {
     const body = new ReadableStream({
       pull(controller) {
         controller.enqueue(CHUNK);
       },
     });
     const headers = { "content-type": "application/warc", "content-length": String(2 ** 30) };
-    const answer = await fetch(`${asked}/upload`, { method: "POST", body, headers, duplex: "half" } as RequestInit);
+    const answer = await fetch(`${url}/upload`, { method: "POST", body, headers, duplex: "half" } as RequestInit);
     expect([answer.status, await answer.json()]).toMatchObject([413, { detail: "too large for the primary" }]);
   }
   await connection.close();
-}, 60_000);
+  // Connections with an unread body are not idle, so closing the apps would wait for the keep-alive timeout.
+  replica.server.closeAllConnections();
+  primary.server.closeAllConnections();
+});
