@@ -1,4 +1,4 @@
-/** Which resources of an archived page are said to be missing. */
+/** Which resources of an archived page are reported as missing. */
 import { expect, test } from "vitest";
 import { configOf, localWebApp, startedArchive, store } from "../../../test/testkit/archive-in-process.ts";
 import { nodeClient } from "../../../test/testkit/node-client.ts";

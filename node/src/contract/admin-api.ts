@@ -60,7 +60,7 @@ export type AdminBackup = Static<typeof AdminBackupSchema>;
 const AdminObjectStoreSchema = Type.Object({
   /** Whether the last check of the bucket succeeded. Absent before the first check. */
   isWell: Type.Optional(Type.Boolean()),
-  /** Why it is not well: `Slow` or `SnapshotFailed`. Absent or unknown: requests fail. */
+  /** Why it is unhealthy: `Slow` or `SnapshotFailed`. Absent or unknown: requests fail. */
   reason: Type.Optional(Type.String({ maxLength: 32 })),
   /** What is wrong, with what to do. */
   message: Type.Optional(Type.String({ maxLength: 1024 })),
@@ -95,13 +95,13 @@ export const AdminStatusSchema = Type.Object({
   backup: Type.Optional(AdminBackupSchema),
   /** Absent as for backups. */
   objectStore: Type.Optional(AdminObjectStoreSchema),
-  /** Absent without Redis, and of older nodes. `state`: `Connected`, `Unavailable` or `DataLost`. */
+  /** Absent without Redis, and on older nodes. `state`: `Connected`, `Unavailable` or `DataLost`. */
   redis: Type.Optional(
     Type.Object({ state: Type.String({ maxLength: 32 }), message: Type.Optional(Type.String({ maxLength: 1024 })) }),
   ),
   /** Absent as for backups. */
   openSearch: Type.Optional(AdminOpenSearchSchema),
-  /** Stored files that are damaged and that neither the bucket nor a peer could mend; absent while there are none. */
+  /** Stored files that are damaged and that neither the bucket nor a peer could repair; absent while there are none. */
   damaged: Type.Optional(
     Type.Object({
       files: Type.Integer({ minimum: 1 }),
@@ -109,11 +109,11 @@ export const AdminStatusSchema = Type.Object({
       example: Type.String({ maxLength: 64 }),
     }),
   ),
-  /** What the process is in its archive; absent without `primary` in the configuration, and of older nodes. */
+  /** Role of the process in its archive; absent without `primary` in the configuration, and on older nodes. */
   member: Type.Optional(Type.Union([Type.Literal("primary"), Type.Literal("replica")])),
   /**
-   * Files that the primary has and this replica has not taken yet: about as many when they are more than a few hundred. Absent: the
-   * primary has not answered since the start, or this is no replica.
+   * Files that the primary has and this replica has not copied yet; an estimate above a few hundred. Absent: the
+   * primary has not responded since the start, or this is not a replica.
    */
   behind: Type.Optional(Type.Integer({ minimum: 0 })),
   /**

@@ -1,4 +1,4 @@
-/** What people set of a collection in the browser and by the API. */
+/** The settings of a collection that users edit in the browser and through the API. */
 import { isIP } from "node:net";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
@@ -6,7 +6,7 @@ import { CollectionConfigSchema, MAX_NETWORKS, RESERVED_COLLECTION_NAMES } from 
 import { exclusionProblem } from "./exclusions.ts";
 
 export const CollectionDescriptionSchema = Type.Object({
-  title: Type.String({ maxLength: 200, default: "", description: "Shown in place of the name" }),
+  title: Type.String({ maxLength: 200, default: "", description: "Shown instead of the name" }),
   text: Type.String({ maxLength: 10_000, default: "", description: "What the collection holds, as plain text" }),
   language: Type.String({
     pattern: "^([A-Za-z]{2,8}(-[A-Za-z0-9]{1,8})*)?$",
@@ -17,11 +17,11 @@ export const CollectionDescriptionSchema = Type.Object({
   contact: Type.String({
     maxLength: 300,
     default: "",
-    description: "Whom readers can ask: an e-mail address or a URL",
+    description: "Contact for readers: an e-mail address or a URL",
   }),
   isSilent: Type.Optional(
     Type.Boolean({
-      description: "Whether readers are told that a hidden page is not archived, and not that it is hidden",
+      description: "Whether hidden pages are reported to readers as not archived",
     }),
   ),
 });

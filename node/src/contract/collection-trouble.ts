@@ -76,7 +76,7 @@ export function crawlPatternTrouble({ crawls = [] }: Pick<NodeConfig, "crawls">)
   for (const [place, { exclude = [] }] of crawls.entries()) {
     const index = exclude.findIndex((pattern) => isUnsupportedByRe2(pattern) || !isExpression(pattern));
     if (index !== -1)
-      return { path: `/crawls/${place}/exclude/${index}`, problem: "write a regular expression of RE2" };
+      return { path: `/crawls/${place}/exclude/${index}`, problem: "use a regular expression in RE2 syntax" };
   }
   return undefined;
 }

@@ -592,7 +592,8 @@ export const NodeConfigSchema = Type.Object({
         term: Type.Optional(
           Type.Integer({
             minimum: 0,
-            description: "Raise it whenever `name` changes, so that the former primary hands over what only it has.",
+            description:
+              "Raise it whenever `name` changes, so that the former primary hands over data that the new one lacks.",
             "x-absent": "0",
           }),
         ),
@@ -607,7 +608,7 @@ export const NodeConfigSchema = Type.Object({
       },
       {
         description:
-          "For an archive with read replicas: the process that takes files. All processes have the same configuration, keys, access token and documents, and a volume each.",
+          "For an archive with read replicas: the process that accepts writes. All processes have the same configuration, keys, access token and documents, and a volume each.",
         "x-absent": "one process",
       },
     ),
@@ -643,7 +644,7 @@ export const NodeConfigSchema = Type.Object({
       {
         description:
           "Who is notified when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes.",
-        "x-absent": "nobody",
+        "x-absent": "no notifications",
       },
     ),
   ),

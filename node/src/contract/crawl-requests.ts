@@ -1,7 +1,7 @@
 /** Rules for crawls that users start, which both the crawler and its pages apply. Pure. */
 import type { CrawlConfig } from "./config-schema.ts";
 
-/** Limits of the crawls that people start. Larger ones belong in the configuration. */
+/** Limits of the crawls that users start. Larger ones belong in the configuration. */
 export const REQUEST_LIMITS = {
   seeds: 1_000,
   patterns: 50,
@@ -23,7 +23,7 @@ interface LastRun {
   readonly settings: Pick<CrawlConfig, "session">;
 }
 
-/** Whether a run has ended without a page. One whose saved login is gone is stopped before it begins. */
+/** Whether a run has ended without a page. A run whose saved login was deleted is stopped before it starts. */
 export function hasFailed({ state, pages, failed, settings }: LastRun): boolean {
   if (state === "unreachable") return true;
   if (pages > 0 || state === "running" || state === "paused" || state === "waiting") return false;

@@ -26,7 +26,7 @@ const FORMS: readonly RegExp[] = [
 export function exclusionProblem(text: string): string | undefined {
   if (FORMS.some((form) => form.test(text))) return undefined;
   const shown = JSON.stringify(text.slice(0, 80));
-  return `${shown} would exclude nothing: write a URL or its beginning (https://example.org/private), a host (example.org), a host and all below it (*.example.org), or a SURT prefix (org,example)/private)`;
+  return `${shown} would exclude nothing: use a URL or URL prefix (https://example.org/private), a host (example.org), a host with its subdomains (*.example.org), or a SURT prefix (org,example)/private)`;
 }
 
 /** Returns the JSON pointer and problem of the first invalid exclusion in a configuration. */

@@ -1,8 +1,8 @@
 /** Calls between the members of an archive, on the `federation` port, with the access token. */
 export const MEMBER_PATHS = {
   /**
-   * GET `?bytes=N&mark=HEX&wait=SECONDS`: lines of the journal after this place (`catalog/journal-page.ts`). 204: there is none, and none came
-   * within `wait`. 410: what ends at the place is no beginning of this journal.
+   * GET `?bytes=N&mark=HEX&wait=SECONDS`: journal lines after this position (`catalog/journal-page.ts`). 204: there are none, and none arrived
+   * within `wait`. 410: the caller's journal is not a prefix of this one.
    */
   journal: "/api/v1/members/journal",
   /** GET `/HASH`: a file that any collection holds. 404: none does. */
@@ -40,10 +40,10 @@ export type SnapshotResponse =
   | { readonly state: "pending"; readonly message: string }
   | { readonly state: "unneeded" };
 
-/** Length of the journal, in answers with lines of it. */
+/** Length of the journal, in responses with journal lines. */
 export const JOURNAL_END_HEADER = "archive-journal-end";
 
-/** `http` or `https`: how a reader came to the replica that sends a question on. */
+/** `http` or `https`: the protocol that the client used with the replica that forwards its request. */
 export const READER_PROTOCOL_HEADER = "archive-reader-protocol";
 
 /** The longest `wait`. */

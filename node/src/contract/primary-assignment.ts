@@ -7,7 +7,7 @@ import Type, { type Static } from "typebox";
 const Term = Type.Integer({ minimum: 0 });
 
 /**
- * - `Released`: the named member gives up the role, and nobody accepts writes.
+ * - `Released`: the named member gives up the role, and no member accepts writes.
  * - `Starting`: the named member becomes the primary. The others keep serving readers and their journals.
  * - `Active`: the others follow it.
  */

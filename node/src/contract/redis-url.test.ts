@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { redisAddress, redisTarget } from "./redis-url.ts";
 
-test("the address is told from user, password and database, with the usual port where none is named", () => {
+test("the address is separated from user, password and database, and has a default port", () => {
   expect(redisAddress("rediss://archive:p%40ss@redis.example:6380/1\n")).toEqual({ host: "redis.example", port: 6380 });
   expect(redisAddress("rediss://[::1]")).toEqual({ host: "::1", port: 6379 });
 });

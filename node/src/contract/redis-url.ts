@@ -1,4 +1,4 @@
-/** Reads the URL of a Redis server, of its sentinels or of a cluster, as people write it into a Secret or a file. */
+/** Reads the URL of a Redis server, of its sentinels or of a cluster, as written in a Secret or a file. */
 
 export interface RedisAddress {
   readonly host: string;
@@ -25,7 +25,7 @@ const DEFAULT_PORTS = { server: 6379, cluster: 6379, sentinel: 26_379 } as const
 const PARTS = /^rediss(?:\+(sentinel|cluster))?:\/\/([^/?#]*@)?([^/?#@]*)(.*)$/is;
 
 /**
- * Without TLS everybody on the way could read what the node stores there, so `redis://` is not accepted.
+ * Without TLS anyone on the network path could read what the node stores there, so `redis://` is not accepted.
  *
  * - `rediss://USER:PASSWORD@HOST:PORT/DB`
  * - `rediss+sentinel://USER:PASSWORD@HOST:PORT,HOST:PORT/MASTER/DB?sentinelUsername=USER&sentinelPassword=PASSWORD`

@@ -9,7 +9,7 @@ export type ReplayErrorCode = keyof ReplayErrorDetails;
 
 const MESSAGES: { readonly [C in ReplayErrorCode]: (details: ReplayErrorDetails[C]) => string } = {
   ORIGINAL_MISSING: ({ url, timestamp }) =>
-    `the capture of ${timestamp} is a revisit, and the capture of ${url} it refers to is not held`,
+    `the capture of ${timestamp} is a revisit, and the capture of ${url} that it refers to is not in the archive`,
 };
 
 export const ReplayError = errorKind<ReplayErrorDetails>("ReplayError", MESSAGES);

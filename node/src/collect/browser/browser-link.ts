@@ -1,6 +1,6 @@
 /**
  * The protocol by which a node drives a browser in another pod. The node connects with TLS, and the pod sends HTTP/2
- * requests over that connection: one for the order, one for the DevTools connection of a new browser, and one for each
+ * requests over that connection: one for the launch request, one for the DevTools connection of a new browser, and one for each
  * connection of that browser to its proxy in the node. Neither side exposes a port that others could use, and the
  * browser needs no network.
  */

@@ -58,8 +58,8 @@ export async function startBrowserServer({ nodeId, port, logger }: BrowserServer
   const options = { key, cert: certificate, ALPNProtocols: [ALPN], minVersion: "TLSv1.3" as const };
   const server = createTlsServer(options, (socket) => {
     const visit = serve(socket, nodeId, lifetime.signal)
-      .then(() => logger.info("browser ended"))
-      .catch((error: unknown) => logger.warn({ err: error }, "no browser"))
+      .then(() => logger.info("browser exited"))
+      .catch((error: unknown) => logger.warn({ err: error }, "could not provide a browser"))
       .finally(() => visits.delete(visit));
     visits.add(visit);
   });
@@ -71,7 +71,7 @@ export async function startBrowserServer({ nodeId, port, logger }: BrowserServer
     port: portOf(server),
     stop: async () => {
       server.close();
-      lifetime.abort(new DOMException("the browser server stops", "AbortError"));
+      lifetime.abort(new DOMException("the browser server is stopping", "AbortError"));
       await Promise.all(visits);
     },
   };
@@ -127,26 +127,27 @@ function ask(node: ClientHttp2Session, path: string, headers: Record<string, str
 
 /** @throws when the other side is not the node */
 async function orderOf(node: ClientHttp2Session, socket: TLSSocket, nodeId: string): Promise<BrowserOrder> {
-  const timer = setTimeout(() => node.destroy(new Error("no order came in time")), ORDER_MS);
+  const timer = setTimeout(() => node.destroy(new Error("timed out waiting for the launch request")), ORDER_MS);
   const order = await received(ask(node, LINK_PATHS.order).end()).finally(() => clearTimeout(timer));
-  if (!Value.Check(BrowserOrderSchema, order)) throw new Error("the order has another form");
+  if (!Value.Check(BrowserOrderSchema, order)) throw new Error("the launch request is malformed");
   const checked = checkDelegation(order.delegation);
-  if ("refused" in checked) throw new Error(`the delegation is refused: ${checked.refused}`);
+  if ("refused" in checked) throw new Error(`the delegation is invalid: ${checked.refused}`);
   const { node_id, not_before, not_after } = checked.delegation;
-  if (node_id !== nodeId) throw new Error(`the order comes from node ${node_id}, not from ${nodeId}`);
+  if (node_id !== nodeId) throw new Error(`the launch request comes from node ${node_id}, not from ${nodeId}`);
   const nowMs = Date.now();
   if (nowMs < not_before - DAY_MS || nowMs > not_after) throw new Error("the delegation is not valid at this time");
-  if (!isProof(order.proof, socket, checked.serviceKey)) throw new Error("the order is signed for another connection");
+  if (!isProof(order.proof, socket, checked.serviceKey))
+    throw new Error("the launch request is signed for another connection");
   return order;
 }
 
-/** The input is untrusted until the order is verified. */
+/** The input is untrusted until the launch request is verified. */
 async function received(answer: ClientHttp2Stream): Promise<unknown> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > MAX_ORDER_BYTES) throw new Error("the order is too long");
+    if (size > MAX_ORDER_BYTES) throw new Error("the launch request is too large");
     chunks.push(chunk);
   }
   return JSON.parse(Buffer.concat(chunks).toString());

@@ -16,7 +16,7 @@ test("pages with scripts, frames or media need a browser", () => {
     expect(needs(html), html).toBe(true);
 });
 
-test("pages of text, pictures and data do not", () => {
+test("pages with only text, images and data need no browser", () => {
   for (const html of [
     '<link rel="stylesheet" href="a.css"><p>text <img src="a.png"></p>',
     '<script type="application/ld+json">{"@type": "Article"}</script>',
@@ -26,7 +26,7 @@ test("pages of text, pictures and data do not", () => {
     expect(needs(html), html).toBe(false);
 });
 
-test("pages that never end their comments, tags or elements are read in no time", () => {
+test("pages with unterminated comments, tags or elements are parsed quickly", () => {
   const begunMs = performance.now();
   expect(needs("<!--".repeat(200_000))).toBe(false);
   expect(needs("<script ".repeat(200_000))).toBe(false);

@@ -50,7 +50,7 @@ export async function startOpenChromium(switches: readonly string[]): Promise<Op
 
 /** Chromium prints the DevTools address on stderr. Later output is drained so that it never blocks. */
 function devToolsOf({ stderr }: ChildProcess, ended: Promise<void>): Promise<Pick<OpenChromium, "port" | "path">> {
-  if (stderr === null) throw new TypeError("standard error is not read");
+  if (stderr === null) throw new TypeError("standard error is not piped");
   const { promise, resolve, reject } = Promise.withResolvers<Pick<OpenChromium, "port" | "path">>();
   let last = "";
   createInterface(stderr).on("line", (line) => {
@@ -58,7 +58,7 @@ function devToolsOf({ stderr }: ChildProcess, ended: Promise<void>): Promise<Pic
     if (port !== undefined && path !== undefined) resolve({ port: Number(port), path });
     else last = line;
   });
-  void ended.then(() => reject(new Error(`Chromium ended: ${last}`)));
+  void ended.then(() => reject(new Error(`Chromium exited: ${last}`)));
   const timer = setTimeout(() => reject(new Error(`Chromium did not start within ${START_MS / 1_000} s`)), START_MS);
   return promise.finally(() => clearTimeout(timer));
 }

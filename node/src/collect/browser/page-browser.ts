@@ -174,7 +174,7 @@ export class PageBrowser {
       await delay(HEARTBEAT_MS, undefined, { signal });
       const answer = page.evaluate("0").catch(() => undefined);
       const isAlive = await Promise.race([answer.then(() => true), delay(this.#hangingMs, false, { signal })]);
-      if (!isAlive) throw new Error(`the page did not answer for ${this.#hangingMs / 1_000} s`);
+      if (!isAlive) throw new Error(`the page was unresponsive for ${this.#hangingMs / 1_000} s`);
     }
   }
 

@@ -142,13 +142,13 @@ export class PageRecorder {
       await pipeline(createReadStream(known.body.path), response);
       return;
     }
-    if (!METHODS.has(method)) throw new Error(`${method} is not passed on`);
+    if (!METHODS.has(method)) throw new Error(`${method} is not supported`);
     if (this.#parts.isExcluded(url)) throw new Error(`${url} is excluded`);
     const ending = new AbortController();
     const leave = () => {
       if (response.writableFinished) return;
       if (this.#left.size < MOST_LEFT) this.#left.add(response);
-      else ending.abort(new DOMException("the browser has left too many requests", "AbortError"));
+      else ending.abort(new DOMException("the browser abandoned too many requests", "AbortError"));
     };
     response.once("close", leave);
     try {

@@ -95,7 +95,8 @@ export class RecordingProxy {
     const hold = (bytes: number) => {
       held += bytes;
       this.#held += bytes;
-      if (held > MAX_SENT_BYTES || this.#held > MAX_HELD_BYTES) throw new Error("a page sends too much");
+      if (held > MAX_SENT_BYTES || this.#held > MAX_HELD_BYTES)
+        throw new Error("the request bodies of a page exceed the limit");
     };
     try {
       // WebSocket traffic could not be replayed.

@@ -60,7 +60,7 @@ export async function openRemoteChromium(
 
 function failure({ host, port }: BrowserPod, error: unknown): CrawlError {
   const cause = error instanceof Error ? error.message : String(error);
-  const reason = `no browser came from ${host}:${port}: ${cause}`;
+  const reason = `could not get a browser from ${host}:${port}: ${cause}`;
   return new CrawlError("BROWSER_FAILED", { reason }, { cause: error });
 }
 
@@ -116,7 +116,7 @@ interface Started {
 /** Handles the browser pod's requests until the session ends. */
 function answer(session: ServerHttp2Session, order: BrowserOrder, proxyPort: number): Promise<Started> {
   const { promise, resolve, reject } = Promise.withResolvers<Started>();
-  session.once("close", () => reject(new Error("it ended the connection, and its log says why")));
+  session.once("close", () => reject(new Error("the browser pod closed the connection; see its log")));
   session.on("stream", (stream, headers) => {
     stream.on("error", () => stream.destroy());
     stream.respond({ ":status": 200 });
@@ -136,7 +136,7 @@ function answer(session: ServerHttp2Session, order: BrowserOrder, proxyPort: num
 async function startedOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): Promise<Started> {
   const path = String(headers[LINK_HEADERS.devtools]);
   // Another path could make it the URL of another host.
-  if (!DEVTOOLS_PATH.test(path)) throw new Error("it named no DevTools connection");
+  if (!DEVTOOLS_PATH.test(path)) throw new Error("the browser pod sent an invalid DevTools path");
   const proxyServer = `http://127.0.0.1:${Number(headers[LINK_HEADERS.proxyPort])}`;
   return { endpoint: `ws://127.0.0.1:${await offer(stream)}${path}`, proxyServer };
 }

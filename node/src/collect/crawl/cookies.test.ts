@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CookieJar } from "./cookies.ts";
 
-test("cookies go back to the site that set them, as far as it said", () => {
+test("cookies are sent only to the site that set them, within their scope", () => {
   const jar = new CookieJar(() => 0);
   const page = "https://www.example.org/shop/cart";
   for (const cookie of [
@@ -25,13 +25,13 @@ test("cookies go back to the site that set them, as far as it said", () => {
   ).toEqual(["here=3; host=1; all=2; safe=4", "host=1; all=2", "all=2", "", ""]);
 });
 
-test("names below a public suffix belong to others", () => {
+test("cookies are not shared across a public suffix", () => {
   const jar = new CookieJar(() => 0);
   jar.set("https://ann.github.io/", "a=1; Domain=github.io; Path=/");
   expect([jar.header("https://ann.github.io/"), jar.header("https://joe.github.io/")]).toEqual(["", ""]);
 });
 
-test("cookies end, are replaced and removed", () => {
+test("cookies expire, are replaced and are removed", () => {
   let nowMs = 0;
   const jar = new CookieJar(() => nowMs);
   const page = "http://127.0.0.1:8080/";
@@ -45,7 +45,7 @@ test("cookies end, are replaced and removed", () => {
   expect(jar.header(page)).toBe("");
 });
 
-test("a site cannot make requests too long, nor fill the memory", () => {
+test("the Cookie header and the memory use are bounded", () => {
   const jar = new CookieJar(() => 0);
   for (let site = 0; site < 90; site += 1) {
     for (let at = 0; at < 60; at += 1) jar.set(`https://site${site}.example/`, `c${at}=${"x".repeat(4_000)}`);

@@ -37,7 +37,7 @@ const TrapKindSchema = Type.Union([
 export type TrapKind = Static<typeof TrapKindSchema>;
 
 export const CrawlReportSchema = Type.Object({
-  captured: Type.Integer({ minimum: 0, description: "Pages that were captured, without those with a problem." }),
+  captured: Type.Integer({ minimum: 0, description: "Pages that were captured, excluding those with a problem." }),
   failed: Type.Integer({ minimum: 0, description: "URLs that could not be fetched." }),
   excluded: Type.Integer({
     minimum: 0,
@@ -51,47 +51,47 @@ export const CrawlReportSchema = Type.Object({
         maxItems: MAX_EXAMPLES,
       }),
     }),
-    { description: "What came in the place of a page, or why nothing did, with the first URLs of each kind." },
+    { description: "Why URLs yielded no page, with the first URLs of each kind." },
   ),
   traps: Type.Array(
     Type.Object({
       kind: TrapKindSchema,
-      place: Type.String({ description: "Host, or host and form of the URLs." }),
+      place: Type.String({ description: "Host, or host and URL pattern." }),
       example: Type.String({ description: "One of the URLs." }),
       skipped: Type.Integer({ minimum: 0, description: "Links that were not followed because of it." }),
     }),
-    { maxItems: MAX_TRAPS, description: "What would have made the crawl endless." },
+    { maxItems: MAX_TRAPS, description: "Crawler traps that were avoided." },
   ),
 });
 export type CrawlReport = Static<typeof CrawlReportSchema>;
 
 const PROBLEM_TEXTS: Readonly<Record<ProblemKind, string>> = {
-  login: "login form in the place of a page",
+  login: "login form instead of the page",
   "session-expired": "login form although a saved session was used: save it again",
-  consent: "question about cookies in the place of a page",
-  "bot-check": "check for robots in the place of a page",
-  forbidden: "refused (status 403)",
-  "rate-limited": "refused because of too many requests (status 429)",
-  "not-found": "not there (status 404 or 410)",
-  error: "error of the site",
+  consent: "cookie prompt instead of the page",
+  "bot-check": "bot check instead of the page",
+  forbidden: "forbidden (status 403)",
+  "rate-limited": "rate limited (status 429)",
+  "not-found": "not found (status 404 or 410)",
+  error: "error response",
   empty: "empty page",
-  "needs-scripts": "page that scripts fill: crawl it with a browser",
-  "redirect-loop": "redirects without end",
-  unreachable: "no answer",
-  "not-shown": "page that the browser could not show",
+  "needs-scripts": "page that needs JavaScript: crawl it with a browser",
+  "redirect-loop": "redirect loop",
+  unreachable: "no response",
+  "not-shown": "page that the browser could not render",
   robots: "excluded by robots.txt",
   pattern: "excluded by a pattern",
-  "host-limit": "left out because of the limit of its host",
-  "no-url": "seed that is no URL",
+  "host-limit": "skipped because its host reached its limit",
+  "no-url": "seed that is not a URL",
 };
 const TRAP_TEXTS: Readonly<Record<TrapKind, string>> = {
-  "session-ids": "links that differ in a session id only",
-  "endless-series": "endless series of pages that say nothing new",
-  "repeating-path": "links whose parts repeat",
+  "session-ids": "links that differ only in a session id",
+  "endless-series": "endless series of pages without new content",
+  "repeating-path": "links with repeating path segments",
 };
 
 export interface ReportLine {
-  /** Such as `3 × login form in the place of a page`. */
+  /** Such as `3 × login form instead of the page`. */
   readonly text: string;
   /** One of the URLs. */
   readonly example: string | undefined;

@@ -63,7 +63,9 @@ export function withSchedule(settings: CrawlSettings, schedule: string | undefin
   const { schedule: _previous, ...others } = settings;
   if (schedule === undefined) return others;
   // The parser also accepts a date instead of a cron expression.
-  const trouble = schedule.includes(":") ? "write five fields of cron, as in 30 2 * * *" : scheduleTrouble(schedule);
+  const trouble = schedule.includes(":")
+    ? "enter a cron expression with five fields, such as 30 2 * * *"
+    : scheduleTrouble(schedule);
   if (trouble !== undefined) throw invalid(trouble);
   if (nextTimeMs(schedule, nowMs) === undefined) throw invalid(`the schedule "${schedule}" matches no future date`);
   return { ...others, schedule };

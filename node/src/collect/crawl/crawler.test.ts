@@ -14,7 +14,7 @@ const crawl: CrawlConfig = {
   perHost: 1,
 };
 
-test("a crawl comes in time after a clock that was ahead", async () => {
+test("a crawl starts on schedule after the clock was set back", async () => {
   await using folder = await tempDir("crawler");
   let nowMs = Date.parse("2027-12-23T12:00:00Z");
   const crawler = new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: () => nowMs });
@@ -24,7 +24,7 @@ test("a crawl comes in time after a clock that was ahead", async () => {
   await crawler.stop();
 });
 
-test("a crawl without a schedule begins at once, also when the clock moves on while it is looked at", async () => {
+test("a crawl without a schedule starts immediately, even if the clock advances during the poll", async () => {
   await using folder = await tempDir("crawler");
   let nowMs = Date.parse("2026-12-23T12:00:00Z");
   const crawler = new Crawler({ folder: folder.path, reserveBytes: 0, nowMs: () => (nowMs += 1) });

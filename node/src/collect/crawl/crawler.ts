@@ -103,7 +103,7 @@ export class Crawler {
   };
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await Promise.all([...this.#known.values()].flatMap(({ running }) => running?.ended ?? []));
     for (const { frontier } of this.#known.values()) frontier.close();
   }

@@ -114,8 +114,8 @@ export function createCrawls(parts: CrawlsParts): Crawls {
         })
         .catch((error: unknown) => {
           if (lifetime.signal.aborted) return undefined;
-          logger.error({ err: error }, "crawls are interrupted; they go on in a moment");
-          note(`crawls wait: ${error instanceof Error ? error.message : String(error)}`);
+          logger.error({ err: error }, "crawls were interrupted and will resume shortly");
+          note(`crawls are suspended: ${error instanceof Error ? error.message : String(error)}`);
           return AGAIN_MS;
         })
         .then((nextMs) => {
@@ -136,7 +136,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     },
     stop: async () => {
       clearTimeout(timer);
-      lifetime.abort(new DOMException("the node stops", "AbortError"));
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await looking;
       await Promise.all([looks.close(), urls.close(), previews.close()]);
     },
@@ -146,7 +146,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
 function exclusionTrouble({ exclude = [] }: CrawlConfig): string | undefined {
   for (const pattern of exclude) {
     const trouble = patternTrouble(pattern);
-    if (trouble !== undefined) return `it does not run, since ${trouble}`;
+    if (trouble !== undefined) return `skipped because ${trouble}`;
   }
   return undefined;
 }
@@ -197,7 +197,7 @@ class Looks {
     );
     this.held = configured
       .filter(isHeld)
-      .map(({ name, session }) => `crawl ${name} waits: save the session ${session}`);
+      .map(({ name, session }) => `crawl ${name} is waiting: save the session ${session}`);
     const asked = await Promise.all(wanted.map((task) => this.#withLogin(task)));
     const crawls = [...configured, ...asked];
     const news = await this.#thread.call("look", { crawls, kept: await requested.kept() }, this.#signal);

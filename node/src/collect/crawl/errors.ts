@@ -1,4 +1,4 @@
-/** Why a crawl does not begin, or a page was not fetched now. Codes are log-stable: add, never rename. */
+/** Errors of starting a crawl or fetching a page. Codes are log-stable: add, never rename. */
 import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
 
 export interface CrawlErrorDetails {
@@ -28,23 +28,23 @@ export interface CrawlErrorDetails {
 export type CrawlErrorCode = keyof CrawlErrorDetails;
 
 const MESSAGES: { readonly [C in CrawlErrorCode]: (details: CrawlErrorDetails[C]) => string } = {
-  SITE_BUSY: ({ url, status }) => `${url} answered ${status}: it is asked again later`,
-  SEED_UNUSABLE: ({ seed }) => `"${seed}" cannot be crawled: give the http or https URL of a page`,
+  SITE_BUSY: ({ url, status }) => `${url} responded with status ${status}; it will be retried`,
+  SEED_UNUSABLE: ({ seed }) => `"${seed}" cannot be crawled: specify an http or https URL`,
   COLLECTION_UNKNOWN: ({ collection }) => `this archive has no collection "${collection}"`,
   BROWSER_MISSING: ({ place }) =>
     place === undefined
-      ? "no Chromium was found: install the package chromium, or name its program in ARCHIVE_NODE_CHROMIUM; in Kubernetes, set spec.browser"
-      : `ARCHIVE_NODE_CHROMIUM names ${place}, which is no program`,
+      ? "no Chromium was found: install the package chromium, or set ARCHIVE_NODE_CHROMIUM to its path; in Kubernetes, set spec.browser"
+      : `ARCHIVE_NODE_CHROMIUM is set to ${place}, which is not executable`,
   BROWSER_FAILED: ({ reason }) => `the browser failed: ${reason}`,
   FETCHES_BUSY: ({ running }) => `the missing resources of ${running} pages are being fetched: try again in a moment`,
   SETTING_INVALID: ({ reason }) => reason,
   CHANGE_REFUSED: ({ reason }) => reason,
   PREVIEWS_BUSY: ({ running }) => `${running} previews are in progress: try again in a moment`,
   SESSION_UNREADABLE: ({ reason }) =>
-    `the session cannot be read: ${reason}; give a cookies.txt, or a storage state of Playwright`,
-  SESSION_UNKNOWN: ({ name }) =>
-    `there is no saved session "${name}"; archive-node session list shows those that there are`,
-  SESSION_MISNAMED: ({ name }) => `"${name}" cannot name a session: use up to 63 lower-case letters, digits and "-"`,
+    `the session cannot be read: ${reason}; provide a cookies.txt or a Playwright storage state`,
+  SESSION_UNKNOWN: ({ name }) => `there is no saved session "${name}"; see archive-node session list`,
+  SESSION_MISNAMED: ({ name }) =>
+    `"${name}" is not a valid session name: use up to 63 lower-case letters, digits and "-"`,
   SESSION_UNUSABLE: ({ name, reason }) => `the saved session "${name}" cannot be used: ${reason}; save it again`,
 };
 

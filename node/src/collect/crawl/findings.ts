@@ -43,9 +43,9 @@ export class Findings {
   noteTrap(kind: TrapKind, place: string, example: string, skipped: number): void {
     prepared(
       this.#database,
-      `INSERT INTO traps VALUES (?, ?, ?, ?)
+      `INSERT INTO traps VALUES (:kind, :place, :example, :skipped)
        ON CONFLICT (kind, place) DO UPDATE SET skipped = skipped + excluded.skipped`,
-    ).run(kind, place, example, skipped);
+    ).run({ kind, place, example, skipped });
   }
 
   /**

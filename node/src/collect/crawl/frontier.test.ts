@@ -21,7 +21,7 @@ const settled = (target: WaitingTarget, more: Partial<Settled> = {}): Settled =>
   ...more,
 });
 
-/** What the first version of the program stored of a crawl that was interrupted. */
+/** An interrupted crawl, as the first version stored it. */
 const FIRST_VERSION = `
   CREATE TABLE run (
     id INTEGER PRIMARY KEY CHECK (id = 1), definition TEXT NOT NULL, begun_ms INTEGER NOT NULL, state TEXT NOT NULL,
@@ -44,7 +44,7 @@ const FIRST_VERSION = `
   INSERT INTO payloads VALUES ('https://example.org/', 'sha1:AAAA', '2026-12-01T00:00:00.000Z');
   PRAGMA user_version = 1`;
 
-test("a crawl that an earlier version of the program began goes on", async () => {
+test("a crawl that an earlier version started is resumed", async () => {
   await using folder = await tempDir("frontier");
   const file = join(folder.path, "frontier.db");
   const before = new DatabaseSync(file);
@@ -66,7 +66,7 @@ test("a crawl that an earlier version of the program began goes on", async () =>
   frontier.close();
 });
 
-test("a URL that redirected is asked again with new cookies, but not forever", async () => {
+test("a URL that redirected is requested again with new cookies, but not forever", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));
   const url = "https://example.org/";
@@ -87,7 +87,7 @@ test("a URL that redirected is asked again with new cookies, but not forever", a
   frontier.close();
 });
 
-test("links with other session ids lead to the same page, which is asked for without one unless the site insists", async () => {
+test("links with other session ids lead to the same page, which is requested without one unless the site requires it", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));
   const withId = (id: string) => page(`https://example.org/news;jsessionid=${id}?page=2`);
@@ -101,7 +101,7 @@ test("links with other session ids lead to the same page, which is asked for wit
   frontier.close();
 });
 
-test("an endless calendar neither uses up the limit nor keeps the crawl busy, and a list of short pages is no calendar", async () => {
+test("an endless calendar neither uses up the limit nor keeps the crawl busy, and a list of short pages is not a calendar", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));
   const month = (at: number) => page(`https://example.org/calendar?month=${at}`, { depth: at });
@@ -127,7 +127,7 @@ test("an endless calendar neither uses up the limit nor keeps the crawl busy, an
   frontier.close();
 });
 
-test("the report counts pages with a problem apart from captured ones, and gives examples", async () => {
+test("the report counts pages with a problem separately from captured ones, and gives examples", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));
   frontier.begin(
@@ -169,7 +169,7 @@ test("a page that a browser loaded for another one is still visited, and files t
   frontier.close();
 });
 
-test("a page that the browser failed to show counts towards the limits", async () => {
+test("a page that the browser failed to render counts towards the limits", async () => {
   await using folder = await tempDir("frontier");
   const frontier = new Frontier(join(folder.path, "frontier.db"));
   frontier.begin("{}", 0, [page("https://example.org/")]);

@@ -360,8 +360,9 @@ export class Frontier {
     inTransaction(this.#database, () => {
       const { changes } = prepared(
         this.#database,
-        "UPDATE urls SET state = ?, problem = ?, detail = ? WHERE state = 'waiting' AND host = ? AND level <= ?",
-      ).run(fate, kind, detail?.slice(0, MAX_DETAIL_CHARS) ?? null, host, level);
+        `UPDATE urls SET state = :fate, problem = :kind, detail = :detail
+         WHERE state = 'waiting' AND host = :host AND level <= :level`,
+      ).run({ fate, kind, detail: detail?.slice(0, MAX_DETAIL_CHARS) ?? null, host, level });
       this.#findings.countProblems(kind, Number(changes));
     });
   }
@@ -434,18 +435,26 @@ export class Frontier {
   #noteFetched({ url, status, payload }: Loaded, { depth, level }: Target): void {
     prepared(
       this.#database,
-      `INSERT INTO urls (key, host, depth, level, state, status, date) VALUES (?, ?, ?, ?, 'fetched', ?, ?)
+      `INSERT INTO urls (key, host, depth, level, state, status, date)
+       VALUES (:key, :host, :depth, :level, 'fetched', :status, :date)
        ON CONFLICT DO UPDATE SET state = 'fetched', status = excluded.status, date = excluded.date
        WHERE state = 'waiting' AND level > 0`,
-    ).run(withoutSession(url), new URL(url).host, depth, level + 1, status ?? null, payload.date);
+    ).run({
+      key: withoutSession(url),
+      host: new URL(url).host,
+      depth,
+      level: level + 1,
+      status: status ?? null,
+      date: payload.date,
+    });
   }
 
   #noteProblem(id: number, { kind, detail }: Problem): void {
-    prepared(this.#database, "UPDATE urls SET problem = ?, detail = ? WHERE id = ?").run(
+    prepared(this.#database, "UPDATE urls SET problem = :kind, detail = :detail WHERE id = :id").run({
       kind,
-      detail?.slice(0, MAX_DETAIL_CHARS) ?? null,
+      detail: detail?.slice(0, MAX_DETAIL_CHARS) ?? null,
       id,
-    );
+    });
     this.#findings.countProblems(kind, 1);
   }
 
@@ -460,16 +469,16 @@ export class Frontier {
     const isPage = target.level === 0 && target.origin !== "sitemap" && isFetched && redirect === undefined;
     prepared(
       this.#database,
-      `UPDATE run SET pages = pages + ?, visited = visited + ?, repeated = repeated + ?, bytes = bytes + ?, file = ?,
-       file_bytes = ?`,
-    ).run(
-      isPage && problem === undefined ? 1 : 0,
-      isPage && !isOneTooMany ? 1 : 0,
-      isPage && isOneTooMany ? 1 : 0,
+      `UPDATE run SET pages = pages + :pages, visited = visited + :visited, repeated = repeated + :repeated,
+       bytes = bytes + :bytes, file = :file, file_bytes = :fileBytes`,
+    ).run({
+      pages: isPage && problem === undefined ? 1 : 0,
+      visited: isPage && !isOneTooMany ? 1 : 0,
+      repeated: isPage && isOneTooMany ? 1 : 0,
       bytes,
-      file?.name ?? null,
-      file?.size ?? null,
-    );
+      file: file?.name ?? null,
+      fileBytes: file?.size ?? null,
+    });
     prepared(
       this.#database,
       `INSERT INTO hosts VALUES (?, ?, ?)
@@ -511,14 +520,15 @@ export class Frontier {
   #add(targets: readonly Target[], chain = 0): void {
     const add = prepared(
       this.#database,
-      "INSERT OR IGNORE INTO urls (key, host, depth, level, hops, origin, chain) VALUES (?, ?, ?, ?, ?, ?, ?)",
+      `INSERT OR IGNORE INTO urls (key, host, depth, level, hops, origin, chain)
+       VALUES (:key, :host, :depth, :level, :hops, :origin, :chain)`,
     );
     let chars = 0;
     for (const target of targets.filter((one) => this.#isWanted(one, chain))) {
       const { url, depth, level, hops, origin } = target;
       const key = withoutSession(url);
       const { host } = new URL(url);
-      const { changes } = add.run(key, host, depth, level, hops, origin ?? null, chain);
+      const { changes } = add.run({ key, host, depth, level, hops, origin: origin ?? null, chain });
       if (changes > 0) chars += key.length;
       if (key !== url) this.#findings.noteTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
@@ -542,9 +552,10 @@ export class Frontier {
     this.#add([target]);
     const { changes } = prepared(
       this.#database,
-      `UPDATE urls SET state = 'waiting', repeats = repeats + 1, attempts = 0, url = ?
-       WHERE key = ? AND state = 'fetched' AND repeats < ? AND sent IS NOT NULL AND (sent <> ? OR url IS NOT ?)`,
-    ).run(url, key, MAX_REPEATS, digestOf(nextCookies), url);
+      `UPDATE urls SET state = 'waiting', repeats = repeats + 1, attempts = 0, url = :url
+       WHERE key = :key AND state = 'fetched' AND repeats < :maxRepeats
+       AND sent IS NOT NULL AND (sent <> :sent OR url IS NOT :url)`,
+    ).run({ url, key, maxRepeats: MAX_REPEATS, sent: digestOf(nextCookies) });
     return changes === 0 && key === withoutSession(from) ? "loop" : undefined;
   }
 }

@@ -3,7 +3,7 @@ import { HostTurns } from "./host-turns.ts";
 
 const POLITE = { delayMs: 1_000, perHost: 2 };
 
-test("a host is asked after its pause, and by as many as it may be", () => {
+test("requests to a host obey its delay and concurrency limit", () => {
   let nowMs = 0;
   const turns = new HostTurns(() => nowMs);
   turns.begin("a", POLITE);
@@ -19,7 +19,7 @@ test("a host is asked after its pause, and by as many as it may be", () => {
   expect(turns.mayBegin("a", POLITE)).toBe(true);
 });
 
-test("a failing host is left alone for longer each time, at least as long as it asks, and given up at last", () => {
+test("a failing host gets an increasing backoff of at least its Retry-After, and is finally given up", () => {
   let nowMs = 0;
   const turns = new HostTurns(() => nowMs);
   const fail = (askedMs?: number) => {
@@ -35,7 +35,7 @@ test("a failing host is left alone for longer each time, at least as long as it 
   expect(given).toEqual([...Array.from({ length: 8 }, () => false), true]);
 });
 
-test("a failing host gets the pause that it or the crawl asks for, however long", () => {
+test("the backoff limit does not shorten a delay that the host or the crawl requests", () => {
   let nowMs = 0;
   const turns = new HostTurns(() => nowMs);
   turns.begin("a", POLITE);

@@ -29,7 +29,7 @@ test("configured headers go to the domains of the seeds only, and those that may
   ).not.toContain("secret");
 });
 
-test("headers that may be secret need a verified server, unless a seed does without", () => {
+test("headers that may be secret need a verified server, unless a seed uses plain HTTP", () => {
   const headers = { "Accept-Language": "de", Authorization: "Bearer secret" };
   const headersFor = introduction({ headers }, ["https://example.org/", "http://archive.example/"]);
   expect(headersFor("https://example.org/").isSecret).toBe(true);
@@ -43,6 +43,6 @@ test.each([
   ["Museum-Bot/2.0", "museum-bot"],
   ["Mozilla/5.0 (compatible; museum-bot/2.0; +https://example.org)", "museum-bot"],
   ["Mozilla/5.0 (X11; Linux x86_64)", "archive-node"],
-])("robots.txt knows %s as %s", (userAgent, name) => {
+])("user agent %s has the robots.txt name %s", (userAgent, name) => {
   expect(robotNameOf(userAgent === undefined ? {} : { userAgent })).toBe(name);
 });

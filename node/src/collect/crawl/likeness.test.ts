@@ -17,14 +17,14 @@ test.each([
 const month = (name: string, year: number, days: number) =>
   `<title>${name} ${year}</title><p>Events in ${name} ${year}: none</p>${Array.from({ length: days }, (_, day) => `<td>${day + 1}</td>`).join("")}`;
 
-test("empty months are alike, in any language, and those with an event are not", () => {
+test("empty calendar months are duplicates in any language, and those with an event are not", () => {
   const december = likeness(`${SITE}/c?m=12&y=2026`, month("December", 2026, 31));
   expect(likeness(`${SITE}/c?m=2&y=2031`, month("February", 2031, 28))).toBe(december);
   expect(likeness(`${SITE}/c?m=2&y=2031`, `${month("February", 2031, 28)}<p>Fern day</p>`)).not.toBe(december);
   expect(likeness(`${SITE}/k?m=3`, month("März", 2027, 31))).toBe(likeness(`${SITE}/k?m=5`, month("Mai", 2027, 31)));
 });
 
-test("galleries and tables of figures are no series of the same", () => {
+test("galleries and tables of figures are not duplicates", () => {
   const picture = (at: number) => likeness(`${SITE}/p/${at}`, `<p>Picture ${at} of 500</p><img src="/i/${at}.jpg">`);
   expect(picture(1)).not.toBe(picture(2));
   const table = (year: number, rain: number) => likeness(`${SITE}/rain/${year}`, `<p>Rain in ${year}: ${rain} mm</p>`);

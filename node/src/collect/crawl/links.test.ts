@@ -4,7 +4,7 @@ import { readHtml, styleLinks } from "./links.ts";
 
 const PAGE = "https://example.org/docs/index.html";
 
-test("links of readers and what browsers load are told apart", () => {
+test("links to pages are distinguished from embedded resources", () => {
   const html = `<base href="/manual/"><a href="one.html#top">1</a><a href="#here">2</a><a href="mailto:a@b.example">3</a>
     <link rel="stylesheet" href="main.css"><link rel="next" href="two.html"><link rel="preconnect" href="https://cdn.example">
     <meta http-equiv="refresh" content="5; url='three.html'">
@@ -56,7 +56,7 @@ test.each([
   ["something computed", "<script>location.href = next('/en/')</script>", undefined],
   ["a page to read", `<script>location.href = "/en/"</script>${"<p>Ferns grow on walls. </p>".repeat(30)}`, undefined],
   ["a page that shows the next one later", `<meta http-equiv="refresh" content="30; url=/en/">`, undefined],
-])("a page that only leads elsewhere: %s", (_name, html, expected) => {
+])("client-side redirect: %s", (_name, html, expected) => {
   const { forward } = readHtml(html, PAGE);
   expect(forward?.url).toBe(expected === undefined ? undefined : `https://example.org${expected}`);
 });
@@ -75,7 +75,7 @@ test.each([
   expect(readHtml(html, PAGE).embedded).toEqual(paths.map((path) => `https://example.org${path}`));
 });
 
-test("menus and buttons of scripts lead to pages, and a query is written in the charset of its page", () => {
+test("scripted menus and buttons yield links, and a query is encoded in the charset of its page", () => {
   const html = `<select onchange="location=this.value"><option value="/a.html">a<option value="b.php?x=1">b<option value="3">c</select>
     <td onclick="window.location.href='/c'">c</td><button onclick="count()">d</button><a href="/\u041f?q=\u041f#\u041f">e</a>`;
   expect(readHtml(html, "https://site.example/", "windows-1251").pages).toEqual([
@@ -86,13 +86,13 @@ test("menus and buttons of scripts lead to pages, and a query is written in the 
   ]);
 });
 
-test("style sheets name their links relative to themselves", () => {
+test("links in a style sheet are relative to the style sheet", () => {
   expect(styleLinks("a { src: url( 'x.woff2' ) } b { src: url(data:font/woff;base64,AA) }", PAGE)).toEqual([
     "https://example.org/docs/x.woff2",
   ]);
 });
 
-test("any text gives web addresses without fragment, or nothing", () => {
+test("any input yields only web URLs without a fragment", () => {
   const piece = fc.constantFrom(
     "<a href=",
     '"',

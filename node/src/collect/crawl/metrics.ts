@@ -15,11 +15,11 @@ export function createCrawlMetrics(registry: Registry): CrawlMetrics {
       registers: [registry],
     });
   const running = gauge("running", "1 while the crawl runs");
-  const begun = gauge("begun_timestamp_seconds", "When the crawl began last");
-  const bytes = gauge("received_bytes", "Bytes that the present or last run received");
+  const begun = gauge("begun_timestamp_seconds", "Start time of the current or last run");
+  const bytes = gauge("received_bytes", "Bytes received in the current or last run");
   const urls = gauge(
     "urls",
-    "URLs of the present or last run: pages fetched, excluded by robots.txt or settings, or failed",
+    "URLs of the current or last run: pages fetched, excluded by robots.txt or settings, or failed",
     "outcome",
   );
   return {

@@ -1,4 +1,4 @@
-/** What fetched answers lead to, by their headers and their place in a crawl. */
+/** Which links a response yields, depending on its headers and its position in the crawl. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -35,7 +35,7 @@ async function linksIn(text: string, headers: FetchedPage["headers"], target: Pa
 
 const HTML: FetchedPage["headers"] = [["content-type", "text/html"]];
 
-test("the menu in a frame leads to the pages of its site, and a frame of another site to nothing", async () => {
+test("links in a frame are followed only if the frame is in scope", async () => {
   const menu = '<a href="/ferns">ferns</a> <a href="https://other.example/">elsewhere</a> <img src="/a.png">';
   expect(await linksIn(menu, HTML, { url: `${SITE}/menu`, level: 1 })).toEqual([
     { url: `${SITE}/a.png`, depth: 1, level: 2, hops: 0 },
@@ -45,7 +45,7 @@ test("the menu in a frame leads to the pages of its site, and a frame of another
   expect(await linksIn(advertisement, HTML, { url: "https://other.example/", level: 1 })).toEqual([]);
 });
 
-test("a page of which the server names no type is read like a browser does", async () => {
+test("the type of a page without Content-Type is sniffed as in browsers", async () => {
   const ferns = { url: `${SITE}/ferns`, depth: 2, level: 0, hops: 0 };
   expect(await linksIn('<!DOCTYPE html><a href="/ferns">ferns</a>', [])).toEqual([ferns]);
   expect(await linksIn('see <a href="/ferns">', [])).toEqual([]);

@@ -42,7 +42,7 @@ test.each([
     "needs-scripts",
   ],
   ["nothing", "<title>x</title>", "empty"],
-])("%s in the place of a page", (_name, html, expected) => {
+])("detects %s instead of a page", (_name, html, expected) => {
   expect(problemOf(html)).toBe(expected);
 });
 
@@ -71,7 +71,7 @@ test.each([
   expect(problemOf("<p>Sorry</p>", { status })).toBe(expected);
 });
 
-test("links that end a login are told from others", () => {
+test("logout links are recognised", () => {
   const ends = [
     "/logout",
     "/wp-login.php?action=logout",
@@ -84,6 +84,6 @@ test("links that end a login are told from others", () => {
   expect(found).toEqual(ends);
 });
 
-test("services that keep robots out say so in headers", () => {
+test("bot protection services are recognised by their headers", () => {
   expect(problemOf("<p>Sorry</p>", { status: 403, headers: [["CF-Mitigated", "challenge"]] })).toBe("bot-check");
 });

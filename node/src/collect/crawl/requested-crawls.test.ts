@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 afterAll(() => folder.remove());
 
-test("a crawl that cannot be saved does not begin later", async () => {
+test("a crawl that cannot be saved does not start later", async () => {
   const edits = memoryEdits();
   const write = vi.fn(edits.write).mockRejectedValueOnce(new Error("the volume is full"));
   const changed = vi.fn();
@@ -37,7 +37,7 @@ test("a crawl that cannot be saved does not begin later", async () => {
   expect(await restarted.tasks()).toMatchObject([{ networks: "public" }]);
 });
 
-test("few crawls have a browser at once, and the others wait for their turn", async () => {
+test("concurrent browser crawls are limited, and further ones are queued", async () => {
   // Any program will do: none is started.
   vi.stubEnv("ARCHIVE_NODE_CHROMIUM", process.execPath);
   const crawls = requestedCrawls(folder.path);
@@ -101,8 +101,8 @@ test("only the last hundred ended crawls are kept, and all scheduled ones", asyn
 });
 
 test.each([
-  [{ schedule: "often" }, "five fields of cron"],
-  [{ schedule: "" }, "five fields of cron"],
+  [{ schedule: "often" }, "five fields"],
+  [{ schedule: "" }, "five fields"],
   [{ schedule: "0 0 31 2 *" }, "no future date"],
   [{ exclude: ["(?=a)"] }, "not a valid RE2 regular expression"],
   [{ moreSeeds: ["ftp://site.example/"] }, "cannot be crawled"],

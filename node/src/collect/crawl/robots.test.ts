@@ -7,7 +7,7 @@ const rulesOf = (text: string) =>
     () => 0,
   ).fetch("https://example.org/");
 
-test("the group of this crawler counts, also among many names, or else that of all", async () => {
+test("the group that names this crawler applies, otherwise the wildcard group", async () => {
   const own = "User-agent: other\nUser-agent: Archive-Node/2.0\nDisallow: /own\n\nUser-agent: *\nDisallow: /all";
   const named = await rulesOf(own);
   const others = await rulesOf("User-agent: other\nDisallow: /\nUser-agent: *\nDisallow: /all");
@@ -22,7 +22,7 @@ test("the group of this crawler counts, also among many names, or else that of a
   ]);
 });
 
-test("thousands of names with thousands of rules take no more than a moment", async () => {
+test("thousands of names with thousands of rules are parsed quickly", async () => {
   const names = Array.from({ length: 8_000 }, (_, index) => `user-agent: r${index}`);
   const begunMs = performance.now();
   const rules = await rulesOf([...names, ...Array.from({ length: 8_000 }, () => "allow: /a")].join("\n"));
@@ -30,7 +30,7 @@ test("thousands of names with thousands of rules take no more than a moment", as
   expect(performance.now() - begunMs).toBeLessThan(2_000);
 });
 
-test("a letter means the same with and without an escape, and other characters keep theirs", async () => {
+test("percent-encoding is ignored for unreserved characters only", async () => {
   const rules = await rulesOf("User-agent: *\nDisallow: /%7Ejoe/\nDisallow: /~ann/\nDisallow: /a%2Fb");
   const paths = ["~joe/", "%7ejoe/", "%7Eann/", "~ann/", "a%2fb", "a/b", "joe/"];
   expect(paths.map((path) => rules.allows(`https://example.org/${path}`))).toEqual([
@@ -44,12 +44,12 @@ test("a letter means the same with and without an escape, and other characters k
   ]);
 });
 
-test("a line about sitemaps does not end the names of a group", async () => {
+test("a Sitemap line does not end the user agents of a group", async () => {
   const text = "User-agent: archive-node\nSitemap: https://example.org/map.xml\nUser-agent: other\nDisallow: /x";
   expect((await rulesOf(text)).allows("https://example.org/x")).toBe(false);
 });
 
-test("rules of hosts that a person names are not obeyed, also when they cannot be fetched", async () => {
+test("rules of ignored hosts do not apply, even if they cannot be fetched", async () => {
   const isIgnored = hostMatcher(["example.org", "*.example.com"]);
   const options = { name: "archive-node", isIgnored };
   const closed = new SiteRules(

@@ -21,7 +21,7 @@ test.each([
   expect(Object.entries(LINKS).flatMap(([name, url]) => (isInScope(url) ? [name] : []))).toEqual(expected);
 });
 
-test("addresses that no person writes are left out", () => {
+test("implausible URLs are not crawled", () => {
   const endless = `https://example.org/${"a/b/".repeat(4)}`;
   const links = [
     "javascript:void(0)",

@@ -27,7 +27,7 @@ test.each([
   });
 });
 
-test("a crawl begins anew when its file changes, and not when the file is gone for a while", async () => {
+test("a crawl restarts when its seed file changes, but not while the file is missing", async () => {
   await using folder = await tempDir("seeds");
   const seedsFile = join(folder.path, "seeds.txt");
   await writeFile(seedsFile, "https://example.org/a");
@@ -40,6 +40,6 @@ test("a crawl begins anew when its file changes, and not when the file is gone f
   expect(seedListOf({ seeds: [], seedsFile }).unusable).toEqual([expect.stringContaining(seedsFile)]);
 });
 
-test("seeds of the configuration stand for themselves, as in earlier versions", () => {
+test("configured seeds appear unchanged in the definition, as in earlier versions", () => {
   expect(seedsDefinition({ seeds: ["https://example.org/"] })).toEqual({ seeds: ["https://example.org/"] });
 });

@@ -1,4 +1,4 @@
-/** The URLs that a crawl begins with: those of the configuration, and those of a file, which may have hundreds of thousands. */
+/** The seed URLs of a crawl, from the configuration and from a file, which may list hundreds of thousands. */
 import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { gunzipSync } from "node:zlib";

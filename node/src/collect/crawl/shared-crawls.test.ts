@@ -1,4 +1,4 @@
-/** Nodes of one process that share a crawl, on a virtual clock: each site is crawled once, also when one of them is gone for good. */
+/** Nodes of one process that share a crawl, on a virtual clock: each site is crawled once, even if a node is lost. */
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type NodeConfig } from "../../contract/config-schema.ts";
 import type { KnownPeer } from "../../federation/peers/peer-calls.ts";
@@ -34,7 +34,7 @@ class Federation {
     return open;
   }
 
-  /** @returns the status code and the answer of a node that is there */
+  /** @returns the status code and the response of a running node */
   answer(nodeId: string, campaign: string, asker: string): readonly [number, SharedCrawl | undefined] {
     const node = this.#nodes.get(nodeId);
     if (node === undefined) throw new Error("it does not answer");
@@ -99,7 +99,7 @@ class Node {
   }
 }
 
-test("nodes with the same crawl do each site once, also when one of them comes later", async () => {
+test("nodes with the same crawl crawl each site once, even if one of them joins later", async () => {
   const federation = new Federation();
   federation.add("a");
   federation.add("b");
@@ -111,7 +111,7 @@ test("nodes with the same crawl do each site once, also when one of them comes l
   expect(federation.crawled.toSorted()).toEqual(SITES.toSorted());
 });
 
-test("what a node leaves unfinished for good is crawled by the others", async () => {
+test("the unfinished sites of a lost node are crawled by the others", async () => {
   const federation = new Federation();
   for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
   await federation.pass(4 * LOOK_MS);
@@ -121,7 +121,7 @@ test("what a node leaves unfinished for good is crawled by the others", async ()
   expect(unfinished.filter((site) => federation.crawled.includes(site))).toEqual([]);
   await federation.pass(600_000);
   expect(new Set(federation.crawled)).toEqual(new Set(SITES));
-  // Those that it finished after it was asked last.
+  // Those that it finished after it was last polled.
   expect(federation.crawled.length).toBeLessThanOrEqual(SITES.length + 3);
 });
 

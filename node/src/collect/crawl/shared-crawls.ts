@@ -155,7 +155,8 @@ export class SharedCrawls {
   /** @returns nothing if the peer does not take part, or no longer does */
   #partner({ own, heard, asking, begunMs }: Shared, nodeId: string): readonly Partner[] {
     const nowMs = this.#parts.monotonicMs();
-    const [last, askedMs = Number.NEGATIVE_INFINITY] = [heard.get(nodeId), asking.get(nodeId)];
+    const last = heard.get(nodeId);
+    const askedMs = asking.get(nodeId) ?? Number.NEGATIVE_INFINITY;
     if (last?.answer.round === own.round && nowMs - last.atMs <= LEASE_MS) return [{ nodeId, ...last.answer }];
     // Its run is about to start, as this node's just did, or this node has not polled it yet.
     const isComing = last === undefined ? nowMs - askedMs <= LEASE_MS : nowMs - begunMs < PATIENCE_MS;

@@ -1,4 +1,4 @@
-/** Nodes that know the same take each site once, whoever comes and goes. */
+/** Nodes with the same information assign each site once, as nodes join and leave. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { shareOf } from "./site-shares.ts";
@@ -6,7 +6,7 @@ import { shareOf } from "./site-shares.ts";
 const SITES = Array.from({ length: 40 }, (_none, at) => `site-${at}.example`);
 const NONE = { done: [], open: [], takes_more: true };
 
-/** What a node takes, one batch after the other, while the others only say that they are there. */
+/** What a node takes, one batch after the other, while the others are available but idle. */
 function sharesOf(self: string, nodes: readonly string[]): readonly string[] {
   const partners = nodes.filter((node) => node !== self).map((nodeId) => ({ ...NONE, nodeId }));
   const done: string[] = [];
@@ -19,7 +19,7 @@ function sharesOf(self: string, nodes: readonly string[]): readonly string[] {
   }
 }
 
-test("each site has one node, and when another one comes, nodes only lose sites to it", () => {
+test("each site has one node, and sites move only to a node that joins", () => {
   const nodes = fc.uniqueArray(fc.string({ minLength: 8, maxLength: 8 }), { minLength: 2, maxLength: 9 });
   const property = fc.property(nodes, (all) => {
     const before = all.slice(1);
@@ -29,14 +29,14 @@ test("each site has one node, and when another one comes, nodes only lose sites 
   fc.assert(property);
 });
 
-test("what another node has begun is left to it, and remains open", () => {
+test("a site that another node has started stays with it, and remains open", () => {
   const sharing = { self: "a", sites: SITES, own: NONE, doneElsewhere: new Set<string>() };
   const partner = { nodeId: "b", open: SITES, takes_more: false };
   expect(shareOf({ ...sharing, partners: [partner] })).toEqual({ take: [], isOpen: true });
   expect(shareOf({ ...sharing, partners: [{ ...partner, open: SITES.slice(2) }] }).take).toEqual(SITES.slice(0, 2));
 });
 
-test("a node whose limit is reached takes nothing more, and nobody waits for it", () => {
+test("a node whose limit is reached takes no more sites, and is not waited for", () => {
   const own = { ...NONE, takes_more: false };
   const sharing = { self: "a", sites: SITES, partners: [], doneElsewhere: new Set<string>() };
   expect(shareOf({ ...sharing, own })).toEqual({ take: [], isOpen: false });

@@ -51,11 +51,11 @@ test.each([
   ["another document", "<html><a href='/a'>a</a></html>", undefined],
   ["a damaged file", gzipSync(SITEMAP).subarray(0, 30), undefined],
   ["nothing", "", undefined],
-])("%s is no list", async (_name, text, kind) => {
+])("%s is not a list", async (_name, text, kind) => {
   expect((await read(text)).kind).toBe(kind);
 });
 
-test("a file that decompresses to gigabytes, or nests without end, takes no more than a moment", {
+test("a file that decompresses to gigabytes, or nests endlessly, is handled quickly", {
   timeout: 60_000,
 }, async () => {
   const before = process.cpuUsage();
@@ -70,7 +70,7 @@ test("a file that decompresses to gigabytes, or nests without end, takes no more
 test.each([
   ["plain", (text: string) => Buffer.from(text)],
   ["compressed", (text: string) => gzipSync(text)],
-])("a %s file that is no list is closed when that is known", async (_name, encode) => {
+])("a %s file is closed as soon as it turns out not to be a list", async (_name, encode) => {
   const { promise: closed, resolve: close } = Promise.withResolvers<void>();
   async function* file() {
     try {

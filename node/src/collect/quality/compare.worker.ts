@@ -50,7 +50,7 @@ const calls: CompareCalls = {
     });
     const late = new AbortController();
     const tooLate = delay(PAGE_MS, undefined, { signal: late.signal }).then(() => {
-      throw new Error(`the page was not shown within ${PAGE_MS / 1_000} s`);
+      throw new Error(`the page did not render within ${PAGE_MS / 1_000} s`);
     });
     try {
       const replayed = await Promise.race([browser.show(shownAt), tooLate]);

@@ -107,7 +107,7 @@ export class Comparisons implements ComparisonService, Component {
   }
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     clearTimeout(this.#timer);
     await this.#working;
     if (this.#waiting.size > 0) await this.#store.keepWaiting([...this.#waiting.values()]);
@@ -121,7 +121,7 @@ export class Comparisons implements ComparisonService, Component {
         const receipt = await intake.take(file, request);
         this.#noticeFile({ ...request, hash: receipt.hash }).catch((error: unknown) => {
           if (!this.#lifetime.signal.aborted)
-            this.#parts.logger.warn({ err: error }, "pages of a crawl are not compared");
+            this.#parts.logger.warn({ err: error }, "could not queue the pages of a crawl for comparison");
         });
         return receipt;
       },
@@ -184,7 +184,7 @@ export class Comparisons implements ComparisonService, Component {
     this.#timer = setTimeout(() => {
       this.#working = this.#work()
         .catch((error: unknown) => {
-          if (!this.#lifetime.signal.aborted) this.#parts.logger.warn({ err: error }, "comparisons are interrupted");
+          if (!this.#lifetime.signal.aborted) this.#parts.logger.warn({ err: error }, "comparisons were interrupted");
         })
         .finally(() => {
           this.#working = undefined;
@@ -246,7 +246,7 @@ export class Comparisons implements ComparisonService, Component {
         return;
       }
       const shownAt = addressOf(page, port);
-      if (shownAt === undefined) throw new Error("the name of its host is too long");
+      if (shownAt === undefined) throw new Error("the host name of the archived site is too long");
       const text = plainText((await this.#recorded(page, "text", signal))?.toString() ?? "");
       const { preview, ...difference } = await thread.call("compare", { shownAt, picture, text }, signal);
       await this.#store.add({ ...about, difference }, preview);

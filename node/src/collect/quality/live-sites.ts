@@ -97,7 +97,7 @@ export class LiveSites {
       host.pauseMs = rules.delayMs;
       await using answer = await this.#fetcher.get(url, MAX_RESOURCE_BYTES, signal);
       if (answer.status === 429 || answer.status === 503) {
-        host.refusal = `the site has too much to do (status ${answer.status}): try again later`;
+        host.refusal = `the site is overloaded (status ${answer.status}): try again later`;
       }
       await settle(url, host.refusal ?? unusable(answer) ?? answer);
     } catch (error) {
@@ -114,7 +114,7 @@ export class LiveSites {
       await using answer = await this.#fetcher.get(at, MAX_ROBOTS_BYTES, signal);
       const { status } = answer;
       if (status >= 500 || status === 429) {
-        throw new PeerError("UNREACHABLE", { endpoint: at, reason: `its robots.txt answers ${status}` });
+        throw new PeerError("UNREACHABLE", { endpoint: at, reason: `its robots.txt returned status ${status}` });
       }
       const moved = redirection(answer);
       if (moved === undefined) {
@@ -134,9 +134,9 @@ function refusalOf(error: PeerError): string {
 /** Why a response is not kept. In the archive it would pass for what the site had when the page was captured. */
 function unusable(answer: FetchedPage): string | undefined {
   const { status, headers, isCut, url } = answer;
-  if (status === 404 || status === 410) return "the site does not have it any more";
-  if (status < 200 || status >= 400) return `the site answers with status ${status}`;
+  if (status === 404 || status === 410) return "the site no longer has it";
+  if (status < 200 || status >= 400) return `the site responded with status ${status}`;
   if (isCut) return "it is too large";
   const isPage = status === 200 && isHtml(answer) && NEVER_A_PAGE.test(new URL(url).pathname);
-  return isPage ? `the site sends a page in its place (${fieldOf(headers, "content-type")})` : undefined;
+  return isPage ? `the site sent an HTML page instead (${fieldOf(headers, "content-type")})` : undefined;
 }

@@ -103,7 +103,7 @@ export class MissingFetches implements MissingFetchService, Component {
   async start(): Promise<void> {}
 
   async stop(): Promise<void> {
-    this.#lifetime.abort(new DOMException("the node stops", "AbortError"));
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await Promise.all(this.#work);
   }
 
@@ -143,7 +143,7 @@ export class MissingFetches implements MissingFetchService, Component {
           ? error.message
           : String(error);
       if (!this.#lifetime.signal.aborted) {
-        this.#parts.logger.warn({ err: error, ...page }, "missing resources were not all fetched");
+        this.#parts.logger.warn({ err: error, ...page }, "could not fetch all missing resources");
       }
     } finally {
       running.isOver = true;

@@ -39,7 +39,8 @@ export function pictureDifference(recorded: Uint8Array, replayed: Uint8Array): n
 /** @param shift - how many rows the second picture is below the first */
 function differenceAt(a: Cells, b: Cells, rows: number, shift: number): number {
   const shared = rows - Math.abs(shift);
-  const [first, second] = [part(a, Math.max(0, -shift), shared), part(b, Math.max(0, shift), shared)];
+  const first = part(a, Math.max(0, -shift), shared);
+  const second = part(b, Math.max(0, shift), shared);
   const options = { threshold: THRESHOLD, includeAA: true };
   const differing = pixelmatch(first, second, undefined, COLUMNS, shared, options);
   // What moved out of the picture counts half, so that a page that did not move is the better match.
@@ -50,7 +51,8 @@ function differenceAt(a: Cells, b: Cells, rows: number, shift: number): number {
 /** The share of words that only one of the texts has. Their order does not count. */
 export function textDifference(recorded: string, replayed: string): number {
   const counts = new Map<string, number>();
-  const [a, b] = [wordsOf(recorded), wordsOf(replayed)];
+  const a = wordsOf(recorded);
+  const b = wordsOf(replayed);
   if (a.length + b.length === 0) return 0;
   for (const word of a) counts.set(word, (counts.get(word) ?? 0) + 1);
   let shared = 0;

@@ -25,7 +25,7 @@ export async function loginInWindow(url: string, signal: AbortSignal): Promise<S
   try {
     const context = await browser.newContext({ viewport: null });
     const page = await context.newPage();
-    // The person sees why a page does not load, and can try another one.
+    // The user sees why a page does not load, and can try another one.
     await page.goto(url).catch(() => undefined);
     return await stateAtEnd(context, signal);
   } finally {
@@ -36,7 +36,7 @@ export async function loginInWindow(url: string, signal: AbortSignal): Promise<S
 function failure(error: unknown): CrawlError {
   const text = error instanceof Error ? error.message : String(error);
   const reason = /\$DISPLAY|X server|ozone/i.test(text)
-    ? "this machine shows no windows. Log in on another one, and save the cookies that its browser exports"
+    ? "this machine has no display. Log in on another machine, export the cookies and save them with archive-node session add"
     : (text.split("\n", 1)[0] ?? "");
   return new CrawlError("BROWSER_FAILED", { reason }, { cause: error });
 }

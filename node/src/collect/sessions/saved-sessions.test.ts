@@ -15,7 +15,7 @@ function sessionsIn(folder: string, token: string): SavedSessions {
   return new SavedSessions({ file: join(folder, "sessions.json"), sealing, nowMs: () => NOW_MS, changed: () => {} });
 }
 
-test("a login is encrypted, and only whoever has the access token can use it", async () => {
+test("a login is encrypted, and can be used only with the access token", async () => {
   await using folder = await tempDir("sessions");
   const sessions = sessionsIn(folder.path, "token");
   await sessions.save("club", cookies("www.example.org", 0));
@@ -26,15 +26,15 @@ test("a login is encrypted, and only whoever has the access token can use it", a
   expect(await stranger.list()).toMatchObject([{ name: "club", hosts: [], condition: "locked" }]);
 });
 
-test("a login is for its site, until its cookies expire", async () => {
+test("a login applies to its site until its cookies expire", async () => {
   await using folder = await tempDir("sessions");
   const sessions = sessionsIn(folder.path, "token");
   await sessions.save("club", cookies("www.example.org", NOW_MS / 1_000 + DAY_S));
   await sessions.save("old", cookies("example.org", NOW_MS / 1_000 - DAY_S));
   await sessions.check("club", "https://example.org/members");
-  await expect(sessions.check("club", "https://example.com/")).rejects.toThrow("it has nothing for example.com");
+  await expect(sessions.check("club", "https://example.com/")).rejects.toThrow("it has no cookies for example.com");
   await expect(sessions.check("old", "https://example.org/")).rejects.toThrow("it has expired");
   await expect(sessions.check("none", "https://example.org/")).rejects.toThrow("no saved session");
-  await expect(sessions.save("../club", cookies("example.org", 0))).rejects.toThrow("cannot name a session");
+  await expect(sessions.save("../club", cookies("example.org", 0))).rejects.toThrow("is not a valid session name");
   expect(await sessions.list()).toMatchObject([{ condition: "usable" }, { condition: "expired" }]);
 });

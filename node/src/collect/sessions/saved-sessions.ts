@@ -70,7 +70,7 @@ export class SavedSessions implements SavedSessionService {
     const sealed = this.#parts.sealing.seal(JSON.stringify(readSessionState(exported)));
     if (sealed === undefined) {
       throw new CrawlError("SESSION_UNREADABLE", {
-        reason: "the archive accepts no access token, with which it encrypts",
+        reason: "the archive has no valid access token to encrypt it with",
       });
     }
     await this.#change((entries) => entries.set(name, { savedMs: this.#parts.nowMs(), sealed }));
@@ -108,13 +108,13 @@ export class SavedSessions implements SavedSessionService {
     if (entry === undefined) throw new CrawlError("SESSION_UNKNOWN", { name });
     const state = this.#opened(entry);
     if (state === undefined) {
-      throw new CrawlError("SESSION_UNUSABLE", { name, reason: "the access token was changed since" });
+      throw new CrawlError("SESSION_UNUSABLE", { name, reason: "the access token has changed" });
     }
     // Many sites redirect between hosts, for example to `www`.
     const site = siteOf(url);
     const cookies = state.cookies.filter((cookie) => siteOfCookie(cookie) === site);
     if (state.origins.some(({ origin }) => siteOf(origin) === site) || cookies.some(this.#isValid)) return;
-    const reason = cookies.length === 0 ? `it has nothing for ${site}` : "it has expired";
+    const reason = cookies.length === 0 ? `it has no cookies for ${site}` : "it has expired";
     throw new CrawlError("SESSION_UNUSABLE", { name, reason });
   }
 

@@ -9,19 +9,19 @@ function secretsIn(...texts: readonly string[]): SecretWords {
   return secrets;
 }
 
-test("what looks made by chance is hidden, however it is written", () => {
+test("random-looking values are masked in any encoding", () => {
   const secrets = secretsIn(`s%3A${TOKEN}.rest`, '{"user": 7, "jwt": "eyJhbGci0iJI.eyJzdWIi0iI3.c2lnbmF0dXJl01a2b"}');
   expect(secrets.hideInText(`<meta content="${TOKEN}">`)).toBe(`<meta content="${"x".repeat(TOKEN.length)}">`);
   expect(secrets.hideInText("token=eyJzdWIi0iI3")).toBe("token=xxxxxxxxxxxx");
 });
 
-test("usual words, dates and versions stay in pages", () => {
+test("ordinary words, dates and versions stay in pages", () => {
   const page = '<link href="/bootstrap5/theme-dark.css"><time datetime="2026-12-24T10:00">accepted 31536000</time>';
   const cookies = ["bootstrap5", "theme-dark", "2026-12-24T10:00:00", "accepted", "max-age=31536000", "section-12345"];
   expect(secretsIn(...cookies).hideInText(page)).toBe(page);
 });
 
-test("a secret is found where two pieces meet, and nothing is lost", async () => {
+test("a secret is found across a chunk boundary, and nothing is lost", async () => {
   const text = `${"fern ".repeat(3_000)}${TOKEN}${" moss".repeat(3_000)}`;
   for (const cut of [1, 15_000, 15_005, 15_012]) {
     const pieces = async function* () {

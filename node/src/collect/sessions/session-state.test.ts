@@ -41,7 +41,7 @@ const WRONG_PLACES = [
   '{"origins": [{"origin": "null", "localStorage": [{"name": "sid", "value": "s3cret"}]}]}',
 ];
 
-test("what is no export is refused, and the message quotes nothing of it", () => {
+test("an invalid export is rejected, and the message does not quote it", () => {
   for (const text of [
     "",
     "{}",

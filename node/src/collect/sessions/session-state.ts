@@ -56,14 +56,14 @@ export function readSessionState(text: string): SessionState {
     : { cookies: cookiesOfText(content), origins: [] };
   if (!Value.Check(SessionStateSchema, state)) {
     const [first] = Value.Errors(SessionStateSchema, state);
-    throw unreadable(`${first?.instancePath ?? ""} ${first?.message ?? "is wrong"}`);
+    throw unreadable(`${first?.instancePath ?? ""} ${first?.message ?? "is invalid"}`);
   }
   const places = [
     ...state.cookies.map(({ domain }) => `https://${domain.replace(/^\./, "")}`),
     ...state.origins.map(({ origin }) => origin),
   ];
   if (!places.every((place) => /^https?:$/.test(URL.parse(place)?.protocol ?? "")))
-    throw unreadable("a host is no host");
+    throw unreadable("it contains an invalid host name");
   if (state.cookies.length === 0 && state.origins.length === 0) throw unreadable("it has no cookies");
   return state;
 }
@@ -75,7 +75,7 @@ function parsedJson(text: string): unknown {
     return JSON.parse(text);
   } catch {
     // The message of the error would quote the text.
-    throw unreadable("it is no JSON");
+    throw unreadable("it is not valid JSON");
   }
 }
 
@@ -95,7 +95,7 @@ function cookieOfLine(line: string, number: number): SavedCookie {
   const seconds = Number(expires);
   const isEmptyValue = fields.length === FIELDS - 1;
   if ((fields.length !== FIELDS && !isEmptyValue) || !path.startsWith("/") || Number.isNaN(seconds)) {
-    throw unreadable(`line ${number} is no cookie: ${FIELDS} fields with tabs between them are expected`);
+    throw unreadable(`line ${number} is not a cookie: expected ${FIELDS} tab-separated fields`);
   }
   const domain = host.replace(/^\./, "");
   return {

@@ -10,12 +10,11 @@ export interface SourceErrorDetails {
 export type SourceErrorCode = keyof SourceErrorDetails;
 
 const MESSAGES: { readonly [C in SourceErrorCode]: (details: SourceErrorDetails[C]) => string } = {
-  REFUSED: ({ url, status }) => `${url} answered ${status}: check the URL and the credentials`,
+  REFUSED: ({ url, status }) => `${url} responded with status ${status}: check the URL and the credentials`,
   BAD_LIST: ({ url, reason }) =>
-    `${url} gave no list of files (${reason}): check that it is the service's webdata endpoint`,
-  NOT_FOR_HOST: ({ host }) =>
-    `the credentials do not say that they are for ${host}: write that host into the key "host" beside them`,
-  TOO_MANY_REDIRECTS: ({ url }) => `${url} redirects again and again: name the URL where the file is`,
+    `${url} did not return a file list (${reason}): check that it is the service's webdata endpoint`,
+  NOT_FOR_HOST: ({ host }) => `the credentials are not for ${host}: set their key "host" to that host name`,
+  TOO_MANY_REDIRECTS: ({ url }) => `${url} redirects too often: use the final URL of the file`,
 };
 
 export const SourceError = errorKind<SourceErrorDetails>("SourceError", MESSAGES);

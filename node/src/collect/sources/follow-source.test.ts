@@ -21,7 +21,7 @@ const RECEIPT: UploadReceipt = {
 
 const unasked = () => Promise.reject(new Error("not asked for here"));
 
-/** An archive with nothing in it, and a source that is looked at until `looked` says that it is enough. */
+/** An empty archive, and a source that is polled until the callback ends the test. */
 function partsOf(dataDir: string, intake: object, looked: (source: string, isRead: boolean) => void) {
   const outcomes: string[] = [];
   const parts = {
@@ -41,7 +41,7 @@ async function writeSettled(path: string, text: string): Promise<void> {
   await utimes(path, 0, 0);
 }
 
-test("a package is known by its content, and what the archive refuses of it is counted", async () => {
+test("a WACZ file is detected by its content, and its rejected files are counted", async () => {
   await using folder = await tempDir("package-source");
   await writeSettled(join(folder.path, "crawl.warc"), "PK\u0003\u0004 package");
   const ended = new AbortController();
@@ -56,7 +56,7 @@ test("a package is known by its content, and what the archive refuses of it is c
   expect(outcomes).toEqual(["stored", "refused"]);
 });
 
-test("a hundred files that cannot be taken do not stand before the others for ever", async () => {
+test("a hundred failing files do not block the others forever", async () => {
   await using folder = await tempDir("failing-source");
   const offered = join(folder.path, "offered");
   await mkdir(offered);
@@ -77,7 +77,7 @@ test("a hundred files that cannot be taken do not stand before the others for ev
   expect(outcomes).toEqual(["stored"]);
 });
 
-test("what came of a file stays while its place cannot be asked", async () => {
+test("a partial download is kept while its URL is unreachable", async () => {
   await using folder = await tempDir("silent-source");
   const parts = join(folder.path, "source-parts", "web");
   await mkdir(parts, { recursive: true });

@@ -59,7 +59,7 @@ export async function followSource(config: SourceConfig, parts: Following, signa
       parts.metrics.looked(name, true);
     } catch (error) {
       if (signal.aborted) return;
-      parts.logger.warn({ source: name, err: error }, "a source could not be read to its end; it is tried again");
+      parts.logger.warn({ source: name, err: error }, "could not read a source completely; will retry");
       parts.note(`source ${name}: ${error instanceof Error ? error.message : String(error)}`);
       parts.metrics.looked(name, false);
     }
@@ -87,7 +87,8 @@ async function look(
   const taken = await TakenFiles.open(join(sources, config.name));
   const fetched = await PartFiles.open(join(sourceParts, config.name), (bytes) => parts.intake.checkRoom(bytes));
   await using source = await openSource(config);
-  let [failures, first]: [number, unknown] = [0, undefined];
+  let failures = 0;
+  let firstError: unknown;
   for await (const file of newFiles(source.list(signal), taken, failed)) {
     signal.throwIfAborted();
     try {
@@ -95,14 +96,14 @@ async function look(
       failed.delete(file.key);
       failures = 0;
     } catch (error) {
-      first ??= error;
+      firstError ??= error;
       failures += 1;
       failed.add(file.key);
       if (error instanceof StorageError || failures === MAX_FAILURES) break;
     }
   }
   // A URL that is unreachable now has a different key than its partial download.
-  if (first !== undefined) throw first as Error;
+  if (firstError !== undefined) throw firstError as Error;
   await fetched.removeLeft();
 }
 
@@ -133,14 +134,14 @@ async function take(
       : { files: [await intake.take(whole, promises)], refused: [] };
     for (const { created } of files) metrics.took(name, created ? "stored" : "held");
     for (const { filename: packed, error } of refused) {
-      logger.warn({ source: name, filename, packed, err: error }, "a file in a package of a source is left out");
+      logger.warn({ source: name, filename, packed, err: error }, "skipped a file in a WACZ file of a source");
       metrics.took(name, "refused");
     }
   } catch (error) {
     // A new download may match what was announced.
     if (error instanceof CodedError && error.name === "IngestError") await fetched.remove(file);
     if (!(error instanceof CodedError) || !LEFT_OUT.has(`${error.name}.${error.code}`)) throw error;
-    logger.warn({ source: name, filename, err: error }, "a file of a source is left out");
+    logger.warn({ source: name, filename, err: error }, "skipped a file of a source");
     metrics.took(name, "refused");
   }
   await taken.add(file.key);

@@ -10,7 +10,7 @@ export function createSourceMetrics(registry: Registry): SourceMetrics {
   const registers = [registry];
   const files = new Counter({
     name: "archivestream_source_files_total",
-    help: "Files taken from a source: stored, held already, or refused because they are no archives or were withdrawn",
+    help: "Files imported from a source: stored, already held, or refused because they are not archive files or were withdrawn",
     labelNames: ["source", "outcome"],
     registers,
   });

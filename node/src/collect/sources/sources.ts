@@ -23,7 +23,7 @@ export function createSources(parts: SourcesParts): Component {
       );
     },
     stop: async () => {
-      lifetime.abort(new DOMException("the node stops", "AbortError"));
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await Promise.all(following);
     },
   };

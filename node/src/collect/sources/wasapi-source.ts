@@ -71,7 +71,7 @@ async function readPage(url: string, downloads: Downloads, signal: AbortSignal):
   }
   const list = parsed(Buffer.concat(chunks).toString());
   if (list === undefined || !Array.isArray(list.files)) {
-    throw new SourceError("BAD_LIST", { url, reason: "no JSON with the member files" });
+    throw new SourceError("BAD_LIST", { url, reason: "expected JSON with the field files" });
   }
   return { files: list.files as readonly Listed[], next: typeof list.next === "string" ? list.next : undefined };
 }

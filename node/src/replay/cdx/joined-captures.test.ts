@@ -31,7 +31,7 @@ async function read(
 const at = (urlkey: string, timestamp: string, offset = 0, hash = "a") =>
   captureOf({ urlkey, timestamp, hash, place: { offset, length: 1, skip: 0 } });
 
-test("captures of several collections come in one order, forwards and backwards, whatever the collections hold", async () => {
+test("captures of several collections are merged in order, forwards and backwards", async () => {
   const capture = fc.record({ key: fc.constantFrom("a", "b", "c"), year: fc.integer({ min: 2000, max: 2009 }) });
   await fc.assert(
     fc.asyncProperty(fc.array(fc.array(capture, { maxLength: 12 }), { maxLength: 4 }), async (contents) => {
@@ -50,7 +50,7 @@ test("captures of several collections come in one order, forwards and backwards,
   );
 });
 
-test("a record in two collections comes once, and two records of the same second both", async () => {
+test("a record in two collections is listed once, and two records of the same second are both listed", async () => {
   const first = at("a", "20200101000000", 0);
   const second = at("a", "20200101000000", 9);
   const found = await read({ one: [first], two: [first, second] });
@@ -60,7 +60,7 @@ test("a record in two collections comes once, and two records of the same second
   ]);
 });
 
-test("each collection hides what it hides by itself", async () => {
+test("each collection applies its own restrictions", async () => {
   const page = at("a", "20200101000000");
   const hidden = { name: "one", cutoff: undefined, exclude: ["a"] };
   expect(await read({ one: [page], two: [] }, ALL, [hidden, openScope("two")])).toEqual([]);

@@ -1,4 +1,4 @@
-/** Makes the elements that stand before everything else of a page that is shown on a host of its own. */
+/** Builds the elements that are inserted at the start of a page that is shown on its own host. */
 import { type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
 import type { PagePlace } from "../rewriting/archived-addresses.ts";
 import { inPageScript } from "../rewriting/first-markup.ts";

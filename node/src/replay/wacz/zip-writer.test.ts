@@ -54,7 +54,7 @@ test("a file of more than 4 GiB and 65,535 entries is read by Python", async () 
   expect(stdout).toBe(`${MANY + 3} ${PARTS * EMPTY.length} after onetwo\n`);
 }, 120_000);
 
-test("of an entry that broke off, readers see nothing, and the others are whole", async () => {
+test("readers do not see an aborted entry, and the others are intact", async () => {
   await using folder = await tempDir("zip");
   const path = join(folder.path, "broken.zip");
   const zip = new ZipWriter(new Date());

@@ -23,7 +23,7 @@ export async function backup(args: readonly string[], { stdout, stderr, signal }
   return message === undefined ? EXIT_CODES.ok : EXIT_CODES.damaged;
 }
 
-/** Begins a backup and waits until it has ended. */
+/** Starts a backup and waits for it to finish. */
 async function backedUp(dataDir: string, signal: AbortSignal): Promise<AdminBackup> {
   const begun = running(await askRunningNode(dataDir, "backup-start", {}));
   for (;;) {
@@ -76,6 +76,6 @@ async function restored(dataDir: string, { stdout, signal }: CommandIo): Promise
 function running<T>(answer: { readonly result: T } | undefined): T {
   if (answer !== undefined) return answer.result;
   throw new StartError("BAD_USAGE", {
-    reason: "no node runs on this folder, and only a running one makes and restores backups",
+    reason: "backups and restores need a running node, and none runs on this folder",
   });
 }

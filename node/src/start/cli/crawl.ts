@@ -1,4 +1,4 @@
-/** `archive-node crawl URL`: archives a page, or a site, and says where the copy is. */
+/** `archive-node crawl URL`: archives a page, or a site, and prints the URL of the copy. */
 import { setTimeout as delay } from "node:timers/promises";
 import { reportLines } from "../../collect/crawl/crawl-report.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
@@ -64,7 +64,7 @@ function requestOf(args: readonly string[]) {
   return { dataDir: dataFolderOf(values.data), request };
 }
 
-/** Shows how far it is, until it is over. Ctrl-C ends the crawl, and what it fetched is kept. */
+/** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */
 async function followed(begun: BegunCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
   const show = async (text: string) => {
     if (stderr.isTTY === true) await print(stderr, `\r\u001b[K${text}`);
@@ -105,7 +105,7 @@ async function beginOnNode(
   const id = answer.result;
   let webUrl: string | undefined;
   const gone = () =>
-    new StartError("BAD_USAGE", { reason: "the node has stopped; it goes on with the crawl when it starts" });
+    new StartError("BAD_USAGE", { reason: "the node has stopped; it resumes the crawl at its next start" });
   return {
     result: {
       status: async () => {

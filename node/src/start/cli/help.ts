@@ -81,7 +81,7 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
   backup: {
     synopsis: "--data DIR",
     description:
-      "Makes a backup now, and waits for it. The running node does it, to the place that its configuration names; Ctrl-C leaves it going.",
+      "Starts a backup and waits for it to finish. The running node writes it to the configured destination. Ctrl-C does not cancel it.",
     options: DATA,
   },
   backups: {
@@ -92,12 +92,12 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
   restore: {
     synopsis: "--data DIR [OPTIONS]",
     description:
-      "Adds to the running archive what a backup has and the archive lacks, except withdrawn files. Ctrl-C leaves it running.",
+      "Restores missing files from a backup into the running archive, except withdrawn files. Ctrl-C does not cancel it.",
     options: {
       ...DATA,
-      "--backup NAME": "The backup to restore; the newest unless given.",
-      "--archive NODE-ID": "The archive that made it; unless given, this one, or the only one in the bucket.",
-      "--from DIR": "Folder with the settings of a bucket; `backup.destination` unless given.",
+      "--backup NAME": "Backup to restore. Default: the newest.",
+      "--archive NODE-ID": "Archive that made the backup. Default: this one, or the only one in the bucket.",
+      "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
     },
   },
   identity: {

@@ -19,11 +19,9 @@ async function tells(dataDir: string): Promise<void> {
 
 test("an identity can be protected or moved only with the recovery key that peers know", async () => {
   const folder = await mkdtemp(join(tmpdir(), "recovery-"));
-  const [data, known, other] = ["data", "known.pem", "other.pem"].map((name) => join(folder, name)) as [
-    string,
-    string,
-    string,
-  ];
+  const data = join(folder, "data");
+  const known = join(folder, "known.pem");
+  const other = join(folder, "other.pem");
   const refused = expect.objectContaining({ code: "BAD_USAGE" }) as Error;
   try {
     const first = await protectIdentityIn(data, known);

@@ -44,7 +44,7 @@ export function parseCommandArgs<
   const missing = operands[parsed.positionals.length];
   if (missing !== undefined) throw badUsage(`${missing} is missing; see archive-node help`);
   const extra = parsed.positionals[operands.length];
-  if (extra !== undefined) throw badUsage(`"${extra}" is one argument too many; see archive-node help`);
+  if (extra !== undefined) throw badUsage(`unexpected argument "${extra}"; see archive-node help`);
   const given = (name: string) => (parsed.values[name] ?? []) as readonly string[];
   return {
     values: Object.fromEntries(values.flatMap((name) => given(name).map((value) => [name, value]))) as Partial<

@@ -48,7 +48,7 @@ export async function rebuild(args: readonly string[]): Promise<number> {
   }
   if (missing.length > 0) {
     problems.push(
-      `${missing.length} files are lost or cannot be read, such as ${missing[0]}: send them again, or restore them from a backup`,
+      `${missing.length} files are lost or cannot be read, such as ${missing[0]}: upload them again, or restore them from a backup`,
     );
   }
   for (const problem of problems) process.stderr.write(`archive-node: ${problem}\n`);

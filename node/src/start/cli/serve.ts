@@ -66,7 +66,7 @@ export async function serve(args: readonly string[]): Promise<number> {
   return EXIT_CODES.ok;
 }
 
-/** Until the process is to stop, or the node has to be created anew. */
+/** Runs the node until the process stops or the node must be recreated. */
 async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<void> {
   const { primary } = loaded.config;
   const isReplica = loaded.member === "replica" && primary !== undefined;
@@ -87,7 +87,7 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
   announce(loaded, node, logger);
   await aborted(ending);
   if (node.outdated.aborted) {
-    // A file that was still taken now would make two journals of the archive's one.
+    // Accepting another file now would fork the archive's journal.
     node.state.become("Draining");
     await supervisor.stop(0);
     return;

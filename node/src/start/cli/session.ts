@@ -14,7 +14,7 @@ const CONDITIONS: Readonly<Record<SavedSession["condition"], string>> = {
   usable: "usable",
   expired: "expired",
   refused: "expired: the site asked for another login",
-  locked: "locked: the access token was changed since",
+  locked: "locked: the access token has changed",
 };
 const COLUMNS: Readonly<Record<string, (row: SavedSession) => string>> = {
   NAME: ({ name }) => name,

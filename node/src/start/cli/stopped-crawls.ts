@@ -10,15 +10,15 @@ import { createRegistry } from "../../platform/observability/registry.ts";
 import { openArchive } from "../archive/open-archive.ts";
 import { stoppedSealing } from "../session-sealing.ts";
 
-/** A crawl that has begun, on a running node or in this process. */
+/** A started crawl, on a running node or in this process. */
 export interface BegunCrawl extends AsyncDisposable {
   status(): Promise<CrawlStatus>;
   stop(): Promise<void>;
-  /** Where people read the archive; `undefined` when nobody can at the moment. */
+  /** Base URL of the web pages; `undefined` if they are not being served. */
   webUrl(): string | undefined;
 }
 
-/** Nobody to share crawls with. */
+/** A stopped node has no peers to share crawls with. */
 const ALONE = { ask: async () => {}, shares: () => new Map<string, never>(), learn: () => {}, pauseMs: undefined };
 
 /** @throws {CrawlError} @throws {StartError} `DATA_UNUSABLE` */
@@ -54,7 +54,7 @@ export async function beginAlone(dataDir: string, request: CrawlRequest): Promis
   return {
     status: async () => {
       const status = await crawls.service.status(id);
-      if (status === undefined) throw new Error("the crawl is not known any more");
+      if (status === undefined) throw new Error("the crawl no longer exists");
       // So that searches find it as soon as a node runs.
       if (status.isOver) await archive.searchable(never);
       return status;

@@ -102,7 +102,7 @@ async function stoppedNode(dataDir: string): Promise<CommandContext> {
     record: async (subject) => {
       const change = { at: new Date().toISOString(), author: "", action: "command", subject } as const;
       await noteChange(dataFiles(dataDir).changes, change).catch((error: unknown) =>
-        process.stderr.write(`could not write to the log of changes: ${String(error)}\n`),
+        process.stderr.write(`could not write to the audit log: ${String(error)}\n`),
       );
     },
     webUrl: needsNode,

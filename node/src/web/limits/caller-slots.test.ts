@@ -6,7 +6,7 @@ import type { Caller } from "../../archive/caller.ts";
 import { CallerSlots, takeSlot } from "./caller-slots.ts";
 import { StrangerSlots } from "./stranger-slots.ts";
 
-test("a caller that is gone before its request is looked at leaves no place taken", () => {
+test("a caller that has already disconnected keeps no slot", () => {
   const slots = new CallerSlots(1);
   const raw = new ServerResponse(new IncomingMessage(new Socket()));
   raw.destroy();

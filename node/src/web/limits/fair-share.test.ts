@@ -4,7 +4,7 @@ import { FairShare } from "./fair-share.ts";
 
 const forever = new AbortController().signal;
 
-/** Notes in `begun` whose requests have begun, and ends them by `end`. */
+/** Records in `begun` whose requests have started; `end` finishes them. */
 function shared({ inAll = 4, perGroup = 3, waiting = 100 } = {}) {
   const share = new FairShare({ inAll, perGroup, waiting });
   const begun: string[] = [];
@@ -19,7 +19,7 @@ function shared({ inAll = 4, perGroup = 3, waiting = 100 } = {}) {
   return { begun, ask, end: (which: number) => ends[which]?.() };
 }
 
-test("a free place goes to the network that has fewest, however many requests another one sent before", async () => {
+test("a free slot goes to the network with the fewest, however many requests another one sent before", async () => {
   const { begun, ask, end } = shared();
   for (let sent = 0; sent < 20; sent += 1) void ask("10.1.0.1");
   void ask("10.2.0.1");
@@ -34,7 +34,7 @@ test("a free place goes to the network that has fewest, however many requests an
   expect(begun.slice(4)).toEqual(["10.3.0.1", "10.1.0.1", "10.2.0.1"]);
 });
 
-test("a place is given back once, and all who wait get one in the end", async () => {
+test("a slot is released once, and every queued request eventually gets one", async () => {
   const { begun, ask, end } = shared({ inAll: 1, perGroup: 1 });
   for (let sent = 0; sent < 5; sent += 1) void ask("10.1.0.1");
   for (let ended = 0; ended < 5; ended += 1) {
@@ -46,7 +46,7 @@ test("a place is given back once, and all who wait get one in the end", async ()
   expect(await ask("10.1.0.1")).toBe(true);
 });
 
-test("whoever goes away leaves the queue, and a network with a full queue is refused", async () => {
+test("an aborted request leaves the queue, and a network with a full queue is rejected", async () => {
   const { begun, ask, end } = shared({ inAll: 1, perGroup: 1, waiting: 1 });
   await ask("10.1.0.1");
   const client = new AbortController();
@@ -60,7 +60,7 @@ test("whoever goes away leaves the queue, and a network with a full queue is ref
   expect(begun).toEqual(["10.1.0.1", "10.1.0.4"]);
 });
 
-test("a network whose only request went away keeps no turn before others", async () => {
+test("a network whose only request was aborted keeps no priority", async () => {
   const { begun, ask, end } = shared({ inAll: 1, perGroup: 1 });
   await ask("10.1.0.1");
   const client = new AbortController();

@@ -42,12 +42,15 @@ export async function limitStrangers(
     store: storeOf(costly),
     allowList: (request) => !isCostly(request) || isKnown(callerOf(request)),
     errorResponseBuilder: (_request, { max, after, ttl }) =>
-      new HttpProblem("rate-limited", `the limit of ${max} such requests is reached; retry in ${after}`, { retryAfterMs: ttl }),
+      new HttpProblem("rate-limited", `the limit of ${max} such requests is reached; retry in ${after}`, {
+        retryAfterMs: ttl,
+      }),
   });
   app.addHook("onRequest", async (request, reply) => {
     if (isCostly(request) || isKnown(callerOf(request))) return;
     const end = await share.take(request.ip, requestSignal(request));
-    if (end === undefined) throw new HttpProblem("overloaded", "too many requests from this network are already waiting");
+    if (end === undefined)
+      throw new HttpProblem("overloaded", "too many requests from this network are already waiting");
     ends.set(reply.raw, end);
     if (reply.raw.destroyed) end();
     else reply.raw.once("close", end);

@@ -32,13 +32,14 @@ export class OpenConnections<C> {
    * @param isBusy - a busy connection is chosen only if its whole group is busy
    */
   giveUpOne(isBusy: (connection: C) => boolean): C | undefined {
-    let crowd = "";
-    let most = 0;
-    for (const [name, { size }] of this.#groups) if (size > most) [crowd, most] = [name, size];
-    const group = [...(this.#groups.get(crowd) ?? [])];
-    const left = group.find((connection) => !isBusy(connection)) ?? group[0];
-    if (left !== undefined) this.#remove(crowd, left);
-    return left;
+    let largest = { name: "", size: 0 };
+    for (const [name, { size }] of this.#groups) {
+      if (size > largest.size) largest = { name, size };
+    }
+    const group = [...(this.#groups.get(largest.name) ?? [])];
+    const victim = group.find((connection) => !isBusy(connection)) ?? group[0];
+    if (victim !== undefined) this.#remove(largest.name, victim);
+    return victim;
   }
 
   #remove(name: string, connection: C): void {

@@ -15,7 +15,7 @@ function slots({ perGroup = 2, inAll = 3 } = {}) {
   return { clock, take: (address: string, line: Line = new FakeLine()) => places.tryTake(address, line) };
 }
 
-test("one group of addresses never has all places, and all groups together have no more than there are", () => {
+test("slots are limited per address group and in total", () => {
   const { take } = slots();
   const first = take("10.1.0.1");
   expect(take("10.1.200.7")).toBeDefined();
@@ -26,7 +26,7 @@ test("one group of addresses never has all places, and all groups together have 
   expect(take("10.3.0.1")).toBeDefined();
 });
 
-test("whoever reads too slowly loses the place to the next one, and not before", () => {
+test("a slow reader loses its slot only when another caller needs it", () => {
   const { clock, take } = slots({ perGroup: 2, inAll: 2 });
   const quick = new FakeLine();
   const slow = new FakeLine();
@@ -42,7 +42,7 @@ test("whoever reads too slowly loses the place to the next one, and not before",
   expect([quick.isCut, slow.isCut]).toEqual([false, true]);
 });
 
-test("a quick beginning does not keep a place that nobody reads from any more", () => {
+test("a stalled download loses its slot even if it started fast", () => {
   const { clock, take } = slots({ perGroup: 1, inAll: 1 });
   const line = new FakeLine();
   take("10.1.0.1", line);

@@ -184,7 +184,7 @@ function higher(one: Role | undefined, other: Role): Role {
   return one !== undefined && ROLES.indexOf(one) > ROLES.indexOf(other) ? one : other;
 }
 
-/** For the log of changes. Some providers let people choose it. */
+/** For the audit log. Some providers let users choose it. */
 function nameIn(claims: Readonly<Record<string, unknown>>, subject: string): string {
   const names = [claims["preferred_username"], claims["email"], claims["name"]];
   const name = names.find((one): one is string => typeof one === "string" && one.trim() !== "");

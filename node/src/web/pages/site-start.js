@@ -29,7 +29,7 @@
   try {
     if (!("navigation" in window)) throw new Error("scripts could leave for the live web");
     const isStarted = (await navigator.serviceWorker.getRegistration("/")) !== undefined;
-    if (isStarted && hasJustStarted()) throw new Error("the service worker does not answer");
+    if (isStarted && hasJustStarted()) throw new Error("the service worker does not respond");
     await navigator.serviceWorker.register("/.archivestream/worker.js", { scope: "/" });
     await navigator.serviceWorker.ready;
     if (form === undefined) location.reload();

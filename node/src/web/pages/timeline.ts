@@ -18,8 +18,10 @@ export function spanOf(timestamps: readonly string[]): TimelineSpan {
 
 /** Position in years; approximate months and days are precise enough at this width. */
 function placeOf(timestamp: string): number {
-  const [year, month, day] = [timestamp.slice(0, 4), timestamp.slice(4, 6), timestamp.slice(6, 8)].map(Number);
-  return (year ?? 0) + ((month ?? 1) - 1) / 12 + ((day ?? 1) - 1) / 366;
+  const year = Number(timestamp.slice(0, 4));
+  const month = Number(timestamp.slice(4, 6));
+  const day = Number(timestamp.slice(6, 8));
+  return year + (month - 1) / 12 + (day - 1) / 366;
 }
 
 export function timeline(timestamps: readonly string[], { from, to }: TimelineSpan): Html {

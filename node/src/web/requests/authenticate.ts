@@ -63,7 +63,7 @@ export function createAuthentication(credentials: Credentials, known: Recognised
  */
 export function mustBeKnown(caller: Caller, what: string): void {
   if (isKnown(caller)) return;
-  const detail = `${what} for peers that this node's trust document names`;
+  const detail = `${what} only for peers in this node's trust document`;
   if (caller.kind !== "peer") throw new HttpProblem("auth-required", `${detail}: handshake first`);
   const members = { required: "trusted", have: "proven" };
   throw new HttpProblem("trust-too-low", `${detail}: ask its operator to add yours`, { members });

@@ -16,7 +16,8 @@ const HEX = /^(?:sha256:)?([0-9a-f]{64})$/i;
  */
 export function promisedSha256(headers: IncomingHttpHeaders): string | undefined {
   const found = [
-    ...["repr-digest", "content-digest"].map((name) => structured(name, headers[name])),
+    structured("repr-digest", headers["repr-digest"]),
+    structured("content-digest", headers["content-digest"]),
     checksum(headers["x-checksum-sha256"]),
   ].filter((value) => value !== undefined);
   if (new Set(found).size > 1) throw new HttpProblem("bad-digest-field", "the digest fields differ from each other");

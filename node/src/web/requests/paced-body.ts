@@ -40,7 +40,7 @@ async function nextWithin(
   timeoutMs: number,
 ): Promise<IteratorResult<Uint8Array, unknown>> {
   const { promise, reject } = Promise.withResolvers<never>();
-  const slow = new HttpProblem("upload-too-slow", "send faster, or in one piece");
+  const slow = new HttpProblem("upload-too-slow", "the body arrived too slowly; send it faster");
   const timer = setTimeout(() => reject(slow), Math.max(0, timeoutMs));
   try {
     return await Promise.race([chunks.next(), promise]);

@@ -130,7 +130,7 @@ async function sendOn(
 ): Promise<FastifyReply> {
   if (wasSentOn(request)) {
     if (isAway()) throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
-    throw new HttpProblem("loop-detected", "a member of this archive takes this read replica for the primary");
+    throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
   const answer = await withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch(

@@ -1,4 +1,4 @@
-/** Finds the site that a shortened host name stands for, among the sites of the archive. So no pod has to store such names. */
+/** Resolves a shortened host name by a look-up in the index, so that no pod has to store such names. */
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { OriginService } from "../../archive/captured-origins.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";

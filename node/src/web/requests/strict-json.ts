@@ -29,7 +29,7 @@ export function flawOf(text: string): string | undefined {
     else if ("}]".includes(token)) open.pop();
     else if ("{[".includes(token)) {
       if (open.push(new Set()) > MAX_DEPTH) return `the body is nested more than ${MAX_DEPTH} deep`;
-    } else if (isDuplicate(last, open.at(-1))) return `the body names ${last.slice(0, 64)} twice`;
+    } else if (isDuplicate(last, open.at(-1))) return `the body has the key ${last.slice(0, 64)} twice`;
   }
   return undefined;
 }

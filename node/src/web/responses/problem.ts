@@ -105,7 +105,7 @@ export const PROBLEMS = {
   },
   "trust-too-low": {
     status: 403,
-    title: "The caller has not shown enough for that",
+    title: "The caller's trust level is too low",
     advice:
       "`required` is the required trust level, `have` the caller's. `proven`: handshake with a record and a " +
       "proof. `trusted`: ask the node's administrators to add your node.",

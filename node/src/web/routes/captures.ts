@@ -168,7 +168,7 @@ async function sendCapture(
   const capture = await open();
   if (capture === undefined) {
     if (purpose === "mp" || purpose === "if") return sendMissingPage(reply, { collection, timestamp, url });
-    throw new HttpProblem("capture-unknown", "this URL is not held here");
+    throw new HttpProblem("capture-unknown", "this URL is not in the archive");
   }
   await takePlaces(request, reply, capture, options);
   setStatus(reply, capture.status);

@@ -1,4 +1,4 @@
-/** `GET /api/v1/collections/{collection}/checks`: what checks of the pages of crawls found, for programs. */
+/** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { type AccessPolicy, mustHaveRole } from "../../archive/access.ts";
@@ -24,7 +24,7 @@ const Query = Type.Object(
   { additionalProperties: false },
 );
 const Reply = Type.Object({
-  count: Type.Integer({ minimum: 0, description: "Of all pages of this list" }),
+  count: Type.Integer({ minimum: 0, description: "Total over all result pages" }),
   checks: Type.Array(
     Type.Object({
       url: Type.String({ description: "Address of the page" }),
@@ -49,9 +49,9 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
     "/api/v1/collections/:collection/checks",
     {
       schema: {
-        summary: "Pages of crawls with what they lack",
+        summary: "Check results of crawled pages",
         description:
-          "Each page is checked once its crawl is over. `…/missing` names the resources. At most 1,000 pages are in an answer.",
+          "Each page is checked once its crawl is over. `…/missing` lists the resources. A response has at most 1,000 pages.",
         security: [{ token: [] }],
         params: Type.Object({ collection: CollectionName }),
         querystring: Query,

@@ -1,4 +1,4 @@
-/** `/api/v1/members`: what the primary gives to the read replicas of the same archive. They show the access token. */
+/** `/api/v1/members`: the primary's routes for its read replicas, which authenticate with the access token. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
@@ -17,7 +17,7 @@ export interface MemberRoutesOptions {
   readonly holdings: Pick<HoldingQueries, "nextNews">;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   readonly callerOf: CallerOf;
-  /** Aborts when the node begins to stop: nobody is kept waiting then. */
+  /** Aborts when the node starts draining, which ends long polls. */
   readonly draining: AbortSignal;
 }
 
@@ -31,7 +31,7 @@ const Place = Type.Object({
 export function onlyMembers(callerOf: CallerOf) {
   return async (request: FastifyRequest): Promise<void> => {
     if (hasRole(callerOf(request), "administrator")) return;
-    throw new HttpProblem("auth-required", "this is for other members of the archive, which have its access token");
+    throw new HttpProblem("auth-required", "only members of this archive may request this: send its access token");
   };
 }
 
@@ -45,16 +45,18 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
     async (request, reply) => {
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
-      // Asked for before the journal is read, so that a line that comes meanwhile is not missed.
+      // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
       const news = holdings.nextNews();
       let page = await journal.page({ bytes, mark }, signal);
       if (page?.lines.length === 0 && wait > 0) {
-        // Answered otherwise, the replica would ask again at once, and again.
-        if (draining.aborted) throw new HttpProblem("draining", "there is nothing new, and the primary stops");
+        // With an empty response, the replica would poll in a tight loop.
+        if (draining.aborted)
+          throw new HttpProblem("draining", "there are no new journal lines, and the primary is shutting down");
         await untilAborted(news, AbortSignal.any([signal, draining, AbortSignal.timeout(wait * 1_000)]));
         page = await journal.page({ bytes, mark }, signal);
       }
-      if (page === undefined) throw new HttpProblem("cursor-expired", "this journal does not go on from there");
+      if (page === undefined)
+        throw new HttpProblem("cursor-expired", "the primary's journal does not contain this position");
       if (page.lines.length === 0) return reply.code(204).send();
       reply.header(JOURNAL_END_HEADER, String(page.end));
       return reply.type("application/x-ndjson").send(Buffer.from(page.lines));

@@ -182,6 +182,6 @@ function coverage({ archives }: CaptureSearch): string {
 }
 
 function notHeld({ name }: View): HttpProblem {
-  const where = name === ALL_ARCHIVES ? "in none of the archives that answered" : "not in the collection";
+  const where = name === ALL_ARCHIVES ? "in none of the archives that responded" : "not in the collection";
   return new HttpProblem("capture-unknown", `this URL is ${where}`);
 }

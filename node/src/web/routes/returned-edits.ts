@@ -1,11 +1,10 @@
-/** Takes the values that a former primary stored and a promoted one lacks (`archive/promotion/hand-over.ts`). */
+/** Receives the edits that a former primary stored and a promoted one lacks (`archive/promotion/hand-over.ts`). */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { hasRole } from "../../archive/caller.ts";
 import type { Edit, EditService } from "../../archive/edits.ts";
 import { RETURNED_EDITS_PATH } from "../../contract/primary-assignment.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
-import { HttpProblem } from "../responses/problem.ts";
+import { onlyMembers } from "./members.ts";
 
 interface ReturnedEditsOptions {
   readonly edits: Pick<EditService, "get" | "write">;
@@ -29,10 +28,7 @@ export const returnedEditRoutes: FastifyPluginAsyncTypebox<ReturnedEditsOptions>
     RETURNED_EDITS_PATH,
     {
       schema: { ...HIDDEN, body: Edits },
-      onRequest: async (request) => {
-        if (hasRole(callerOf(request), "administrator")) return;
-        throw new HttpProblem("auth-required", "this is for other members of the archive, which have its access token");
-      },
+      onRequest: onlyMembers(callerOf),
     },
     async (request, reply) => {
       const newer: Edit[] = [];

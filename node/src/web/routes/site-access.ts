@@ -63,7 +63,8 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
   app.addHook("onRequest", async ({ headers }, reply) => {
     reply.header("cache-control", PRIVATE);
     // A script could read the code in a redirect.
-    if (!WINDOWS.has(headers["sec-fetch-dest"])) throw new HttpProblem("not-found", "only browser windows go here");
+    if (!WINDOWS.has(headers["sec-fetch-dest"]))
+      throw new HttpProblem("not-found", "this path is only for browser navigation");
   });
 
   app.all(`${SITE_PATH}authorize`, { schema: { querystring: Authorize } }, async (request, reply) => {

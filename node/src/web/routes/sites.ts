@@ -170,7 +170,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
   });
 };
 
-/** All hosts of archived sites that the routes may look at. */
+/** All hosts of archived sites that the routes may need to resolve. */
 function namedHosts({ headers, query }: FastifyRequest): ReadonlySet<string | undefined> {
   const { url, parent, host } = query as Readonly<Record<string, unknown>>;
   const ofUrls = [headers.referer, url, parent].map((address) => URL.parse(String(address))?.host);
@@ -188,7 +188,7 @@ function sentForm({ body, headers }: FastifyRequest): readonly (readonly string[
  */
 function refuseNavigation({ headers }: FastifyRequest): void {
   if (headers["sec-fetch-mode"] === "navigate" || headers["service-worker"] !== undefined) {
-    throw new HttpProblem("not-found", "captures are given to the service worker of the site only");
+    throw new HttpProblem("not-found", "only the site's service worker may request captures");
   }
 }
 

@@ -27,7 +27,7 @@ export interface WithdrawnPageRoutesOptions {
   readonly sentRequests?: Pick<SentRequests, "send"> | undefined;
 }
 
-/** In the audit log, ends the subject of a withdrawal that peers were asked to follow. */
+/** Suffix of the audit log subject of a withdrawal that was also requested of peers. */
 export const PEERS_ASKED = " (request sent to peers)";
 
 const PATH = "/api/v1/collections/:name/withdrawn-pages";

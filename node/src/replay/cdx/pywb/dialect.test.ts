@@ -84,12 +84,12 @@ describe("outputs", () => {
     );
   });
 
-  test("nothing found is an empty answer", async () => {
+  test("no match gives an empty response", async () => {
     expect(await setUp({ captures: [] }).ask("url=example.com")).toEqual({ type: "text/x-cdxj", text: "" });
   });
 });
 
-describe("what may be seen", () => {
+describe("visibility", () => {
   const captures = [
     at("20200101000000", { digest: "d", filename: "secret.warc.gz", urlkey: "com,example)/a" }),
     at("20200102000000", { digest: "d", mime: "warc/revisit", urlkey: "com,example)/b" }),
@@ -130,7 +130,7 @@ describe("resolveRevisits", () => {
     at("20200104000000", { digest: "other", mime: "warc/revisit", status: undefined }),
   ];
 
-  test("adds the place, type and status of the first response with the digest", async () => {
+  test("adds the location, type and status of the first response with the digest", async () => {
     const rows = await setUp({ captures }).json(
       "url=example.com&resolveRevisits=true&fields=mime,status,orig.offset,orig.length,orig.filename",
     );
@@ -143,7 +143,7 @@ describe("resolveRevisits", () => {
     ]);
   });
 
-  test("knows a digest in hex for the same in base32", async () => {
+  test("treats a digest in hex and in base32 as equal", async () => {
     const spelled = [
       at("20200101000000", { digest: "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ", filename: "first.warc.gz" }),
       at("20200102000000", { digest: "sha1:da39a3ee5e6b4b0d3255bfef95601890afd80709", mime: "warc/revisit" }),
@@ -163,7 +163,7 @@ describe("pages", () => {
     at(String(20200101000000 + index), { status: index % 2 === 0 ? 200 : 404 }),
   );
 
-  test("together are the answer, and their number is the one promised", async () => {
+  test("add up to the whole result, and match the page count", async () => {
     const { ask, json } = setUp({ captures });
     expect((await ask("url=example.com&pageSize=1&showNumPages=true")).text).toBe(
       '{"pages": 3, "pageSize": 1, "blocks": 3}\n',
@@ -171,7 +171,7 @@ describe("pages", () => {
     const pages = await Promise.all([0, 1, 2].map((page) => json(`url=example.com&pageSize=1&page=${page}`)));
     expect(pages.map((page) => page.length)).toEqual([BLOCK_ROWS, BLOCK_ROWS, 10]);
     expect(times(pages.flat())).toEqual(captures.map(({ timestamp }) => timestamp));
-    await expect(ask("url=example.com&pageSize=1&page=3")).rejects.toThrow("page: beyond the last one");
+    await expect(ask("url=example.com&pageSize=1&page=3")).rejects.toThrow("page: beyond the last page");
   });
 
   test("are cut from the rows that match", async () => {
@@ -180,7 +180,7 @@ describe("pages", () => {
     expect(await json("url=example.com&pageSize=1&page=1&filter==status:404")).toHaveLength(5);
   });
 
-  test("are sorted in themselves", async () => {
+  test("are sorted individually", async () => {
     const { json } = setUp({ captures });
     const rows = await json("url=example.com&pageSize=1&page=1&sort=reverse&limit=2");
     expect(times(rows)).toEqual([2 * BLOCK_ROWS - 1, 2 * BLOCK_ROWS - 2].map((index) => captures[index]?.timestamp));
@@ -204,7 +204,7 @@ describe("closest", () => {
 describe("bounds", () => {
   const captures = Array.from({ length: 500 }, (_, index) => at(String(20200101000000 + index)));
 
-  test("no answer is longer than maxRows, whatever is asked for", async () => {
+  test("no response has more than maxRows rows", async () => {
     for (const options of ["", "&limit=0", "&limit=400", "&sort=reverse", "&closest=2020", "&collapseTime=14"]) {
       expect(await setUp({ captures, maxRows: 40 }).json(`url=example.com${options}`)).toHaveLength(40);
     }

@@ -73,7 +73,8 @@ async function page(selection: Selection, query: PywbQuery, { page, pageSize }: 
   if (page === 0) return inOrder(cut, query);
   const started = cut[Symbol.asyncIterator]();
   const first = await started.next();
-  if (first.done === true) throw badQuery("page", "beyond the last one; showNumPages=true says how many there are");
+  if (first.done === true)
+    throw badQuery("page", "beyond the last page; showNumPages=true returns the number of pages");
   return inOrder(resumed(first.value, { [Symbol.asyncIterator]: () => started }), query);
 }
 

@@ -60,7 +60,7 @@ describe("parameters", () => {
     ["2014", "20140101000000", "20141231235959"],
     ["20141", "20141001000000", "20141231235959"],
     ["20140126200930", "20140126200930", "20140126200930"],
-  ])("from and to %s cover all times that begin so", (digits, from, to) => {
+  ])("from and to %s cover all times with that prefix", (digits, from, to) => {
     expect(parse(`url=a.b&from=${digits}&to=${digits}`)).toMatchObject({ from, to });
   });
 
@@ -99,7 +99,7 @@ describe("parameters", () => {
     ["&pageSize=50", { page: 0, pageSize: 3 }],
     ["&showNumPages=true", { page: 0, pageSize: 3 }],
     ["&showNumPages=false", undefined],
-  ])("pages of %s hold no more than an answer may", (query, paging) => {
+  ])("pages of %s do not exceed the row limit", (query, paging) => {
     expect(parse(`url=a.b${query}`).paging).toEqual(paging);
   });
 
@@ -108,7 +108,7 @@ describe("parameters", () => {
     expect(parse(`url=a.b&closest=&filter=&page=&${others}`)).toEqual(parse("url=a.b"));
   });
 
-  test("a limit from the end is refused with what to do", () => {
+  test("a limit from the end is rejected with a hint", () => {
     expect((refusal("url=a.b&limit=-2") as Error).message).toMatch(/sort=reverse/);
   });
 });

@@ -30,7 +30,7 @@ describe("keys of a url", () => {
     expect(() => keyRange(url, undefined)).toThrow(CdxError);
   });
 
-  test("refuses a url no one sends, and is quick about long ones", () => {
+  test("rejects an implausible url, and handles long ones quickly", () => {
     expect(() => keyRange("x".repeat(16_385), undefined)).toThrow("url: at most 16384 characters");
     for (const part of ["a", "%25", "/../", ";jsessionid=", "(a(", "&sid=", ".", "@", ":80"]) {
       const url = `http://example.com/${part.repeat(16_000 / part.length)}`;

@@ -76,7 +76,7 @@ test("collapseTime keeps a later row only for a better status", async () => {
   expect(await ask("url=example.com&collapseTime=6&fl=statuscode")).toBe("404\n302\n200\n");
 });
 
-test("newest first, an answer ends where as many rows as one may have were read", async () => {
+test("in reverse order, a response ends when the row limit has been read", async () => {
   const { times } = setUp(yearly, 4);
   expect(await times("url=example.com&sort=reverse&offset=2")).toEqual([YEARS[2], YEARS[1]]);
   expect(await times("url=example.com&offset=2")).toEqual(YEARS.slice(2));
@@ -132,6 +132,6 @@ test.each([
   ["url=a.org&resumeKey=abc&sort=reverse", "resumeKey"],
   ["url=a.org&sort=reverse&offset=1000", "offset"],
   ["url=a.org&showDupeCount=true", "showDupeCount"],
-])("%s is refused by the name of %s", async (query, parameter) => {
+])("%s is rejected, and the error names %s", async (query, parameter) => {
   await expect(setUp([]).ask(query)).rejects.toMatchObject({ code: "BAD_QUERY", details: { parameter } });
 });

@@ -48,11 +48,11 @@ export interface WaybackLimits {
 }
 
 const REFUSED: ReadonlyMap<string, string> = new Map([
-  ["showDupeCount", "is not supported; collapse=digest leaves repeated content out"],
-  ["showSkipCount", "is not supported; leave it out"],
-  ["showGroupCount", "is not supported; leave it out"],
-  ["lastSkipTimestamp", "is not supported; leave it out"],
-  ["showPagedIndex", "there are no index blocks here; page gives the captures"],
+  ["showDupeCount", "is not supported; use collapse=digest to omit repeated content"],
+  ["showSkipCount", "is not supported; omit it"],
+  ["showGroupCount", "is not supported; omit it"],
+  ["lastSkipTimestamp", "is not supported; omit it"],
+  ["showPagedIndex", "this server has no index blocks; use page"],
 ]);
 /** Have the same meaning in both servers. */
 const SHARED = [

@@ -1,4 +1,4 @@
-/** Says that an address is not in a collection, and which others have it. */
+/** Sends the page for a URL that is not in a collection, with the other collections that have it. */
 import type { FastifyReply } from "fastify";
 import type { View } from "../../../archive/view.ts";
 import { excludedNotice, notArchivedPage, withdrawnNotice } from "../../pages/problem-page.ts";

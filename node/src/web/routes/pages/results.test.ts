@@ -1,4 +1,4 @@
-/** The page of results, where other archives are asked too. What readers see of one archive: `test/node/web/console.test.ts`. */
+/** The results page of a federated search. For a single archive, see `test/node/web/console.test.ts`. */
 import { expect, test } from "vitest";
 import { type FederationOptions, federationOf, SELF } from "../../../../../test/testkit/federation-in-process.ts";
 import { answerWith, failing, own, quick } from "../../../../../test/testkit/one-page-archives.ts";
@@ -30,7 +30,7 @@ async function ask(path: string, options: FederationOptions): Promise<string> {
   return (await app.inject(path)).body.replace(/<style>.*?<\/style>/s, "");
 }
 
-test("one line says who answered and who is missing, and the reason stands below it", async () => {
+test("one line shows which archives responded and which are missing, with the reason below", async () => {
   const page = await ask("/search?q=word", { peers: { quick, gone: failing(new Error("no way there")) } });
   expect(page).toMatch(/At least 2 pages<\/strong> · searched this archive and 1 other archive; missing: 1 archive</);
   expect(page).toMatch(
@@ -46,7 +46,7 @@ test("a page that only another archive has is shown as that one has it", async (
   );
 });
 
-test("a page of an archive that does not show its pages to others has no link that would lead nowhere", async () => {
+test("a page of an archive that does not show its pages to others has no dead link", async () => {
   const { results, ...answer } = answerWith("former");
   const former = async () => ({
     status: 200,

@@ -9,7 +9,8 @@ import { createApp } from "../../app.ts";
 import { createHttpMetrics } from "../../metrics.ts";
 import { type TagPagesOptions, tagPageRoutes } from "./tags.ts";
 
-const [SHOWN, HIDDEN] = ["http://example.org/fern", "http://example.org/people/ann"];
+const SHOWN = "http://example.org/fern";
+const HIDDEN = "http://example.org/people/ann";
 
 test("tags name and count only pages and files that the collection shows", async () => {
   const edits = new Edits({

@@ -81,7 +81,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
     const caller = callerOf(request);
     const { name: collection } = access.writable(caller, request.body.collection);
     const subject = subjectOf(request.body);
-    if (subject === undefined) throw new HttpProblem("bad-query", "name the url of a page, or a file");
+    if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
     const written = linesOf(request.body.tags);
     if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
       const formToken = logins.sessionOf(request)?.formToken ?? "";
