@@ -68,19 +68,25 @@ const OF_PRIMARY =
 
 export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwarding): void {
   app.addHook("onRequest", async (request, reply) => {
-    const { form, withoutPrimary } = request.routeOptions.config;
     // Each member of the archive handles logins itself.
-    if (form === "login") return undefined;
-    if (withoutPrimary !== undefined && !wasSentOn(request)) {
-      const answer = await ask(request, reply, primary);
-      return answer === undefined ? withoutPrimary(request, reply) : pass(reply, answer);
-    }
-    if (!READING.has(request.method) || OF_PRIMARY.test(request.originalUrl)) return sendOn(request, reply, primary);
+    if (request.routeOptions.config.form === "login") return undefined;
+    if (!READING.has(request.method) || OF_PRIMARY.test(request.originalUrl)) return delegate(request, reply, primary);
     if (!isForPeers(request) || primary.isAway() || wasSentOn(request)) return undefined;
     const answer = await ask(request, reply, primary);
     // If the primary does not respond, the local index is used.
     return answer === undefined ? undefined : pass(reply, answer);
   });
+}
+
+async function delegate(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  primary: PrimaryForwarding,
+): Promise<FastifyReply> {
+  const { withoutPrimary } = request.routeOptions.config;
+  if (withoutPrimary === undefined || wasSentOn(request)) return sendOn(request, reply, primary);
+  const answer = await ask(request, reply, primary);
+  return answer === undefined ? withoutPrimary(request, reply) : pass(reply, answer);
 }
 
 /**
