@@ -10,7 +10,7 @@
  * `replay/sites/in-site-hosts.js` does the same in browsers.
  *
  * A name that would be too long is shortened to the beginning of the site's index key and a digest of collection and origin. A pod finds the
- * site among the captures with such keys (`web/requests/shortened-hosts.ts`).
+ * site among the captures with such keys (`web/requests/site-request.ts`).
  *
  *     20240506070809---example-minutes--of--t---d3f1c0a9b7e5d2468ace0
  */

@@ -16,7 +16,6 @@ import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import { LongBodies } from "./long-bodies.ts";
 import type { RawCapture } from "./raw-capture.ts";
-import { bodyKind } from "./rewriting/body-kind.ts";
 import { type BodyKind, type BodyToRewrite, type RewrittenBody, rewriteBody } from "./rewriting/rewrite.ts";
 
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
@@ -193,4 +192,29 @@ async function read(
     length += next.value.length;
   }
   return false;
+}
+
+const BY_TYPE: Readonly<Record<string, BodyKind>> = {
+  "application/vnd.wap.xhtml+xml": "page",
+  "application/xhtml+xml": "page",
+  "image/svg+xml": "picture",
+  "text/css": "style",
+  "text/html": "page",
+};
+
+const DATA = /json|wasm/;
+
+/**
+ * How a body must be rewritten for replay.
+ *
+ * @param mediaType - lower case, without parameters; empty when none was recorded
+ * @returns `undefined` if no rewriting is needed
+ */
+function bodyKind(mediaType: string, purpose: Purpose): BodyKind | undefined {
+  // Browsers treat a style sheet or script as what they requested, regardless of its media type.
+  if (purpose === "cs") return "style";
+  if (purpose === "js") return DATA.test(mediaType) ? undefined : "script";
+  if (purpose === "wkr") return undefined;
+  const kind = Object.hasOwn(BY_TYPE, mediaType) ? BY_TYPE[mediaType] : undefined;
+  return purpose === "im" && kind !== "picture" ? undefined : kind;
 }

@@ -7,7 +7,6 @@ import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { namedSites } from "../../platform/outgoing/web-client.ts";
 import { PageBrowser, type ShownPage } from "../browser/page-browser.ts";
-import { shownRecords } from "../browser/shown-records.ts";
 import { anonymousPage } from "../sessions/anonymous-page.ts";
 import { type SecretWords, secretsOf } from "../sessions/secret-words.ts";
 import { SessionWatch } from "../sessions/session-watch.ts";
@@ -40,7 +39,7 @@ import {
 } from "./page-links.ts";
 import { isLogin, isLoginPlace, isLogoutPlace } from "./page-problems.ts";
 import type { PageReader } from "./page-reader.ts";
-import { crawlInfo, recordsOf } from "./records.ts";
+import { crawlInfo, recordsOf, shownRecords } from "./records.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
 import { crawlableUrl, Reach } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";

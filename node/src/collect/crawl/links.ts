@@ -1,7 +1,6 @@
 /** Finds the links of a page: to other pages, and to resources such as images and styles. */
 import { Parser } from "htmlparser2";
 import { encodeAs } from "../../search/text/charset.ts";
-import { needsBrowser } from "../browser/needs-browser.ts";
 import { lazyAddress } from "./lazy-attributes.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { ContentReader, type PageContent } from "./page-content.ts";
@@ -287,4 +286,19 @@ function styleUrls(css: string): readonly string[] {
   const sets = Array.from(firstOf(css.matchAll(IMAGE_SET)), ([, set = ""]) => set);
   const texts = sets.flatMap((set) => Array.from(set.matchAll(IMAGE_SET_TEXT), ([, one, other]) => one ?? other ?? ""));
   return [...urls, ...texts.filter((text) => text !== "")];
+}
+
+/** Executable `script` types; the others hold data, such as metadata for search engines. */
+const PROGRAM = /^(?:module|(?:text|application)\/(?:x-)?(?:java|ecma)script)?$/i;
+/** Elements that load more content, automatically or when played. */
+const ACTIVE: ReadonlySet<string> = new Set(["iframe", "frame", "video", "audio", "object", "embed"]);
+
+/**
+ * Whether an element makes a browser show more than the static HTML.
+ *
+ * @param name - the element name; it and the attribute names are lower case
+ */
+function needsBrowser(name: string, attributes: Readonly<Record<string, string | undefined>>): boolean {
+  const isProgram = name === "script" && PROGRAM.test((attributes["type"] ?? "").trim());
+  return isProgram || ACTIVE.has(name) || attributes["onload"] !== undefined;
 }

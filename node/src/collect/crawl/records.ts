@@ -1,5 +1,8 @@
 /** Describes what was fetched as the records of a WARC file. Pure. */
+
+import { shownTextPage } from "../../archive/ingest/page-texts.ts";
 import type { CrawlConfig } from "../../contract/config-schema.ts";
+import type { ShownPage } from "../browser/page-browser.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Original } from "./frontier.ts";
 import { blockOf, type NewRecord, newRecordId, sha1Field } from "./warc-writer.ts";
@@ -48,4 +51,22 @@ export function crawlInfo(
   const fields = { "WARC-Filename": `${fileName}.warc.gz` };
   const block = blockOf(`${lines.join("\r\n")}\r\n`);
   return { type: "warcinfo", date, contentType: "application/warc-fields", fields, block };
+}
+
+/** The records of a page that a browser rendered, with the names that Browsertrix uses. */
+export function shownRecords(url: string, { title, text, screenshot, date, loaded }: ShownPage): readonly NewRecord[] {
+  const urls = Object.fromEntries(loaded.map((one) => [one.url, { status: one.status, mime: one.mime }]));
+  const list = JSON.stringify({ url, title, ts: date.toISOString(), urls });
+  const record = (name: string, contentType: string, content: string | Buffer): NewRecord => ({
+    type: "resource",
+    url: `urn:${name}:${url}`,
+    date,
+    contentType,
+    block: blockOf(content),
+  });
+  return [
+    record("view", "image/png", screenshot),
+    record("text", "text/html; charset=utf-8", shownTextPage(title, text)),
+    record("pageinfo", "application/json", list),
+  ];
 }

@@ -1,5 +1,6 @@
-/** Chooses the exit code and the message for an error that ends the program. */
+/** Chooses the exit code and the message for an error that ends the program, and the exit code for a checked file. */
 
+import type { ArchiveReport } from "../../archive/captures/archive-report.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { IdentityError } from "../../federation/identity/errors.ts";
@@ -33,4 +34,11 @@ export function messageOf(error: unknown): string {
   if (isExpected) return (error as Error).message;
   if (error instanceof Error && "code" in error && typeof error.code === "string") return error.message;
   return error instanceof Error ? (error.stack ?? error.message) : String(error);
+}
+
+/** For `warc check` and `warc index`. An empty file may be a truncated archive, so it counts as damaged. Any other file without records is not an archive.
+ */
+export function exitCodeOfReport({ format, bytes, damaged }: ArchiveReport): number {
+  if (format === "unknown") return bytes === 0 ? EXIT_CODES.damaged : EXIT_CODES.usage;
+  return damaged.length > 0 ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }

@@ -10,8 +10,8 @@ import { openFileSource } from "../../archive/warc/byte-source.ts";
 import { adviceOn } from "../../archive/warc/foreign-file.ts";
 import type { DamagedRange } from "../../archive/warc/record.ts";
 import { type CommandIo, print } from "./command-io.ts";
+import { exitCodeOfReport } from "./exit-code.ts";
 import { progressBar } from "./progress-bar.ts";
-import { exitCodeOfReport } from "./report-exit.ts";
 
 const USAGE = "usage: archive-node warc check [--json] FILE...\n";
 const CLEAN = 0;

@@ -11,8 +11,8 @@ import type { CaptureRow } from "../../archive/warc/record.ts";
 import { cdxjLine } from "../../replay/cdx/cdxj.ts";
 import { LineSorter } from "../../replay/cdx/sorted-lines.ts";
 import { type CommandIo, print } from "./command-io.ts";
+import { exitCodeOfReport } from "./exit-code.ts";
 import { progressBar } from "./progress-bar.ts";
-import { exitCodeOfReport } from "./report-exit.ts";
 
 const USAGE = "usage: archive-node warc index FILE...\n";
 /** Characters written at a time. */

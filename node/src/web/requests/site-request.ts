@@ -1,9 +1,19 @@
 /** Reads from the header `Host` which archived site a browser asks for. */
 import type { IncomingMessage } from "node:http";
+import type { AccessPolicy } from "../../archive/access.ts";
+import type { OriginService } from "../../archive/captured-origins.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
-import { type ArchivedSite, readShortened, type SiteSpace, siteLabel, siteOfLabel } from "../../contract/site-host.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
+import {
+  type ArchivedSite,
+  readShortened,
+  type ShortenedLabel,
+  type SiteSpace,
+  siteDigest,
+  siteLabel,
+  siteOfLabel,
+} from "../../contract/site-host.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { findShortened, type SiteIndex } from "./shortened-hosts.ts";
 
 /** Reserved path prefix that no archived site uses. */
 export const SITE_PATH = "/.archivestream/";
@@ -123,4 +133,35 @@ function domainOf(host: string | undefined): string {
 
 function spaceOf({ url, archive }: NonNullable<NodeConfig["archivedSites"]>): SiteSpace {
   return { scheme: "https:", domain: new URL(url.replace("*.", "")).host, archive: new URL(archive).origin };
+}
+
+export interface SiteIndex {
+  readonly access: AccessPolicy;
+  readonly origins: OriginService;
+}
+
+/** Whether the reader may see the site is decided later, as for every other host. */
+const EVERY_COLLECTION = { kind: "token" } as const;
+
+/** Resolves a shortened host name by a look-up in the index, so that no pod has to store such names. */
+async function findShortened(
+  { keyPrefix, digest }: ShortenedLabel,
+  { access, origins }: SiteIndex,
+  signal: AbortSignal,
+): Promise<Omit<ArchivedSite, "timestamp"> | undefined> {
+  const view = access.view(EVERY_COLLECTION, ALL_ARCHIVES);
+  for await (const captured of origins.startingWith(view, keyPrefix, signal)) {
+    for (const origin of variantsOf(captured)) {
+      const collection = view.collections.find((name) => siteDigest(name, origin) === digest);
+      if (collection !== undefined) return { collection, origin };
+    }
+  }
+  return undefined;
+}
+
+/** The index has the same key for these, so a link to any of them leads to the captures. */
+function variantsOf(origin: string): ReadonlySet<string> {
+  const host = origin.replace(/^[a-z]+:\/\//, "");
+  const bare = host.replace(/^www\d*\./, "");
+  return new Set([host, bare, `www.${bare}`].flatMap((name) => [`https://${name}`, `http://${name}`]));
 }
