@@ -31,7 +31,7 @@ const MAX_READ = 100;
 const REVISIT = "warc/revisit";
 /** These reference no other resources, whatever their type. */
 const MEDIA = /\.(?:avif|gif|ico|jpe?g|js|m4a|mp[34]|ogg|otf|pdf|png|svg|ttf|webm|webp|woff2?)(?:$|\?)/i;
-const NAMES_OTHERS = /^(?:text\/html|application\/xhtml\+xml|text\/css)/i;
+const HAS_REFERENCES = /^(?:text\/html|application\/xhtml\+xml|text\/css)/i;
 
 interface Wanted extends MissingResource {
   readonly level: number;
@@ -58,7 +58,7 @@ export async function findMissingResources(
   for (const { level, ...resource } of wanted) {
     const held = await captureLists.best(view, resource.url, page.timestamp, signal);
     if (held === undefined) missing.push(resource);
-    if (held === undefined || !mayNameOthers(held) || !wanted.mayRead(level)) continue;
+    if (held === undefined || !mayHaveReferences(held) || !wanted.mayRead(level)) continue;
     const capture = await captures.nearest(view, page.timestamp, resource.url, signal);
     if (capture !== undefined) await wanted.read(capture, { url: resource.url, level });
   }
@@ -121,18 +121,18 @@ class WantedResources {
   }
 }
 
-function mayNameOthers({ status = 200, mime, url }: ListedCapture): boolean {
-  return (status >= 300 && status < 400) || NAMES_OTHERS.test(mime) || (mime === REVISIT && !MEDIA.test(url));
+function mayHaveReferences({ status = 200, mime, url }: ListedCapture): boolean {
+  return (status >= 300 && status < 400) || HAS_REFERENCES.test(mime) || (mime === REVISIT && !MEDIA.test(url));
 }
 
-interface NamedResources {
+interface References {
   readonly urls: readonly string[];
   readonly readBytes: number;
   /** Whether the text has more than was read. */
   readonly isCut: boolean;
 }
 
-async function resourcesOf(capture: RawCapture, maxBytes: number): Promise<NamedResources> {
+async function resourcesOf(capture: RawCapture, maxBytes: number): Promise<References> {
   await using held = capture;
   const { status, headers, url } = held;
   const location = status >= 300 && status < 400 ? fieldOf(headers, "location") : undefined;
@@ -141,9 +141,9 @@ async function resourcesOf(capture: RawCapture, maxBytes: number): Promise<Named
     return { urls: target === undefined ? [] : [target], readBytes: 0, isCut: false };
   }
   const type = fieldOf(headers, "content-type") ?? "";
-  if (!NAMES_OTHERS.test(type.trim())) return { urls: [], readBytes: 0, isCut: false };
+  if (!HAS_REFERENCES.test(type.trim())) return { urls: [], readBytes: 0, isCut: false };
   const isStyle = /css/i.test(type);
-  const { bytes, isCut } = await beginning(held, maxBytes);
+  const { bytes, isCut } = await readPrefix(held, maxBytes);
   const { text, charset } = decodeText(bytes, type, !isStyle);
   return {
     urls: isStyle ? styleLinks(text, url) : readHtml(text, url, charset).embedded,
@@ -153,7 +153,7 @@ async function resourcesOf(capture: RawCapture, maxBytes: number): Promise<Named
 }
 
 /** A damaged remainder is ignored, as in browsers. */
-async function beginning(
+async function readPrefix(
   { status, headers, body, length }: RawCapture,
   maxBytes: number,
 ): Promise<{ readonly bytes: Buffer; readonly isCut: boolean }> {

@@ -1,7 +1,7 @@
 /** Validates what the configuration schema cannot express about sources and crawls: names, collections and URLs. */
 import type { CrawlConfig, NodeConfig, SourceConfig } from "./config-schema.ts";
 
-interface Trouble {
+interface FieldProblem {
   readonly path: string;
   readonly problem: string;
 }
@@ -11,14 +11,16 @@ export function collectionTrouble({
   sources = [],
   crawls = [],
   collections,
-}: Pick<NodeConfig, "sources" | "crawls" | "collections">): Trouble | undefined {
+}: Pick<NodeConfig, "sources" | "crawls" | "collections">): FieldProblem | undefined {
   const known = collections.map(({ name }) => name);
   for (const [member, entries] of Object.entries({ sources, crawls })) {
     const names = entries.map(({ name }) => name);
     for (const [index, entry] of entries.entries()) {
       // Entries with the same name would share a state folder and overwrite each other's state.
       const isRepeated = names.indexOf(entry.name) !== index;
-      const found = isRepeated ? { path: "name", problem: `"${entry.name}" is listed twice` } : troubleOf(entry, known);
+      const found = isRepeated
+        ? { path: "name", problem: `"${entry.name}" is listed twice` }
+        : entryProblem(entry, known);
       if (found !== undefined) return { path: `/${member}/${index}/${found.path}`, problem: found.problem };
     }
   }
@@ -26,7 +28,7 @@ export function collectionTrouble({
 }
 
 /** The returned path is relative to the entry. */
-function troubleOf(entry: CrawlConfig | SourceConfig, collections: readonly string[]): Trouble | undefined {
+function entryProblem(entry: CrawlConfig | SourceConfig, collections: readonly string[]): FieldProblem | undefined {
   const { collection } = entry;
   if (!collections.includes(collection)) {
     return {
@@ -34,7 +36,7 @@ function troubleOf(entry: CrawlConfig | SourceConfig, collections: readonly stri
       problem: `there is no collection "${collection}", only ${collections.join(", ")}`,
     };
   }
-  const found = "seeds" in entry ? (seedsTrouble(entry) ?? headersTrouble(entry)) : undefined;
+  const found = "seeds" in entry ? (seedsProblem(entry) ?? headersProblem(entry)) : undefined;
   if (found !== undefined) return found;
   const [at, urls] = urlsOf(entry);
   const unusable = urls.findIndex((url) => !isWebAddress(url));
@@ -48,7 +50,7 @@ function troubleOf(entry: CrawlConfig | SourceConfig, collections: readonly stri
 const OWN_HEADERS =
   /^(?:host|cookie|connection|keep-alive|te|trailer|transfer-encoding|upgrade|expect|range|content-.*|accept-encoding|if-.*|user-agent|proxy-.*)$/i;
 
-function headersTrouble({ headers = {} }: CrawlConfig): Trouble | undefined {
+function headersProblem({ headers = {} }: CrawlConfig): FieldProblem | undefined {
   const own = Object.keys(headers).find((name) => OWN_HEADERS.test(name));
   if (own !== undefined) return { path: `headers/${own}`, problem: "the crawler sets this header itself" };
   const isValid = Object.keys(headers).every((name) => /^[A-Za-z0-9-]{1,64}$/.test(name));
@@ -58,7 +60,7 @@ function headersTrouble({ headers = {} }: CrawlConfig): Trouble | undefined {
 /** Nodes that share a crawl send each other its whole list of sites. */
 const MAX_SHARED_SEEDS = 1_000;
 
-function seedsTrouble({ seeds, seedsFile, share }: CrawlConfig): Trouble | undefined {
+function seedsProblem({ seeds, seedsFile, share }: CrawlConfig): FieldProblem | undefined {
   if (seeds.length === 0 && seedsFile === undefined) {
     return { path: "seeds", problem: "specify a seed URL or `seedsFile`" };
   }
@@ -72,7 +74,7 @@ function seedsTrouble({ seeds, seedsFile, share }: CrawlConfig): Trouble | undef
  * not compile user patterns, because a short one can take half a second. Nodes compile them, and skip crawls with
  * invalid patterns.
  */
-export function crawlPatternTrouble({ crawls = [] }: Pick<NodeConfig, "crawls">): Trouble | undefined {
+export function crawlPatternTrouble({ crawls = [] }: Pick<NodeConfig, "crawls">): FieldProblem | undefined {
   for (const [place, { exclude = [] }] of crawls.entries()) {
     const index = exclude.findIndex((pattern) => isUnsupportedByRe2(pattern) || !isExpression(pattern));
     if (index !== -1)

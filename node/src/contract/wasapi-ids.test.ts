@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { crawlOf, numberOf } from "./wasapi-ids.ts";
+import { crawlOf, wasapiIdOf } from "./wasapi-ids.ts";
 
 test.each([
   ["nightly-20260102030405678.warc.gz", "nightly"],
@@ -8,5 +8,5 @@ test.each([
   ["20260102030405.warc.gz", undefined],
   [undefined, undefined],
 ])("the crawl of %s is %s", (filename, crawl) => {
-  expect(crawlOf(filename)).toBe(crawl === undefined ? undefined : numberOf(crawl));
+  expect(crawlOf(filename)).toBe(crawl === undefined ? undefined : wasapiIdOf(crawl));
 });

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { LongBodies } from "./long-bodies.ts";
+import { LargeBodySlots } from "./long-bodies.ts";
 
 test("rejects callers when the queue is full, and skips those that aborted", async () => {
-  const bodies = new LongBodies({ atOnce: 1, waiting: 2 });
+  const bodies = new LargeBodySlots({ concurrent: 1, waiting: 2 });
   const patient = new AbortController();
   const hasty = new AbortController();
   const first = await bodies.take(patient.signal);
@@ -17,7 +17,7 @@ test("rejects callers when the queue is full, and skips those that aborted", asy
 });
 
 test("a slot that is granted while its wait is aborted is not lost", async () => {
-  const bodies = new LongBodies({ atOnce: 1, waiting: 1 });
+  const bodies = new LargeBodySlots({ concurrent: 1, waiting: 1 });
   const patient = new AbortController();
   const hasty = new AbortController();
   const first = await bodies.take(patient.signal);

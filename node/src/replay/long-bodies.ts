@@ -2,19 +2,19 @@
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { ThreadError } from "../platform/threads/errors.ts";
 
-export class LongBodies {
-  readonly #limits: { readonly atOnce: number; readonly waiting: number };
+export class LargeBodySlots {
+  readonly #limits: { readonly concurrent: number; readonly waiting: number };
   readonly #waiting = new Set<() => void>();
   #running = 0;
 
-  constructor(limits: { readonly atOnce: number; readonly waiting: number }) {
+  constructor(limits: { readonly concurrent: number; readonly waiting: number }) {
     this.#limits = limits;
   }
 
   /** Waits for a slot; dispose to release it. @throws {ThreadError} `OVERLOADED`; the signal's reason */
   async take(signal: AbortSignal): Promise<Disposable> {
     signal.throwIfAborted();
-    if (this.#running < this.#limits.atOnce) this.#running += 1;
+    if (this.#running < this.#limits.concurrent) this.#running += 1;
     else await this.#waitForSlot(signal);
     return { [Symbol.dispose]: () => this.#release() };
   }

@@ -98,9 +98,9 @@ async function bestOfUrl(
     const full = await find(({ status }) => status === 200);
     return full !== undefined && secondsBetween(full, found) <= NEIGHBOURHOOD_SECONDS ? full : found;
   }
-  if (!(await leadsBack(captures, scope, found, signal))) return found;
+  if (!(await isRedirectLoop(captures, scope, found, signal))) return found;
   const other = await find((capture) => targetKey(capture) !== urlkey);
-  if (other === undefined || !(await leadsBack(captures, scope, other, signal))) return other ?? found;
+  if (other === undefined || !(await isRedirectLoop(captures, scope, other, signal))) return other ?? found;
   return (await find((capture) => targetKey(capture) === undefined)) ?? found;
 }
 
@@ -109,7 +109,7 @@ function isPartial({ status, type }: StoredCapture): boolean {
 }
 
 /** Whether following the redirects from this capture leads back to it. */
-async function leadsBack(
+async function isRedirectLoop(
   captures: CaptureReader,
   scope: AccessScope,
   start: StoredCapture,

@@ -14,7 +14,7 @@ import type { SiteView } from "../contract/site-host.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
-import { LongBodies } from "./long-bodies.ts";
+import { LargeBodySlots } from "./long-bodies.ts";
 import type { RawCapture } from "./raw-capture.ts";
 import { type BodyKind, type BodyToRewrite, type RewrittenBody, rewriteBody } from "./rewriting/rewrite.ts";
 
@@ -31,7 +31,7 @@ const HEAP_MB = 256;
 const IDLE_MS = 60_000;
 const WAITING = 100;
 /** One is rewritten while the next one is read. */
-const LONG_BODIES = { atOnce: 2, waiting: WAITING };
+const LARGE_BODY_SLOTS = { concurrent: 2, waiting: WAITING };
 
 /** The limit of browsers, per host. */
 const MAX_COOKIES = 180;
@@ -60,7 +60,7 @@ interface ShownCapture extends RawCapture {
 
 export class PageRewriter {
   /** Separate queues, so that a slow peer delays only pages from peers. */
-  readonly #longBodies = { here: new LongBodies(LONG_BODIES), atPeers: new LongBodies(LONG_BODIES) };
+  readonly #longBodies = { here: new LargeBodySlots(LARGE_BODY_SLOTS), atPeers: new LargeBodySlots(LARGE_BODY_SLOTS) };
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: new URL("./rewrite.worker.ts", import.meta.url),
     name: "page rewriter",

@@ -14,7 +14,7 @@ const HOST = "127.0.0.1";
 /** Far less than the test's own time, and far more than a stop takes. */
 const signal = () => AbortSignal.timeout(60_000);
 
-async function listening(isTls: boolean, most?: number) {
+async function listening(isTls: boolean, maxConnections?: number) {
   const tls = isTls ? await (await testAuthority()).issue({ commonName: "localhost", usage: "serverAuth" }) : undefined;
   const metrics = createHttpMetrics(new Registry());
   const app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test", tls });
@@ -24,7 +24,7 @@ async function listening(isTls: boolean, most?: number) {
     asked.resolve();
     return answer.promise;
   });
-  const listener = new Listener("test", app, { host: HOST, port: 0 }, { most });
+  const listener = new Listener("test", app, { host: HOST, port: 0 }, { maxConnections });
   await listener.start();
   return { listener, port: Number(listener.boundTo.split(":").at(-1)), asked: asked.promise, answer: answer.resolve };
 }

@@ -23,7 +23,7 @@ export class Listener implements Component {
   readonly #active = new Set<string>();
 
   /**
-   * @param most - maximum number of connections; a new one evicts one of the client that has the most
+   * @param maxConnections - maximum number of connections; a new one evicts one of the client that has the most
    * @param onNoPort - for an optional listener, which falls back to any free port if its own is unavailable, and this is
    *   called when it gets none
    */
@@ -32,17 +32,17 @@ export class Listener implements Component {
     app: FastifyInstance,
     address: HostPort,
     {
-      most = HTTP_LIMITS.connections,
+      maxConnections = HTTP_LIMITS.connections,
       onNoPort,
-    }: { readonly most?: number | undefined; readonly onNoPort?: (error: unknown) => void } = {},
+    }: { readonly maxConnections?: number | undefined; readonly onNoPort?: (error: unknown) => void } = {},
   ) {
     this.name = name;
     this.#onNoPort = onNoPort;
     this.#app = app;
     this.#address = { ...address, host: listeningHost(address.host) };
     app.server.on("connection", (socket: Socket) => {
-      if (this.#connections.size >= most) {
-        this.#connections.giveUpOne((one) => this.#active.has(clientKey(one)))?.destroy();
+      if (this.#connections.size >= maxConnections) {
+        this.#connections.evictOne((one) => this.#active.has(clientKey(one)))?.destroy();
       }
       socket.once("close", this.#connections.add(socket, socket.remoteAddress ?? ""));
     });

@@ -1,7 +1,7 @@
 /** Metrics of HTTP requests: response time by route pattern, never by URL. */
 import { Histogram, type Registry } from "prom-client";
 
-export interface AnsweredRequest {
+export interface CompletedRequest {
   readonly listener: string;
   readonly method: string;
   /** The route's pattern. */
@@ -11,7 +11,7 @@ export interface AnsweredRequest {
 }
 
 export interface HttpMetrics {
-  observe(request: AnsweredRequest): void;
+  observe(request: CompletedRequest): void;
 }
 
 export function createHttpMetrics(registry: Registry): HttpMetrics {

@@ -12,12 +12,12 @@ import { type Answer, RecordingProxy } from "./recording-proxy.ts";
 import { openRemoteChromium } from "./remote-chromium.ts";
 
 export interface ContextRequest {
-  readonly answer: Answer;
+  readonly handler: Answer;
   readonly nowMs: () => number;
   /** Options in addition to the common viewport and user agent, such as `storageState`. */
   readonly options?: BrowserContextOptions;
   /** How long to wait for a missing browser pod. Defaults to minutes, since its image may have to be pulled. */
-  readonly patienceMs?: number;
+  readonly podWaitMs?: number;
   readonly signal: AbortSignal;
 }
 
@@ -27,19 +27,19 @@ export interface OpenContext {
   readonly close: () => Promise<void>;
 }
 
-const WINDOW = { width: 1280, height: 900 };
+const VIEWPORT = { width: 1280, height: 900 };
 const DAY_MS = 86_400_000;
 const CLOSE_MS = 5_000;
-const PATIENCE_MS = 15 * 60_000;
+const POD_WAIT_MS = 15 * 60_000;
 /** Otherwise Playwright would keep all console output of pages in this thread's memory, without limit. */
-const SILENCE = `for (const [name, value] of Object.entries(console)) if (typeof value === "function") console[name] = () => {};`;
+const MUTE_CONSOLE = `for (const [name, value] of Object.entries(console)) if (typeof value === "function") console[name] = () => {};`;
 
 /** Each context has its own browser. @throws {CrawlError} `BROWSER_MISSING`, `BROWSER_FAILED`; the signal's reason */
 export async function openContext({
-  answer,
+  handler,
   nowMs,
   options,
-  patienceMs = PATIENCE_MS,
+  podWaitMs = POD_WAIT_MS,
   signal,
 }: ContextRequest): Promise<OpenContext> {
   const notBefore = new Date(nowMs() - DAY_MS);
@@ -50,7 +50,7 @@ export async function openContext({
     notBefore,
     notAfter: new Date(notBefore.getTime() + 365 * DAY_MS),
   });
-  const proxy = new RecordingProxy(certificate, answer);
+  const proxy = new RecordingProxy(certificate, handler);
   const port = await proxy.start();
   let started: StartedBrowser | undefined;
   const close = async () => {
@@ -65,19 +65,19 @@ export async function openContext({
     }
   };
   try {
-    started = await startBrowser({ proxy, port, certificate: certificate.certificate, patienceMs }, signal);
-    const { browser, ofContext } = started;
+    started = await startBrowser({ proxy, port, certificate: certificate.certificate, podWaitMs }, signal);
+    const { browser, contextOptions } = started;
     const userAgent = `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/${browser.version().split(".")[0]}.0.0.0 Safari/537.36`;
     const context = await browser.newContext({
       userAgent,
-      viewport: WINDOW,
+      viewport: VIEWPORT,
       // Their responses could not be matched to the request that the site received.
       serviceWorkers: "block",
       acceptDownloads: false,
       ...options,
-      ...ofContext,
+      ...contextOptions,
     });
-    await context.addInitScript(SILENCE);
+    await context.addInitScript(MUTE_CONSOLE);
     return { context, close };
   } catch (error) {
     await close();
@@ -87,7 +87,7 @@ export async function openContext({
 
 interface StartedBrowser {
   readonly browser: Browser;
-  readonly ofContext: Pick<BrowserContextOptions, "proxy">;
+  readonly contextOptions: Pick<BrowserContextOptions, "proxy">;
   readonly disconnect: () => void;
 }
 
@@ -95,20 +95,20 @@ interface StartParts {
   readonly proxy: RecordingProxy;
   readonly port: number;
   readonly certificate: string;
-  readonly patienceMs: number;
+  readonly podWaitMs: number;
 }
 
 /** Uses this archive's browser pod if there is one, otherwise a local browser. */
 async function startBrowser(
-  { proxy: { username, password }, port, certificate, patienceMs }: StartParts,
+  { proxy: { username, password }, port, certificate, podWaitMs }: StartParts,
   signal: AbortSignal,
 ): Promise<StartedBrowser> {
   const pod = browserPod();
   if (pod === undefined) {
     const proxy = { server: `http://127.0.0.1:${port}`, username, password };
-    return { browser: await startChromium(proxy, certificate), ofContext: {}, disconnect: () => undefined };
+    return { browser: await startChromium(proxy, certificate), contextOptions: {}, disconnect: () => undefined };
   }
   const switches = [...PLAYWRIGHT_SWITCHES, ...switchesFor(certificate)];
-  const { proxyServer, ...remote } = await openRemoteChromium(pod, { proxyPort: port, switches, patienceMs }, signal);
-  return { ...remote, ofContext: { proxy: { server: proxyServer, username, password, bypass: "<-loopback>" } } };
+  const { proxyServer, ...remote } = await openRemoteChromium(pod, { proxyPort: port, switches, podWaitMs }, signal);
+  return { ...remote, contextOptions: { proxy: { server: proxyServer, username, password, bypass: "<-loopback>" } } };
 }

@@ -10,7 +10,7 @@ import type { TLSSocket } from "node:tls";
 import Type, { type Static } from "typebox";
 
 export const LINK_PATHS = {
-  /** Returns a {@link BrowserOrder}. */
+  /** Returns a {@link LaunchRequest}. */
   order: "/order",
   /** The DevTools connection; headers give its path and the browser's proxy port. */
   browser: "/browser",
@@ -26,7 +26,7 @@ export const LINK_HEADERS = { devtools: "x-devtools-path", proxyPort: "x-proxy-p
 export const ALPN = "h2";
 const PROOF = { bytes: 32, label: "archive-node browser" } as const;
 
-export const BrowserOrderSchema = Type.Object({
+export const LaunchRequestSchema = Type.Object({
   /** Binds the key that signed `proof` to a node. */
   delegation: Type.Unknown(),
   /** Signature of a secret of this TLS connection, base64url. It is not valid on any other connection. */
@@ -34,13 +34,13 @@ export const BrowserOrderSchema = Type.Object({
   /** Chromium command-line switches. */
   switches: Type.Array(Type.String({ maxLength: 4096, pattern: "^--" }), { maxItems: 200 }),
 });
-export type BrowserOrder = Static<typeof BrowserOrderSchema>;
+export type LaunchRequest = Static<typeof LaunchRequestSchema>;
 
 export function proofOf(socket: TLSSocket, serviceKey: KeyObject): string {
   return sign(null, secretOf(socket), serviceKey).toString("base64url");
 }
 
-export function isProof(proof: string, socket: TLSSocket, serviceKey: KeyObject): boolean {
+export function isValidProof(proof: string, socket: TLSSocket, serviceKey: KeyObject): boolean {
   return verify(null, secretOf(socket), serviceKey, Buffer.from(proof, "base64url"));
 }
 
@@ -50,7 +50,7 @@ function secretOf(socket: TLSSocket): Buffer {
 }
 
 /** Pipes data in both directions until either side closes or fails. */
-export function join(one: Duplex, other: Duplex): void {
+export function pipeBothWays(one: Duplex, other: Duplex): void {
   pipeline(one, other, one, () => {
     one.destroy();
     other.destroy();

@@ -12,14 +12,14 @@ import { selfSigned } from "../../federation/identity/certificate.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import {
   ALPN,
-  type BrowserOrder,
-  BrowserOrderSchema,
-  isProof,
-  join,
+  isValidProof,
+  type LaunchRequest,
+  LaunchRequestSchema,
   LINK_HEADERS,
   LINK_PATHS,
+  pipeBothWays,
 } from "./browser-link.ts";
-import { startOpenChromium } from "./open-chromium.ts";
+import { startDevToolsChromium } from "./open-chromium.ts";
 
 export interface BrowserServerParts {
   /** The only node that is served. */
@@ -35,9 +35,9 @@ export interface BrowserServer {
   readonly stop: () => Promise<void>;
 }
 
-const ORDER_MS = 10_000;
-const MAX_ORDER_BYTES = 64 * 1024;
-const MOST_CONNECTIONS = 32;
+const LAUNCH_REQUEST_MS = 10_000;
+const MAX_LAUNCH_REQUEST_BYTES = 64 * 1024;
+const MAX_CONNECTIONS = 32;
 /** Detects a lost machine, whose browsers would otherwise keep running. */
 const KEEP_ALIVE_MS = 15_000;
 const DAY_MS = 86_400_000;
@@ -54,17 +54,17 @@ export async function startBrowserServer({ nodeId, port, logger }: BrowserServer
     notAfter: new Date(notBefore.getTime() + CERTIFICATE_MS),
   });
   const lifetime = new AbortController();
-  const visits = new Set<Promise<void>>();
+  const connections = new Set<Promise<void>>();
   const options = { key, cert: certificate, ALPNProtocols: [ALPN], minVersion: "TLSv1.3" as const };
   const server = createTlsServer(options, (socket) => {
-    const visit = serve(socket, nodeId, lifetime.signal)
+    const connection = serve(socket, nodeId, lifetime.signal)
       .then(() => logger.info("browser exited"))
       .catch((error: unknown) => logger.warn({ err: error }, "could not provide a browser"))
-      .finally(() => visits.delete(visit));
-    visits.add(visit);
+      .finally(() => connections.delete(connection));
+    connections.add(connection);
   });
   server.on("tlsClientError", (_error, socket) => socket.destroy());
-  server.maxConnections = MOST_CONNECTIONS;
+  server.maxConnections = MAX_CONNECTIONS;
   server.listen(port);
   await once(server, "listening");
   return {
@@ -72,7 +72,7 @@ export async function startBrowserServer({ nodeId, port, logger }: BrowserServer
     stop: async () => {
       server.close();
       lifetime.abort(new DOMException("the browser server is stopping", "AbortError"));
-      await Promise.all(visits);
+      await Promise.all(connections);
     },
   };
 }
@@ -91,7 +91,7 @@ async function serve(socket: TLSSocket, nodeId: string, signal: AbortSignal): Pr
   const stop = () => node.destroy();
   signal.addEventListener("abort", stop);
   try {
-    const { switches } = await orderOf(node, socket, nodeId);
+    const { switches } = await readLaunchRequest(node, socket, nodeId);
     await runBrowser(node, switches, ended);
   } finally {
     signal.removeEventListener("abort", stop);
@@ -100,54 +100,61 @@ async function serve(socket: TLSSocket, nodeId: string, signal: AbortSignal): Pr
 }
 
 async function runBrowser(node: ClientHttp2Session, switches: readonly string[], ended: Promise<void>): Promise<void> {
-  const proxy = createServer((client) => join(client, ask(node, LINK_PATHS.proxy)));
+  const proxy = createServer((client) => pipeBothWays(client, openStream(node, LINK_PATHS.proxy)));
   proxy.listen(0, "127.0.0.1");
   await once(proxy, "listening");
   const proxyPort = portOf(proxy);
   try {
-    await using chromium = await startOpenChromium([...switches, `--proxy-server=http://127.0.0.1:${proxyPort}`]);
+    await using chromium = await startDevToolsChromium([...switches, `--proxy-server=http://127.0.0.1:${proxyPort}`]);
     const headers = { [LINK_HEADERS.devtools]: chromium.path, [LINK_HEADERS.proxyPort]: proxyPort };
-    join(connect(chromium.port, "127.0.0.1"), ask(node, LINK_PATHS.browser, headers));
+    pipeBothWays(connect(chromium.port, "127.0.0.1"), openStream(node, LINK_PATHS.browser, headers));
     await Promise.race([ended, chromium.ended]);
   } catch (error) {
     const reason = Buffer.from(error instanceof Error ? error.message : String(error)).toString("base64url");
-    const told = ask(node, LINK_PATHS.failure, { [LINK_HEADERS.reason]: reason });
-    await Promise.race([ended, new Promise((resolve) => void told.once("response", resolve))]);
+    const report = openStream(node, LINK_PATHS.failure, { [LINK_HEADERS.reason]: reason });
+    await Promise.race([ended, new Promise((resolve) => void report.once("response", resolve))]);
     throw error;
   } finally {
     proxy.close();
   }
 }
 
-function ask(node: ClientHttp2Session, path: string, headers: Record<string, string | number> = {}): ClientHttp2Stream {
+function openStream(
+  node: ClientHttp2Session,
+  path: string,
+  headers: Record<string, string | number> = {},
+): ClientHttp2Stream {
   const stream = node.request({ ":method": "POST", ":path": path, ...headers });
   stream.on("error", () => stream.destroy());
   return stream;
 }
 
 /** @throws when the other side is not the node */
-async function orderOf(node: ClientHttp2Session, socket: TLSSocket, nodeId: string): Promise<BrowserOrder> {
-  const timer = setTimeout(() => node.destroy(new Error("timed out waiting for the launch request")), ORDER_MS);
-  const order = await received(ask(node, LINK_PATHS.order).end()).finally(() => clearTimeout(timer));
-  if (!Value.Check(BrowserOrderSchema, order)) throw new Error("the launch request is malformed");
-  const checked = checkDelegation(order.delegation);
+async function readLaunchRequest(node: ClientHttp2Session, socket: TLSSocket, nodeId: string): Promise<LaunchRequest> {
+  const timer = setTimeout(
+    () => node.destroy(new Error("timed out waiting for the launch request")),
+    LAUNCH_REQUEST_MS,
+  );
+  const launch = await readJson(openStream(node, LINK_PATHS.order).end()).finally(() => clearTimeout(timer));
+  if (!Value.Check(LaunchRequestSchema, launch)) throw new Error("the launch request is malformed");
+  const checked = checkDelegation(launch.delegation);
   if ("refused" in checked) throw new Error(`the delegation is invalid: ${checked.refused}`);
   const { node_id, not_before, not_after } = checked.delegation;
   if (node_id !== nodeId) throw new Error(`the launch request comes from node ${node_id}, not from ${nodeId}`);
   const nowMs = Date.now();
   if (nowMs < not_before - DAY_MS || nowMs > not_after) throw new Error("the delegation is not valid at this time");
-  if (!isProof(order.proof, socket, checked.serviceKey))
+  if (!isValidProof(launch.proof, socket, checked.serviceKey))
     throw new Error("the launch request is signed for another connection");
-  return order;
+  return launch;
 }
 
 /** The input is untrusted until the launch request is verified. */
-async function received(answer: ClientHttp2Stream): Promise<unknown> {
+async function readJson(stream: ClientHttp2Stream): Promise<unknown> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > MAX_ORDER_BYTES) throw new Error("the launch request is too large");
+    if (size > MAX_LAUNCH_REQUEST_BYTES) throw new Error("the launch request is too large");
     chunks.push(chunk);
   }
   return JSON.parse(Buffer.concat(chunks).toString());

@@ -16,14 +16,14 @@ export async function checkBrowser(): Promise<void> {
 /** @throws {CrawlError} `BROWSER_MISSING` */
 export async function findChromium(): Promise<string> {
   const { chromium, folders } = programPlaces();
-  const places =
+  const paths =
     chromium === undefined ? folders.flatMap((folder) => NAMES.map((name) => join(folder, name))) : [chromium];
-  for (const place of places) {
-    const isThere = await access(place, constants.X_OK).then(
+  for (const place of paths) {
+    const isExecutable = await access(place, constants.X_OK).then(
       () => true,
       () => false,
     );
-    if (isThere) return place;
+    if (isExecutable) return place;
   }
   throw new CrawlError("BROWSER_MISSING", { place: chromium });
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { findChromium } from "./find-chromium.ts";
 
-export interface OpenChromium extends AsyncDisposable {
+export interface DevToolsChromium extends AsyncDisposable {
   readonly port: number;
   /** Path of the DevTools connection. */
   readonly path: string;
@@ -24,7 +24,7 @@ const SWITCHES: readonly string[] = [
 const ANNOUNCEMENT = /^DevTools listening on ws:\/\/[^/]+:(\d+)(\/\S+)$/;
 
 /** @throws {CrawlError} `BROWSER_MISSING`; {Error} it does not start */
-export async function startOpenChromium(switches: readonly string[]): Promise<OpenChromium> {
+export async function startDevToolsChromium(switches: readonly string[]): Promise<DevToolsChromium> {
   const program = await findChromium();
   const profile = await mkdtemp(join(tmpdir(), "chromium-"));
   const args = [...switches, ...SWITCHES, `--user-data-dir=${profile}`, "--no-startup-window"];
@@ -49,9 +49,9 @@ export async function startOpenChromium(switches: readonly string[]): Promise<Op
 }
 
 /** Chromium prints the DevTools address on stderr. Later output is drained so that it never blocks. */
-function devToolsOf({ stderr }: ChildProcess, ended: Promise<void>): Promise<Pick<OpenChromium, "port" | "path">> {
+function devToolsOf({ stderr }: ChildProcess, ended: Promise<void>): Promise<Pick<DevToolsChromium, "port" | "path">> {
   if (stderr === null) throw new TypeError("standard error is not piped");
-  const { promise, resolve, reject } = Promise.withResolvers<Pick<OpenChromium, "port" | "path">>();
+  const { promise, resolve, reject } = Promise.withResolvers<Pick<DevToolsChromium, "port" | "path">>();
   let last = "";
   createInterface(stderr).on("line", (line) => {
     const [, port, path] = ANNOUNCEMENT.exec(line) ?? [];

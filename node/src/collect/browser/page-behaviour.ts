@@ -4,15 +4,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Frame, Page } from "playwright-core";
 
 export interface BehaviourOptions {
-  readonly mostMs: number;
+  readonly maxMs: number;
   /** Resolves when the network is idle, or after the given time. */
-  readonly idle: (mostMs: number) => Promise<unknown>;
+  readonly idle: (maxMs: number) => Promise<unknown>;
 }
 
 /** Defines `readerActions`. */
 const ACTIONS = readFileSync(new URL("./in-page-behaviour.js", import.meta.url), "utf8");
 /** Maximum number of frames in which consent is given. Pages full of advertisements have more. */
-const MOST_FRAMES = 20;
+const MAX_FRAMES = 20;
 /** Time for the page to react to a click or scroll before its requests are checked. */
 const REACTION_MS = 300;
 
@@ -22,11 +22,11 @@ interface Pass {
   readonly hasPressed: boolean;
 }
 
-export async function behaveLikeReader(page: Page, { mostMs, idle }: BehaviourOptions): Promise<void> {
-  const endMs = performance.now() + mostMs;
+export async function behaveLikeReader(page: Page, { maxMs, idle }: BehaviourOptions): Promise<void> {
+  const endMs = performance.now() + maxMs;
   const leftMs = () => Math.max(0, endMs - performance.now());
   const main = page.mainFrame();
-  for (const frame of page.frames().slice(1, MOST_FRAMES)) await act(frame, "acceptInFrame()");
+  for (const frame of page.frames().slice(1, MAX_FRAMES)) await act(frame, "acceptInFrame()");
   while (leftMs() > 0) {
     const pass = await act<Pass>(main, `pass(${leftMs()})`);
     if (pass === undefined || !(pass.hasScrolled || pass.hasPressed)) break;

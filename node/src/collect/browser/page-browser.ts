@@ -11,7 +11,7 @@ import { behaveLikeReader } from "./page-behaviour.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
 
 /** What a reader sees of a page. */
-export interface ShownPage {
+export interface RenderedPage {
   readonly title: string;
   readonly text: string;
   /** Whether a password field is visible. */
@@ -42,16 +42,16 @@ const TIMES_MS = {
   missing: 5_000,
 };
 const HEARTBEAT_MS = 500;
-const MOST_LINKS = 10_000;
-const MOST_TEXT_CHARS = 4 * 1024 ** 2;
-const MOST_TITLE_CHARS = 10_000;
+const MAX_LINKS = 10_000;
+const MAX_TEXT_CHARS = 4 * 1024 ** 2;
+const MAX_TITLE_CHARS = 10_000;
 /** Crawls do not follow longer links. */
-const MOST_URL_CHARS = 2_048;
+const MAX_URL_CHARS = 2_048;
 
-const LINKS = `[...document.querySelectorAll("a[href], area[href]")].slice(0, ${MOST_LINKS}).map((link) => String(link.href)).filter((url) => url.length <= ${MOST_URL_CHARS})`;
+const LINKS = `[...document.querySelectorAll("a[href], area[href]")].slice(0, ${MAX_LINKS}).map((link) => String(link.href)).filter((url) => url.length <= ${MAX_URL_CHARS})`;
 const PASSWORD_FIELD = `[...document.querySelectorAll("input[type=password]")].some((field) => field.checkVisibility())`;
-const TITLE = `document.title.slice(0, ${MOST_TITLE_CHARS})`;
-const TEXT = `(document.body?.innerText ?? "").slice(0, ${MOST_TEXT_CHARS})`;
+const TITLE = `document.title.slice(0, ${MAX_TITLE_CHARS})`;
+const TEXT = `(document.body?.innerText ?? "").slice(0, ${MAX_TEXT_CHARS})`;
 
 export interface PageBrowserParts extends RecorderParts {
   /** Steps to run on pages with a given URL prefix. */
@@ -81,7 +81,7 @@ export class PageBrowser {
    *
    * @throws {CrawlError} `BROWSER_MISSING`, `BROWSER_FAILED`; {StorageError}; the signal's reason
    */
-  open(page: FetchedPage, signal: AbortSignal): Promise<ShownPage> {
+  open(page: FetchedPage, signal: AbortSignal): Promise<RenderedPage> {
     const opened = this.#last.then(() => this.#open(page, signal));
     this.#last = opened.catch(() => undefined);
     return opened;
@@ -100,16 +100,16 @@ export class PageBrowser {
     }
   }
 
-  async #open(fetched: FetchedPage, signal: AbortSignal): Promise<ShownPage> {
+  async #open(fetched: FetchedPage, signal: AbortSignal): Promise<RenderedPage> {
     signal.throwIfAborted();
     const { context, recorder } = await this.#ready(signal);
     const within = AbortSignal.any([signal, AbortSignal.timeout(TIMES_MS.whole)]);
     recorder.offer(fetched);
     recorder.takeLoaded();
     try {
-      const shown = await unlessAborted(this.#show(context, fetched.url, recorder, within), within);
+      const rendered = await unlessAborted(this.#render(context, fetched.url, recorder, within), within);
       recorder.check();
-      return { ...shown, loaded: recorder.takeLoaded() };
+      return { ...rendered, loaded: recorder.takeLoaded() };
     } catch (error) {
       // Closing the browser also clears any hang or crash. The next page gets a new one.
       await this.close();
@@ -136,40 +136,40 @@ export class PageBrowser {
     }
   }
 
-  async #show(
+  async #render(
     context: BrowserContext,
     url: string,
     recorder: PageRecorder,
     signal: AbortSignal,
-  ): Promise<Omit<ShownPage, "loaded">> {
-    await this.#giveCookies(context, url);
+  ): Promise<Omit<RenderedPage, "loaded">> {
+    await this.#copyCookies(context, url);
     const page = await context.newPage();
-    const shown = new AbortController();
+    const rendered = new AbortController();
     try {
-      const watched = this.#hang(page, AbortSignal.any([signal, shown.signal]));
+      const watched = this.#watchForHang(page, AbortSignal.any([signal, rendered.signal]));
       return await Promise.race([this.#read(page, url, { context, recorder }, signal), watched]);
     } finally {
-      shown.abort();
+      rendered.abort();
     }
   }
 
   /** The crawl may have received cookies before it reached this page. */
-  async #giveCookies(context: BrowserContext, url: string): Promise<void> {
+  async #copyCookies(context: BrowserContext, url: string): Promise<void> {
     const cookies = this.#parts.cookies.cookiesFor(url).map((cookie) => ({
       name: cookie.name,
       value: cookie.value,
       domain: cookie.isForSubdomains ? `.${cookie.host}` : cookie.host,
       path: cookie.path,
-      secure: cookie.isForHttpsOnly,
-      httpOnly: cookie.isHiddenFromScripts,
-      expires: cookie.endsMs === Number.POSITIVE_INFINITY ? -1 : Math.ceil(cookie.endsMs / 1_000),
+      secure: cookie.isSecure,
+      httpOnly: cookie.isHttpOnly,
+      expires: cookie.expiresMs === Number.POSITIVE_INFINITY ? -1 : Math.ceil(cookie.expiresMs / 1_000),
     }));
     // Sites also set cookies that the browser rejects.
     await Promise.allSettled(cookies.map((cookie) => context.addCookies([cookie])));
   }
 
   /** Rejects when the page becomes unresponsive. */
-  async #hang(page: Page, signal: AbortSignal): Promise<never> {
+  async #watchForHang(page: Page, signal: AbortSignal): Promise<never> {
     for (;;) {
       await delay(HEARTBEAT_MS, undefined, { signal });
       const answer = page.evaluate("0").catch(() => undefined);
@@ -183,22 +183,22 @@ export class PageBrowser {
     url: string,
     { context, recorder }: Pick<Running, "context" | "recorder">,
     signal: AbortSignal,
-  ): Promise<Omit<ShownPage, "loaded">> {
+  ): Promise<Omit<RenderedPage, "loaded">> {
     const { quiet, load, longestWait, scrolling } = TIMES_MS;
     await page.goto(url, { waitUntil: "load", timeout: load }).catch((error: unknown) => {
       // After the timeout, whatever has loaded is used.
       if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
     });
-    await recorder.quiet(quiet, longestWait, signal);
+    await recorder.waitForIdle(quiet, longestWait, signal);
     for (const { url: begin, do: steps } of this.#parts.steps ?? []) {
       if (!url.startsWith(begin)) continue;
-      for (const step of steps) await takeStep(page, step);
-      await recorder.quiet(quiet, longestWait, signal);
+      for (const step of steps) await runStep(page, step);
+      await recorder.waitForIdle(quiet, longestWait, signal);
     }
-    const idle = (mostMs: number) => recorder.quiet(TIMES_MS.rendering, Math.min(mostMs, longestWait), signal);
-    await behaveLikeReader(page, { mostMs: scrolling, idle });
-    await recorder.quiet(quiet, longestWait, signal);
-    const shown = {
+    const idle = (maxMs: number) => recorder.waitForIdle(TIMES_MS.rendering, Math.min(maxMs, longestWait), signal);
+    await behaveLikeReader(page, { maxMs: scrolling, idle });
+    await recorder.waitForIdle(quiet, longestWait, signal);
+    const rendered = {
       title: await page.evaluate<string>(TITLE),
       text: await page.evaluate<string>(TEXT),
       hasPasswordField: await page.evaluate<boolean>(PASSWORD_FIELD),
@@ -208,17 +208,17 @@ export class PageBrowser {
     };
     // Also closes the windows that it opened.
     await Promise.all(context.pages().map((open) => open.close()));
-    return shown;
+    return rendered;
   }
 
   async #start(signal: AbortSignal): Promise<Running> {
     const recorder = new PageRecorder(this.#parts);
-    const { answer } = recorder;
+    const { handler } = recorder;
     // Later pages wait less for a browser pod that did not appear.
-    const patience = this.#isMissing ? { patienceMs: TIMES_MS.missing } : {};
+    const podWait = this.#isMissing ? { podWaitMs: TIMES_MS.missing } : {};
     const { cookies = [], origins = [] } = this.#parts.login ?? {};
     const options = { storageState: { cookies: [], origins } };
-    const open = await openContext({ answer, nowMs: this.#parts.nowMs, signal, options, ...patience });
+    const open = await openContext({ handler, nowMs: this.#parts.nowMs, signal, options, ...podWait });
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));
     return { ...open, recorder };
@@ -226,14 +226,14 @@ export class PageBrowser {
 }
 
 /** A missing element is not a failure: an age prompt, for example, appears only once. */
-async function takeStep(page: Page, step: PageStep): Promise<void> {
+async function runStep(page: Page, step: PageStep): Promise<void> {
   const options = { timeout: TIMES_MS.step };
   const first = (selector: string) => page.locator(selector).first();
-  const isThere = async (selector: string) => (await page.locator(selector).count()) > 0;
+  const exists = async (selector: string) => (await page.locator(selector).count()) > 0;
   try {
     if ("wait" in step) await first(step.wait).waitFor(options);
-    else if ("click" in step && (await isThere(step.click))) await first(step.click).click(options);
-    else if ("into" in step && (await isThere(step.into))) await first(step.into).fill(step.type, options);
+    else if ("click" in step && (await exists(step.click))) await first(step.click).click(options);
+    else if ("into" in step && (await exists(step.into))) await first(step.into).fill(step.type, options);
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
   }
@@ -243,7 +243,7 @@ async function takeStep(page: Page, step: PageStep): Promise<void> {
 async function linksOf(page: Page): Promise<readonly string[]> {
   const links = new Set<string>();
   for (const frame of page.frames()) {
-    if (links.size >= MOST_LINKS) break;
+    if (links.size >= MAX_LINKS) break;
     for (const link of await frame.evaluate<string[]>(LINKS).catch(() => [])) links.add(link);
   }
   return [...links];

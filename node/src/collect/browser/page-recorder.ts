@@ -16,14 +16,14 @@ import type { WebRequest } from "../../platform/outgoing/web-client.ts";
 import type { CookieJar } from "../crawl/cookies.ts";
 import { type FetchedPage, headersOf, headOf, receive, requestBytes, storedHeaders } from "../crawl/fetched-page.ts";
 import type { KnownPayload } from "../crawl/frontier.ts";
-import type { Introduction } from "../crawl/introduction.ts";
+import type { HeadersFor } from "../crawl/introduction.ts";
 import type { Budget, PageFetcher } from "../crawl/page-fetcher.ts";
 import { sha1Field } from "../crawl/warc-writer.ts";
 import type { ProxiedRequest } from "./recording-proxy.ts";
 
 export interface RecorderParts {
   readonly clientFor: PageFetcher["clientFor"];
-  readonly headersFor: Introduction;
+  readonly headersFor: HeadersFor;
   /** Whether the crawl settings exclude a URL. */
   readonly isExcluded: (url: string) => boolean;
   /** Folder for response bodies. */
@@ -32,7 +32,7 @@ export interface RecorderParts {
   /** The budget for one response. */
   readonly budget: () => Budget;
   readonly cookies: CookieJar;
-  readonly record: (answer: FetchedPage) => Promise<void>;
+  readonly record: (upstream: FetchedPage) => Promise<void>;
 }
 
 /** What was loaded for a page. */
@@ -49,15 +49,15 @@ const METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "DEL
 /** Their responses have no body, and replay would serve them instead of the ones that do. */
 const UNRECORDED: ReadonlySet<string> = new Set(["HEAD", "OPTIONS"]);
 /** These headers would make the site return an empty or partial body. */
-const CONDITIONS: ReadonlySet<string> = new Set(["if-none-match", "if-modified-since", "if-range"]);
+const CONDITIONAL_HEADERS: ReadonlySet<string> = new Set(["if-none-match", "if-modified-since", "if-range"]);
 /** Response headers not forwarded to the browser, whose connections belong to the proxy. */
-const NOT_PASSED = /^(?:connection|keep-alive|proxy-.*|alt-svc|strict-transport-security|upgrade|trailer)$/i;
-const PART = 206;
-const LOOK_MS = 50;
+const NOT_FORWARDED = /^(?:connection|keep-alive|proxy-.*|alt-svc|strict-transport-security|upgrade|trailer)$/i;
+const PARTIAL_CONTENT = 206;
+const POLL_MS = 50;
 /** Total length of the URLs in a page's resource list. Some pages keep loading for as long as they are open. */
 const MAX_LOADED_CHARS = 4 * 1024 ** 2;
 /** Maximum number of responses that continue after the browser has abandoned them, as it does with videos. */
-const MOST_LEFT = 4;
+const MAX_ABANDONED = 4;
 /** A longer request, such as an event stream, does not keep a page from counting as complete. */
 const LONG_MS = 15_000;
 
@@ -68,7 +68,7 @@ export class PageRecorder {
   readonly #running = new Map<symbol, number>();
   readonly #work = new Set<Promise<void>>();
   /** Responses that the browser has abandoned. */
-  readonly #left = new Set<ServerResponse>();
+  readonly #abandoned = new Set<ServerResponse>();
   /** Pages that were fetched already, by URL: the browser gets them once. */
   readonly #fetched = new Map<string, FetchedPage>();
   #loaded: LoadedResource[] = [];
@@ -93,32 +93,32 @@ export class PageRecorder {
     return loaded;
   }
 
-  /** Resolves after `forMs` without network activity, or after `mostMs` at the latest. @throws the signal's reason */
-  async quiet(forMs: number, mostMs: number, signal: AbortSignal): Promise<void> {
-    const endMs = this.#parts.nowMs() + mostMs;
+  /** Resolves after `forMs` without network activity, or after `maxMs` at the latest. @throws the signal's reason */
+  async waitForIdle(forMs: number, maxMs: number, signal: AbortSignal): Promise<void> {
+    const endMs = this.#parts.nowMs() + maxMs;
     for (;;) {
       const nowMs = this.#parts.nowMs();
       const isBusy = [...this.#running.values()].some((sinceMs) => nowMs - sinceMs < LONG_MS);
       if (nowMs >= endMs || (!isBusy && nowMs - this.#lastMs >= forMs)) return;
-      await delay(LOOK_MS, undefined, { signal });
+      await delay(POLL_MS, undefined, { signal });
     }
   }
 
   /** Rejects when the site or the volume fails; the browser then sees a failed connection. */
-  readonly answer = async (request: ProxiedRequest, response: ServerResponse): Promise<void> => {
+  readonly handler = async (request: ProxiedRequest, response: ServerResponse): Promise<void> => {
     const id = Symbol(request.url);
     this.#running.set(id, this.#parts.nowMs());
-    const answering = this.#answer(request, response).finally(() => {
+    const handling = this.#handle(request, response).finally(() => {
       this.#running.delete(id);
       this.#lastMs = this.#parts.nowMs();
     });
-    const settled = answering
+    const settled = handling
       .catch((error: unknown) => {
         this.#failure ??= storageErrorOf(error, this.#parts.folder);
       })
       .finally(() => this.#work.delete(settled));
     this.#work.add(settled);
-    await answering;
+    await handling;
   };
 
   /** @throws {StorageError} when a response could not be written */
@@ -133,29 +133,29 @@ export class PageRecorder {
     this.check();
   }
 
-  async #answer(request: ProxiedRequest, response: ServerResponse): Promise<void> {
+  async #handle(request: ProxiedRequest, response: ServerResponse): Promise<void> {
     const { method, url } = request;
     const known = method === "GET" ? this.#fetched.get(url) : undefined;
     if (known !== undefined) {
       this.#fetched.delete(url);
-      response.writeHead(known.status, passedOn(known.headers));
+      response.writeHead(known.status, forwardedHeaders(known.headers));
       await pipeline(createReadStream(known.body.path), response);
       return;
     }
     if (!METHODS.has(method)) throw new Error(`${method} is not supported`);
     if (this.#parts.isExcluded(url)) throw new Error(`${url} is excluded`);
     const ending = new AbortController();
-    const leave = () => {
+    const abandon = () => {
       if (response.writableFinished) return;
-      if (this.#left.size < MOST_LEFT) this.#left.add(response);
+      if (this.#abandoned.size < MAX_ABANDONED) this.#abandoned.add(response);
       else ending.abort(new DOMException("the browser abandoned too many requests", "AbortError"));
     };
-    response.once("close", leave);
+    response.once("close", abandon);
     try {
       await this.#fetch(request, response, AbortSignal.any([this.#lifetime.signal, ending.signal]));
     } finally {
-      response.off("close", leave);
-      this.#left.delete(response);
+      response.off("close", abandon);
+      this.#abandoned.delete(response);
     }
   }
 
@@ -166,19 +166,19 @@ export class PageRecorder {
   ): Promise<void> {
     const { clientFor, headersFor, folder, nowMs, budget, cookies, record } = this.#parts;
     const date = new Date(nowMs());
-    const asked = headersFor(url, wholeRequest(headers));
-    const { sent, stored } = asked;
+    const requestHeaders = headersFor(url, wholeRequest(headers));
+    const { sent, stored } = requestHeaders;
     const request = { method: method as WebRequest["method"], url, headers: sent, body };
-    const answer = await clientFor(asked).send(request, signal);
-    const answered = headersOf(answer);
-    cookies.keep(url, answered);
-    response.writeHead(answer.status, passedOn(answered));
-    const head = headOf(answer, storedHeaders(answered, asked));
+    const upstream = await clientFor(requestHeaders).send(request, signal);
+    const responseHeaders = headersOf(upstream);
+    cookies.store(url, responseHeaders);
+    response.writeHead(upstream.status, forwardedHeaders(responseHeaders));
+    const head = headOf(upstream, storedHeaders(responseHeaders, requestHeaders));
     const path = join(folder, `${randomUUID()}.body`);
     using allowed = budget();
     try {
-      const received = await receive(untilAborted(answer.body, signal), path, head, allowed.take, (piece) =>
-        pass(piece, response),
+      const received = await receive(untilAborted(upstream.body, signal), path, head, allowed.take, (chunk) =>
+        forwardChunk(chunk, response),
       );
       const isCut = received.isCut || signal.aborted;
       if (isCut) response.destroy();
@@ -188,23 +188,23 @@ export class PageRecorder {
         url,
         cookies: stored["cookie"] ?? "",
         date,
-        status: answer.status,
+        status: upstream.status,
         request: requestBytes({ method, url, headers: stored, body }),
         head,
-        headers: answered,
-        address: answer.address,
+        headers: responseHeaders,
+        address: upstream.address,
         body: { path, size: received.size },
         isCut,
         payloadSha1: received.payloadSha1,
         blockSha1: received.blockSha1,
         [Symbol.asyncDispose]: async () => {},
       });
-      const mime = fieldOf(answered, "content-type")?.split(";", 1)[0]?.trim() ?? "";
-      const isWhole = method === "GET" && answer.status !== PART && !isCut && received.size > 0;
+      const mime = fieldOf(responseHeaders, "content-type")?.split(";", 1)[0]?.trim() ?? "";
+      const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.size > 0;
       const payload = isWhole ? { digest: sha1Field(received.payloadSha1), date: date.toISOString() } : undefined;
       if (this.#loadedChars >= MAX_LOADED_CHARS) return;
       this.#loadedChars += url.length;
-      this.#loaded.push({ url, method, status: answer.status, mime, payload });
+      this.#loaded.push({ url, method, status: upstream.status, mime, payload });
     } finally {
       await rm(path, { force: true });
     }
@@ -224,8 +224,8 @@ async function* untilAborted(body: AsyncIterable<Buffer>, signal: AbortSignal): 
  * Applies backpressure from the browser. If it has disconnected, nothing is forwarded, but the response is still
  * recorded.
  */
-async function pass(piece: Buffer, response: ServerResponse): Promise<void> {
-  if (response.destroyed || response.write(piece)) return;
+async function forwardChunk(chunk: Buffer, response: ServerResponse): Promise<void> {
+  if (response.destroyed || response.write(chunk)) return;
   await new Promise<void>((resolve) => {
     const go = () => {
       response.off("drain", go);
@@ -241,11 +241,11 @@ async function pass(piece: Buffer, response: ServerResponse): Promise<void> {
 function wholeRequest(headers: ProxiedRequest["headers"]): ProxiedRequest["headers"] {
   return Object.fromEntries(
     Object.entries(headers).filter(
-      ([name, value]) => !CONDITIONS.has(name) && !(name === "range" && value === "bytes=0-"),
+      ([name, value]) => !CONDITIONAL_HEADERS.has(name) && !(name === "range" && value === "bytes=0-"),
     ),
   );
 }
 
-function passedOn(headers: readonly HeaderField[]): string[] {
-  return headers.flatMap(([name, value]) => (NOT_PASSED.test(name) ? [] : [name, value]));
+function forwardedHeaders(headers: readonly HeaderField[]): string[] {
+  return headers.flatMap(([name, value]) => (NOT_FORWARDED.test(name) ? [] : [name, value]));
 }

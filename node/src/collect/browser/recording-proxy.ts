@@ -30,17 +30,17 @@ export type Answer = (request: ProxiedRequest, response: ServerResponse) => Prom
 export class RecordingProxy {
   readonly username = USER;
   readonly password = randomBytes(24).toString("base64url");
-  readonly #answer: Answer;
+  readonly #handler: Answer;
   readonly #outer: Server;
   readonly #sockets = new Set<Socket>();
   /** Total body size of the requests in progress. */
   #held = 0;
 
-  constructor({ key, certificate }: KeyAndCertificate, answer: Answer) {
-    this.#answer = answer;
+  constructor({ key, certificate }: KeyAndCertificate, handler: Answer) {
+    this.#handler = handler;
     const options = { maxHeaderSize: MAX_HEADER_BYTES, requestTimeout: 0, headersTimeout: 0 };
     const inner = createServer(options, (request, response) => {
-      void this.#pass(request, response, `https://${request.headers.host}${request.url}`);
+      void this.#handle(request, response, `https://${request.headers.host}${request.url}`);
     });
     const tls = createTlsServer({ key, cert: certificate, ALPNProtocols: ["http/1.1"] }, (socket) => {
       inner.emit("connection", socket);
@@ -48,7 +48,7 @@ export class RecordingProxy {
     tls.on("tlsClientError", (_error, socket) => socket.destroy());
     this.#outer = createServer(options, (request, response) => {
       if (!this.#isAllowed(request)) refuse(response);
-      else void this.#pass(request, response, request.url ?? "");
+      else void this.#handle(request, response, request.url ?? "");
     });
     this.#outer.on("connect", (request: IncomingMessage, socket: Socket) => {
       socket.on("error", () => socket.destroy());
@@ -89,7 +89,7 @@ export class RecordingProxy {
     return given.length === expected.length && timingSafeEqual(given, expected);
   }
 
-  async #pass(incoming: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
+  async #handle(incoming: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
     response.on("error", () => response.destroy());
     let held = 0;
     const hold = (bytes: number) => {
@@ -108,7 +108,7 @@ export class RecordingProxy {
       // Playwright gives the password of the proxy to every site that asks for one.
       if (incoming.headers.authorization === this.#credentials) incoming.headers.authorization = undefined;
       const headers = headersOf(incoming);
-      await this.#answer({ method: incoming.method ?? "GET", url, headers, body }, response);
+      await this.#handler({ method: incoming.method ?? "GET", url, headers, body }, response);
     } catch {
       // The browser sees a failed connection, as it would without the proxy.
       response.destroy();
@@ -122,15 +122,13 @@ function refuse(response: ServerResponse): void {
   response.writeHead(407, { "proxy-authenticate": 'Basic realm="crawl"' }).end();
 }
 
-const OF_THE_CONNECTION =
+const HOP_BY_HOP =
   /^(?:proxy-.*|connection|keep-alive|transfer-encoding|te|trailer|upgrade|expect|host|content-length)$/;
 
 function headersOf({ headers }: IncomingMessage): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(headers).flatMap(([name, value]) =>
-      value === undefined || OF_THE_CONNECTION.test(name)
-        ? []
-        : [[name, Array.isArray(value) ? value.join(", ") : value]],
+      value === undefined || HOP_BY_HOP.test(name) ? [] : [[name, Array.isArray(value) ? value.join(", ") : value]],
     ),
   );
 }

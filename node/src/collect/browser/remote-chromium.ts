@@ -14,14 +14,14 @@ import { type NodeKeys, readNodeKeys } from "../../federation/identity/key-files
 import type { BrowserPod } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
-import { ALPN, type BrowserOrder, join, LINK_HEADERS, LINK_PATHS, proofOf } from "./browser-link.ts";
+import { ALPN, type LaunchRequest, LINK_HEADERS, LINK_PATHS, pipeBothWays, proofOf } from "./browser-link.ts";
 
 export interface RemoteRequest {
   /** Local port of the browser's proxy. */
   readonly proxyPort: number;
   readonly switches: readonly string[];
   /** How long to wait for a missing pod. */
-  readonly patienceMs: number;
+  readonly podWaitMs: number;
 }
 
 export interface RemoteChromium {
@@ -37,7 +37,7 @@ const PAUSE_MS = 1_000;
 const START_MS = 45_000;
 const KEEP_ALIVE_MS = 15_000;
 /** Chromium has 32 connections to a proxy at most. */
-const MOST_STREAMS = 64;
+const MAX_STREAMS = 64;
 const DEVTOOLS_PATH = /^\/devtools\/browser\/[\w-]+$/;
 
 /** Waits for a pod that starts or is replaced. @throws {CrawlError} `BROWSER_FAILED`; the signal's reason */
@@ -46,7 +46,7 @@ export async function openRemoteChromium(
   request: RemoteRequest,
   signal: AbortSignal,
 ): Promise<RemoteChromium> {
-  const endMs = performance.now() + request.patienceMs;
+  const endMs = performance.now() + request.podWaitMs;
   for (;;) {
     try {
       return await open(pod, request, signal);
@@ -69,7 +69,10 @@ async function open(pod: BrowserPod, request: RemoteRequest, signal: AbortSignal
   const keys = await readNodeKeys(pod.keys);
   const socket = await dial(pod, signal);
   try {
-    return await unlessAborted(begin(socket, keys, request), AbortSignal.any([signal, AbortSignal.timeout(START_MS)]));
+    return await unlessAborted(
+      startSession(socket, keys, request),
+      AbortSignal.any([signal, AbortSignal.timeout(START_MS)]),
+    );
   } catch (error) {
     socket.destroy();
     throw error;
@@ -92,15 +95,15 @@ async function dial({ host, port }: BrowserPod, signal: AbortSignal): Promise<TL
   return socket;
 }
 
-async function begin(socket: TLSSocket, keys: NodeKeys, request: RemoteRequest): Promise<RemoteChromium> {
-  const order: BrowserOrder = {
+async function startSession(socket: TLSSocket, keys: NodeKeys, request: RemoteRequest): Promise<RemoteChromium> {
+  const launch: LaunchRequest = {
     delegation: keys.delegation,
     proof: proofOf(socket, keys.serviceKey),
     switches: [...request.switches],
   };
-  const session = performServerHandshake(socket, { settings: { maxConcurrentStreams: MOST_STREAMS } });
+  const session = performServerHandshake(socket, { settings: { maxConcurrentStreams: MAX_STREAMS } });
   session.on("error", () => session.destroy());
-  const { endpoint, proxyServer } = await answer(session, order, request.proxyPort);
+  const { endpoint, proxyServer } = await serveStreams(session, launch, request.proxyPort);
   // Loaded lazily: 7 MB of code that only browser crawls need.
   const { chromium } = (await import(import.meta.resolve("playwright-core"))) as typeof import("playwright-core");
   const browser = await chromium.connectOverCDP(endpoint, { timeout: START_MS });
@@ -114,15 +117,15 @@ interface Started {
 }
 
 /** Handles the browser pod's requests until the session ends. */
-function answer(session: ServerHttp2Session, order: BrowserOrder, proxyPort: number): Promise<Started> {
+function serveStreams(session: ServerHttp2Session, launch: LaunchRequest, proxyPort: number): Promise<Started> {
   const { promise, resolve, reject } = Promise.withResolvers<Started>();
   session.once("close", () => reject(new Error("the browser pod closed the connection; see its log")));
   session.on("stream", (stream, headers) => {
     stream.on("error", () => stream.destroy());
     stream.respond({ ":status": 200 });
     const path = headers[":path"];
-    if (path === LINK_PATHS.order) stream.end(JSON.stringify(order));
-    else if (path === LINK_PATHS.proxy) join(stream, connect(proxyPort, "127.0.0.1"));
+    if (path === LINK_PATHS.order) stream.end(JSON.stringify(launch));
+    else if (path === LINK_PATHS.proxy) pipeBothWays(stream, connect(proxyPort, "127.0.0.1"));
     else if (path === LINK_PATHS.browser) startedOf(stream, headers).then(resolve, reject);
     else {
       reject(new Error(Buffer.from(String(headers[LINK_HEADERS.reason]), "base64url").toString()));
@@ -138,14 +141,14 @@ async function startedOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders
   // Another path could make it the URL of another host.
   if (!DEVTOOLS_PATH.test(path)) throw new Error("the browser pod sent an invalid DevTools path");
   const proxyServer = `http://127.0.0.1:${Number(headers[LINK_HEADERS.proxyPort])}`;
-  return { endpoint: `ws://127.0.0.1:${await offer(stream)}${path}`, proxyServer };
+  return { endpoint: `ws://127.0.0.1:${await listenFor(stream)}${path}`, proxyServer };
 }
 
 /** Playwright can only connect to an address. @returns a local port that forwards one connection to the stream */
-async function offer(stream: ServerHttp2Stream): Promise<number> {
+async function listenFor(stream: ServerHttp2Stream): Promise<number> {
   const server = createServer((client) => {
     server.close();
-    join(client, stream);
+    pipeBothWays(client, stream);
   });
   stream.once("close", () => server.close());
   server.listen(0, "127.0.0.1");

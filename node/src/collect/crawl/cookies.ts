@@ -8,29 +8,29 @@ import type { SavedCookie } from "../sessions/session-state.ts";
 
 const MAX_COOKIE_CHARS = 4_096;
 /** As many as Chromium keeps. */
-const MAX_OF_SITE = 180;
+const MAX_PER_SITE = 180;
 /** Many servers refuse requests with longer headers. */
 const MAX_HEADER_CHARS = 7_168;
 /** Limit for all sites together; the least recently visited site's cookies are evicted first. */
 const MAX_CHARS = 16 * 1024 ** 2;
 
-interface Kept {
+interface Cookie {
   readonly name: string;
   readonly value: string;
   readonly host: string;
   /** Also sent to subdomains. */
   readonly isForSubdomains: boolean;
   readonly path: string;
-  readonly isForHttpsOnly: boolean;
-  readonly isHiddenFromScripts: boolean;
+  readonly isSecure: boolean;
+  readonly isHttpOnly: boolean;
   /** Epoch milliseconds. */
-  readonly endsMs: number;
+  readonly expiresMs: number;
 }
 
 export class CookieJar {
   readonly #nowMs: () => number;
   /** By site, least recently visited first; cookies by name, host and path. */
-  readonly #sites = new Map<string, Map<string, Kept>>();
+  readonly #sites = new Map<string, Map<string, Cookie>>();
   #chars = 0;
 
   constructor(nowMs: () => number) {
@@ -38,7 +38,7 @@ export class CookieJar {
   }
 
   /** Stores the cookies that a response sets. @param url - the requested URL */
-  keep(url: string, headers: readonly HeaderField[]): void {
+  store(url: string, headers: readonly HeaderField[]): void {
     for (const [name, value] of headers) if (name.toLowerCase() === "set-cookie") this.set(url, value);
   }
 
@@ -50,15 +50,15 @@ export class CookieJar {
     const ports = new Set(["", ...seeds.map((seed) => new URL(seed).port)]);
     for (const { name, value, domain, path, expires, secure, httpOnly } of saved) {
       const host = domain.replace(/^\./, "").toLowerCase();
-      const cookie: Kept = {
+      const cookie: Cookie = {
         name,
         value,
         host,
         isForSubdomains: domain.startsWith(".") && ownerOf(host) !== null,
         path,
-        isForHttpsOnly: secure,
-        isHiddenFromScripts: httpOnly,
-        endsMs: expires === -1 ? Number.POSITIVE_INFINITY : expires * 1_000,
+        isSecure: secure,
+        isHttpOnly: httpOnly,
+        expiresMs: expires === -1 ? Number.POSITIVE_INFINITY : expires * 1_000,
       };
       const isSendable = IS_SENDABLE.test(name) && IS_SENDABLE.test(value);
       if (isSendable) for (const port of ports) this.#put(siteKey({ hostname: host, port }), cookie);
@@ -69,44 +69,44 @@ export class CookieJar {
   get saved(): readonly SavedCookie[] {
     const valid = [...this.#sites.values()]
       .flatMap((cookies) => [...cookies])
-      .filter(([, { endsMs }]) => endsMs > this.#nowMs());
+      .filter(([, { expiresMs }]) => expiresMs > this.#nowMs());
     // Each port has the same ones.
     return [...new Map(valid).values()].map((cookie) => ({
       name: cookie.name,
       value: cookie.value,
       domain: cookie.isForSubdomains ? `.${cookie.host}` : cookie.host,
       path: cookie.path,
-      expires: cookie.endsMs === Number.POSITIVE_INFINITY ? -1 : Math.ceil(cookie.endsMs / 1_000),
-      httpOnly: cookie.isHiddenFromScripts,
-      secure: cookie.isForHttpsOnly,
+      expires: cookie.expiresMs === Number.POSITIVE_INFINITY ? -1 : Math.ceil(cookie.expiresMs / 1_000),
+      httpOnly: cookie.isHttpOnly,
+      secure: cookie.isSecure,
     }));
   }
 
   /** @param text - the value of a `Set-Cookie` */
   set(url: string, text: string): void {
     const page = new URL(url);
-    const kept = text.length > MAX_COOKIE_CHARS ? undefined : this.#accepted(text, page);
-    if (kept !== undefined) this.#put(siteKey(page), kept);
+    const parsed = text.length > MAX_COOKIE_CHARS ? undefined : this.#accepted(text, page);
+    if (parsed !== undefined) this.#put(siteKey(page), parsed);
   }
 
-  #put(site: string, kept: Kept): void {
-    const cookies = this.#sites.get(site) ?? new Map<string, Kept>();
+  #put(site: string, parsed: Cookie): void {
+    const cookies = this.#sites.get(site) ?? new Map<string, Cookie>();
     this.#sites.delete(site);
     this.#sites.set(site, cookies);
-    const key = `${kept.name};${kept.host};${kept.path}`;
+    const key = `${parsed.name};${parsed.host};${parsed.path}`;
     this.#remove(cookies, key);
-    if (kept.endsMs <= this.#nowMs()) return;
-    cookies.set(key, kept);
-    this.#chars += size(kept);
-    this.#forgetOldest(site, cookies);
+    if (parsed.expiresMs <= this.#nowMs()) return;
+    cookies.set(key, parsed);
+    this.#chars += size(parsed);
+    this.#evictOldest(site, cookies);
   }
 
   /** The cookies to send with a request. */
-  cookiesFor(url: string): readonly Kept[] {
+  cookiesFor(url: string): readonly Cookie[] {
     const page = new URL(url);
     const nowMs = this.#nowMs();
     return [...(this.#sites.get(siteKey(page))?.values() ?? [])].filter(
-      (cookie) => cookie.endsMs > nowMs && isFor(cookie, page),
+      (cookie) => cookie.expiresMs > nowMs && isFor(cookie, page),
     );
   }
 
@@ -124,7 +124,7 @@ export class CookieJar {
     return header;
   }
 
-  #accepted(text: string, page: URL): Kept | undefined {
+  #accepted(text: string, page: URL): Cookie | undefined {
     const [pair = "", ...rest] = text.split(";");
     const [name, value] = nameAndValue(pair);
     const attributes = attributesOf(rest);
@@ -133,8 +133,8 @@ export class CookieJar {
     const isForSubdomains = domain !== "" && ownerOf(domain) !== null;
     const isOwn =
       domain === "" || domain === page.hostname || (isForSubdomains && page.hostname.endsWith(`.${domain}`));
-    const isForHttpsOnly = attributes.has("secure");
-    const isFalselySecure = isForHttpsOnly && page.protocol !== "https:";
+    const isSecure = attributes.has("secure");
+    const isFalselySecure = isSecure && page.protocol !== "https:";
     if (!isOwn || isFalselySecure || !IS_SENDABLE.test(pair)) return undefined;
     const path = attributes.get("path") ?? "";
     return {
@@ -143,9 +143,9 @@ export class CookieJar {
       host: domain === "" ? page.hostname : domain,
       isForSubdomains,
       path: path.startsWith("/") ? path : folderOf(page.pathname),
-      isForHttpsOnly,
-      isHiddenFromScripts: attributes.has("httponly"),
-      endsMs: this.#endMs(attributes.get("max-age"), attributes.get("expires")),
+      isSecure,
+      isHttpOnly: attributes.has("httponly"),
+      expiresMs: this.#endMs(attributes.get("max-age"), attributes.get("expires")),
     };
   }
 
@@ -155,9 +155,9 @@ export class CookieJar {
     return Number.isNaN(date) ? Number.POSITIVE_INFINITY : date;
   }
 
-  #forgetOldest(site: string, cookies: Map<string, Kept>): void {
+  #evictOldest(site: string, cookies: Map<string, Cookie>): void {
     const [oldest] = cookies.keys();
-    if (cookies.size > MAX_OF_SITE && oldest !== undefined) this.#remove(cookies, oldest);
+    if (cookies.size > MAX_PER_SITE && oldest !== undefined) this.#remove(cookies, oldest);
     for (const [other, old] of this.#sites) {
       if (this.#chars <= MAX_CHARS || other === site) return;
       for (const key of [...old.keys()]) this.#remove(old, key);
@@ -165,7 +165,7 @@ export class CookieJar {
     }
   }
 
-  #remove(cookies: Map<string, Kept>, key: string): void {
+  #remove(cookies: Map<string, Cookie>, key: string): void {
     const before = cookies.get(key);
     if (before !== undefined) this.#chars -= size(before);
     cookies.delete(key);
@@ -191,7 +191,7 @@ function attributesOf(parts: readonly string[]): ReadonlyMap<string, string> {
 /** No control characters and no characters above U+00FF. */
 const IS_SENDABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
 
-const size = ({ name, value, host, path }: Kept): number =>
+const size = ({ name, value, host, path }: Cookie): number =>
   name.length + value.length + host.length + path.length + 100;
 
 const ownerOf = (host: string): string | null => getDomain(host, { allowPrivateDomains: true });
@@ -201,10 +201,10 @@ function siteKey({ hostname, port }: Pick<URL, "hostname" | "port">): string {
   return `${ownerOf(hostname) ?? hostname}:${port}`;
 }
 
-function isFor({ host, isForSubdomains, path, isForHttpsOnly }: Kept, page: URL): boolean {
+function isFor({ host, isForSubdomains, path, isSecure }: Cookie, page: URL): boolean {
   const isHost = page.hostname === host || (isForSubdomains && page.hostname.endsWith(`.${host}`));
   const isBelow = page.pathname === path || page.pathname.startsWith(path.endsWith("/") ? path : `${path}/`);
-  return isHost && isBelow && (!isForHttpsOnly || page.protocol === "https:");
+  return isHost && isBelow && (!isSecure || page.protocol === "https:");
 }
 
 /** RFC 6265, 5.1.4. */

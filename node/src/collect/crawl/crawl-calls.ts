@@ -70,7 +70,7 @@ export interface CrawlTask extends CrawlConfig {
 }
 
 /** Whether a crawl must wait until its session is saved. Otherwise it would archive login pages. */
-export const isHeld = ({ session, login }: Pick<CrawlTask, "session" | "login">): boolean =>
+export const waitsForSession = ({ session, login }: Pick<CrawlTask, "session" | "login">): boolean =>
   session !== undefined && login === undefined;
 
 /** Kept separate from crawl reports because it is secret. */
@@ -82,7 +82,7 @@ export interface RenewedLogin {
   readonly cookies: readonly SavedCookie[];
 }
 
-export interface CrawlNews {
+export interface CrawlPollResult {
   readonly renewed: readonly RenewedLogin[];
   readonly crawls: readonly CrawlProgress[];
   /** Files that are finished and not in the archive yet. */
@@ -94,8 +94,8 @@ export interface CrawlNews {
 // A type, not an interface: it must fit the index signature of the calls.
 export type CrawlCalls = {
   /** Starts the crawls that are due, and reports on all of them. The folders of the crawls named in `kept` are not removed. */
-  readonly look: (work: {
+  readonly poll: (work: {
     readonly crawls: readonly CrawlTask[];
     readonly kept?: readonly string[];
-  }) => Promise<CrawlNews>;
+  }) => Promise<CrawlPollResult>;
 };

@@ -62,7 +62,7 @@ export function withProgress(entry: CrawlEntry, progress: CrawlProgress, nowMs: 
 const refused = (reason: string) => new CrawlError("CHANGE_REFUSED", { reason });
 
 /** @returns `undefined`: it is deleted. @throws {CrawlError} `SETTING_INVALID`, `CHANGE_REFUSED` */
-export function changed(entry: CrawlEntry, change: CrawlChange, nowMs: number): CrawlEntry | undefined {
+export function applyChange(entry: CrawlEntry, change: CrawlChange, nowMs: number): CrawlEntry | undefined {
   const { isOver, settings } = entry;
   switch (change.action) {
     case "pause":
@@ -89,15 +89,15 @@ export function changed(entry: CrawlEntry, change: CrawlChange, nowMs: number): 
 }
 
 export function statusOf({ settings, progress, isOver, isPaused, nextMs }: CrawlEntry): CrawlStatus {
-  const { name: _name, sites: _sites, seedDate, ...figures } = progress ?? { ...NOT_BEGUN, name: settings.name };
-  const isSuspended = isPaused && !isOver && figures.state !== "running";
+  const { name: _name, sites: _sites, seedDate, ...counts } = progress ?? { ...NOT_STARTED, name: settings.name };
+  const isSuspended = isPaused && !isOver && counts.state !== "running";
   return {
-    ...figures,
+    ...counts,
     id: settings.name,
     seed: settings.seeds[0] ?? "",
     collection: settings.collection,
     settings,
-    state: isSuspended ? "paused" : figures.state === "paused" ? "waiting" : figures.state,
+    state: isSuspended ? "paused" : counts.state === "paused" ? "waiting" : counts.state,
     isOver,
     isPaused,
     ...(nextMs === undefined || isPaused || !isOver ? {} : { nextMs }),
@@ -105,7 +105,7 @@ export function statusOf({ settings, progress, isOver, isPaused, nextMs }: Crawl
   };
 }
 
-const NOT_BEGUN: Omit<CrawlProgress, "name" | "begunMs" | "report"> = {
+const NOT_STARTED: Omit<CrawlProgress, "name" | "begunMs" | "report"> = {
   state: "waiting",
   pages: 0,
   bytes: 0,

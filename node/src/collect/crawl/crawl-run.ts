@@ -6,42 +6,42 @@ import { fieldOf } from "../../archive/warc/headers.ts";
 import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { namedSites } from "../../platform/outgoing/web-client.ts";
-import { PageBrowser, type ShownPage } from "../browser/page-browser.ts";
-import { anonymousPage } from "../sessions/anonymous-page.ts";
-import { type SecretWords, secretsOf } from "../sessions/secret-words.ts";
+import { PageBrowser, type RenderedPage } from "../browser/page-browser.ts";
+import { redactPage } from "../sessions/anonymous-page.ts";
+import { type SecretMasker, secretsOf } from "../sessions/secret-words.ts";
 import { SessionWatch } from "../sessions/session-watch.ts";
 import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import { CrawlError } from "./errors.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Problem } from "./findings.ts";
 import {
-  type Fate,
+  type FetchResult,
   type Frontier,
   MAX_ATTEMPTS,
   MAX_REPEATS,
+  type QueuedTarget,
   type Redirected,
   type Settled,
   type Target,
-  type WaitingTarget,
 } from "./frontier.ts";
-import type { HostTurns } from "./host-turns.ts";
-import { introduction, introductionWithLogin, robotNameOf } from "./introduction.ts";
+import type { HostThrottle } from "./host-turns.ts";
+import { crawlHeadersWithLogin, introduction, robotNameOf } from "./introduction.ts";
 import { hasMoved } from "./moved-site.ts";
 import { PageFetcher } from "./page-fetcher.ts";
 import {
   decodedBody,
-  type Following,
-  type Found,
+  type FollowRules,
   followed,
   isHtmlType,
+  type PageAnalysis,
   type Redirect,
   redirection,
 } from "./page-links.ts";
-import { isLogin, isLoginPlace, isLogoutPlace } from "./page-problems.ts";
+import { isLogin, isLoginUrl, isLogoutUrl } from "./page-problems.ts";
 import type { PageReader } from "./page-reader.ts";
-import { crawlInfo, recordsOf, shownRecords } from "./records.ts";
+import { crawlInfo, recordsOf, renderedRecords } from "./records.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
-import { crawlableUrl, Reach } from "./scope.ts";
+import { crawlableUrl, Scope } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";
 import { sitemapsOf } from "./sitemaps.ts";
 import type { VolumeRoom } from "./volume-room.ts";
@@ -61,7 +61,7 @@ const MAX_ROBOTS_REDIRECTS = 5;
 export interface RunParts {
   readonly folder: string;
   readonly frontier: Frontier;
-  readonly turns: HostTurns;
+  readonly turns: HostThrottle;
   readonly nowMs: () => number;
   /** These two are shared by all crawls. */
   readonly room: VolumeRoom;
@@ -70,7 +70,7 @@ export interface RunParts {
 
 export class CrawlRun {
   /** Why the browser last failed to render a page. */
-  trouble: string | undefined;
+  browserError: string | undefined;
   readonly #config: CrawlTask;
   readonly #parts: RunParts;
   readonly #fetcher: PageFetcher;
@@ -80,14 +80,14 @@ export class CrawlRun {
   readonly #browser: PageBrowser | undefined;
   readonly #hosts: Set<string>;
   /** Hosts whose sitemaps were already tried. */
-  readonly #mapped = new Set<string>();
-  readonly #reach: Reach;
-  readonly #following: Following;
+  readonly #sitemapHosts = new Set<string>();
+  readonly #scope: Scope;
+  readonly #following: FollowRules;
   readonly #isExcluded: (url: string) => boolean;
   #exclusions: Exclusions;
   /** These two are `undefined` when the crawl uses no saved session. */
   readonly #session: SessionWatch | undefined;
-  readonly #secrets: SecretWords | undefined;
+  readonly #secrets: SecretMasker | undefined;
   /** Received by the browser, and not counted yet. */
   #browserBytes = 0;
   #fileSinceMs = 0;
@@ -99,13 +99,13 @@ export class CrawlRun {
     this.#parts = parts;
     const seeds = seedListOf(config).urls;
     const named = new Set(seeds.flatMap((seed) => namedSites(new URL(seed))));
-    const introduce = introduction(config, seeds);
+    const baseHeaders = introduction(config, seeds);
     this.#secrets = config.login === undefined ? undefined : secretsOf(config.login);
     const hasCookies = (url: string) => this.#fetcher.cookies.header(url) !== "";
     const headersFor =
       this.#secrets === undefined
-        ? introduce
-        : introductionWithLogin(introduce, { hasCookies, secrets: this.#secrets });
+        ? baseHeaders
+        : crawlHeadersWithLogin(baseHeaders, { hasCookies, secrets: this.#secrets });
     this.#fetcher = new PageFetcher({
       ...parts,
       leftBytes: () => config.limits.bytes - (parts.frontier.run?.bytes ?? 0),
@@ -116,22 +116,22 @@ export class CrawlRun {
     this.#fetcher.cookies.restore(config.login?.cookies ?? [], seeds);
     this.#writer = new WarcWriter(parts.folder);
     this.#hosts = new Set(parts.frontier.hosts);
-    this.#reach = new Reach(config.scope, parts.frontier.seeds);
+    this.#scope = new Scope(config.scope, parts.frontier.seeds);
     this.#following = {
-      isInScope: this.#reach.includes,
+      isInScope: this.#scope.includes,
       maxDepth: config.scope === "Page" ? 0 : (config.depth ?? Number.POSITIVE_INFINITY),
     };
     this.#exclusions = exclusionsOf(config.exclude ?? []);
-    this.#isExcluded = (url) => this.#exclusions.matches(url) || (config.login !== undefined && isLogoutPlace(url));
+    this.#isExcluded = (url) => this.#exclusions.matches(url) || (config.login !== undefined && isLogoutUrl(url));
     this.#session = config.login === undefined ? undefined : new SessionWatch();
     this.#rules = new SiteRules((url) => this.#robots(url), parts.nowMs, {
       name: robotNameOf(config),
       isIgnored: hostMatcher(config.ignoreRobots ?? []),
     });
     const budget = () => this.#fetcher.budget(config.limits.bytes);
-    const record = (answer: FetchedPage) => {
-      this.#browserBytes += answer.body.size;
-      return this.#record(answer);
+    const record = (fetched: FetchedPage) => {
+      this.#browserBytes += fetched.body.size;
+      return this.#record(fetched);
     };
     const { clientFor, cookies } = this.#fetcher;
     const requests = { clientFor, headersFor, isExcluded: this.#isExcluded, cookies };
@@ -186,11 +186,11 @@ export class CrawlRun {
 
   /** Picks up seeds that were added to the frontier. */
   extended(): void {
-    for (const seed of this.#parts.frontier.seeds) this.#reach.add(seed);
+    for (const seed of this.#parts.frontier.seeds) this.#scope.add(seed);
     for (const host of this.#parts.frontier.hosts) this.#hosts.add(host);
   }
 
-  #begin(target: WaitingTarget, running: Set<Promise<void>>): void {
+  #begin(target: QueuedTarget, running: Set<Promise<void>>): void {
     const visit = this.#visit(target).finally(() => running.delete(visit));
     running.add(visit);
   }
@@ -209,22 +209,22 @@ export class CrawlRun {
 
   #readyHost(): string | undefined {
     // Called ten times a second, possibly with thousands of hosts, so nothing is copied.
-    for (const host of this.#hosts) if (this.#parts.turns.mayBegin(host, this.#config)) return host;
+    for (const host of this.#hosts) if (this.#parts.turns.mayStart(host, this.#config)) return host;
     return undefined;
   }
 
-  async #next(): Promise<WaitingTarget | undefined> {
+  async #next(): Promise<QueuedTarget | undefined> {
     const { frontier, turns, room } = this.#parts;
     const host = this.#readyHost();
-    if (host === undefined || !(await room.isLeft())) return undefined;
+    if (host === undefined || !(await room.isEnough())) return undefined;
     const target = frontier.take(host);
     if (target === undefined) this.#hosts.delete(host);
-    else turns.begin(host, this.#config);
+    else turns.start(host, this.#config);
     return target;
   }
 
   /** Never rejects: a volume failure ends the run, and a site failure is recorded. */
-  async #visit(target: WaitingTarget): Promise<void> {
+  async #visit(target: QueuedTarget): Promise<void> {
     const host = new URL(target.url).host;
     const { turns } = this.#parts;
     if (this.#isRefused(target, host)) {
@@ -235,26 +235,26 @@ export class CrawlRun {
     const pauseMs = Math.max(this.#config.delayMs, rules?.delayMs ?? 0);
     try {
       if (rules === undefined) {
-        await this.#askForRules(target, host);
+        await this.#fetchRules(target, host);
       } else if (rules.allows(target.url)) {
         await this.#fetch(target);
-        turns.answered(host, pauseMs);
+        turns.succeeded(host, pauseMs);
       } else {
         this.#settle(target, "excluded", { problem: { kind: "robots" } });
         turns.unused(host);
       }
     } catch (error) {
       // Other crawls, and this one when it is resumed, wait for the turn at this host.
-      if (this.#signal.aborted) return turns.answered(host, pauseMs);
+      if (this.#signal.aborted) return turns.succeeded(host, pauseMs);
       this.#failure ??= storageErrorOf(error, this.#parts.folder);
       // A volume failure is not the site's fault. The next run retries what was in progress.
       if (this.#failure === undefined) this.#failed(target, { host, pauseMs }, error);
-      else turns.answered(host, pauseMs);
+      else turns.succeeded(host, pauseMs);
     }
   }
 
   /** Settles targets that the crawl settings exclude. */
-  #isRefused(target: WaitingTarget, host: string): boolean {
+  #isRefused(target: QueuedTarget, host: string): boolean {
     const { frontier } = this.#parts;
     const { pages = Number.POSITIVE_INFINITY, bytes = Number.POSITIVE_INFINITY } = this.#config.hostLimits ?? {};
     const used = frontier.usedBy(host);
@@ -274,40 +274,40 @@ export class CrawlRun {
    * A site's first turn is used for its robots.txt. The target waits for the next turn, so that the delay applies
    * between them.
    */
-  async #askForRules(target: WaitingTarget, host: string): Promise<void> {
+  async #fetchRules(target: QueuedTarget, host: string): Promise<void> {
     const { delayMs } = await this.#rules.fetch(target.url);
-    this.#parts.frontier.putBack(target, 0);
+    this.#parts.frontier.requeue(target, 0);
     this.#hosts.add(host);
-    this.#parts.turns.answered(host, Math.max(this.#config.delayMs, delayMs));
+    this.#parts.turns.succeeded(host, Math.max(this.#config.delayMs, delayMs));
   }
 
   #failed(
-    target: WaitingTarget,
+    target: QueuedTarget,
     { host, pauseMs }: { readonly host: string; readonly pauseMs: number },
     error: unknown,
   ): void {
     const { frontier, turns } = this.#parts;
     const refusal = error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN" ? error.details.reason : undefined;
-    const askedMs = error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0;
-    const isLost = turns.failed(host, Math.max(pauseMs, askedMs)) || refusal !== undefined;
+    const retryAfterMs = error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0;
+    const isGivenUp = turns.failed(host, Math.max(pauseMs, retryAfterMs)) || refusal !== undefined;
     const detail = refusal ?? (error instanceof Error ? error.message : String(error));
     const problem: Problem = { kind: "unreachable", detail };
-    if (isLost) frontier.giveUp(host, "failed", problem);
-    if (isLost || isLastAttempt(target)) {
+    if (isGivenUp) frontier.giveUp(host, "failed", problem);
+    if (isGivenUp || isLastAttempt(target)) {
       this.#giveUp(target, problem);
     } else {
-      frontier.putBack(target, 1);
+      frontier.requeue(target, 1);
       this.#hosts.add(host);
     }
   }
 
   /** A sitemap URL that was only guessed is not reported as missing. */
-  #giveUp(target: WaitingTarget, problem: Problem): void {
+  #giveUp(target: QueuedTarget, problem: Problem): void {
     if (target.origin === "sitemap") this.#settle(target, "absent");
     else this.#settle(target, "failed", { problem });
   }
 
-  async #fetch(target: WaitingTarget): Promise<void> {
+  async #fetch(target: QueuedTarget): Promise<void> {
     await using page = await this.#fetcher.get(target.url, this.#config.limits.bytes, this.#signal);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following);
@@ -315,10 +315,10 @@ export class CrawlRun {
       this.#settle(target, "absent", { bytes: page.body.size });
       return;
     }
-    const isPassing = this.#isPassing(page, target, found);
-    if (!isPassing) await this.#record(page);
-    const shown = await this.#show(page, target, found);
-    this.#keep(page, target, shown, isPassing);
+    const isInterstitial = this.#isInterstitial(page, target, found);
+    if (!isInterstitial) await this.#record(page);
+    const rendered = await this.#render(page, target, found);
+    this.#recordResult(page, target, rendered, isInterstitial);
     const isOld = this.#parts.nowMs() - this.#fileSinceMs > FILE_AGE_MS;
     if (isOld || (this.#writer.open?.size ?? 0) > FILE_BYTES) await this.#writer.finish();
   }
@@ -327,60 +327,60 @@ export class CrawlRun {
    * Whether a page only sets a cookie and reloads itself without an HTTP redirect. It is requested again with the
    * cookie and is not archived: on replay it would reload forever and hide the real page.
    */
-  #isPassing(page: FetchedPage, { repeats }: WaitingTarget, { redirect }: Found): boolean {
+  #isInterstitial(page: FetchedPage, { repeats }: QueuedTarget, { redirect }: PageAnalysis): boolean {
     if (redirect?.target?.url !== page.url || redirection(page) !== undefined || repeats >= MAX_REPEATS) return false;
     const jar = this.#fetcher.cookies;
     for (const cookie of redirect.cookies) jar.set(page.url, cookie);
     return jar.header(page.url) !== page.cookies;
   }
 
-  /** Records a page's links. @param isPassing - the page itself is not archived */
-  #keep(page: FetchedPage, target: WaitingTarget, found: Shown, isPassing: boolean): void {
-    const { fate, redirect, problem, likeness, repeatingLink } = found;
+  /** Records a page's links. @param isInterstitial - the page itself is not archived */
+  #recordResult(page: FetchedPage, target: QueuedTarget, found: Rendered, isInterstitial: boolean): void {
+    const { fate, redirect, problem, fingerprint, repeatingLink } = found;
     const seed = found.seed !== undefined && this.#hasMoved(page.url, found.seed) ? found.seed : undefined;
     const links = [...found.links, ...this.#sitemaps(target, found)];
     const payload = { digest: sha1Field(page.payloadSha1), date: page.date.toISOString() };
     const detail = `status ${page.status}`;
-    const told = typeof problem === "string" ? { kind: problem, detail } : problem;
+    const reported = typeof problem === "string" ? { kind: problem, detail } : problem;
     this.#settle(target, fate, {
       status: page.status,
       links,
       seed,
       redirect: redirect === undefined ? undefined : this.#redirected(page, redirect),
-      problem: this.#hasExpired(page, target, found) ? { kind: "session-expired", detail } : told,
-      likeness,
+      problem: this.#hasExpired(page, target, found) ? { kind: "session-expired", detail } : reported,
+      fingerprint,
       repeatingLink,
       bytes: page.body.size + found.bytes,
       loaded: found.loaded,
-      payload: page.isCut || isPassing ? undefined : payload,
+      payload: page.isCut || isInterstitial ? undefined : payload,
     });
-    if (seed !== undefined) this.#reach.add(seed);
+    if (seed !== undefined) this.#scope.add(seed);
     for (const { url } of redirect?.target === undefined ? links : [...links, redirect.target]) {
       this.#hosts.add(new URL(url).host);
     }
   }
 
   /** Whether the site no longer accepts the saved session. */
-  #hasExpired(page: FetchedPage, target: WaitingTarget, { problem }: Shown): boolean {
+  #hasExpired(page: FetchedPage, target: QueuedTarget, { problem }: Rendered): boolean {
     const to = redirection(page);
     // A seed may redirect through the login page and back.
-    const isSentToLogin = target.depth > 0 && to !== undefined && isLoginPlace(to);
+    const isSentToLogin = target.depth > 0 && to !== undefined && isLoginUrl(to);
     return this.#session?.hasExpired(target, problem === "login" || isSentToLogin) ?? false;
   }
 
   /** Otherwise one page of the other site is captured, and its links are not followed. */
   #hasMoved(from: string, to: string): boolean {
-    return hasMoved({ from, to, robots: this.#rules.known(from)?.place });
+    return hasMoved({ from, to, robots: this.#rules.known(from)?.finalUrl });
   }
 
   /** Candidate sitemap URLs of a site, once its first page is fetched. */
-  #sitemaps(target: WaitingTarget, { links, redirect }: Pick<Found, "links" | "redirect">): readonly Target[] {
+  #sitemaps(target: QueuedTarget, { links, redirect }: Pick<PageAnalysis, "links" | "redirect">): readonly Target[] {
     const { url, depth, level, origin } = target;
     const { host } = new URL(url);
     const { isInScope, maxDepth } = this.#following;
     const isPage = level === 0 && redirect === undefined && origin !== "sitemap";
-    if (!isPage || depth >= maxDepth || this.#mapped.has(host) || !isInScope(url)) return [];
-    this.#mapped.add(host);
+    if (!isPage || depth >= maxDepth || this.#sitemapHosts.has(host) || !isInScope(url)) return [];
+    this.#sitemapHosts.add(host);
     const named = this.#rules.known(url)?.sitemaps;
     const pages = links.filter((link) => link.level === 0).length;
     return sitemapsOf({ page: url, links: pages, named, isInScope }).map((sitemap) => ({
@@ -396,34 +396,34 @@ export class CrawlRun {
    * Opens a page in the crawl's browser, which finds and records more resources. @returns all links, and what else was
    * received
    */
-  async #show(page: FetchedPage, target: WaitingTarget, found: Found): Promise<Shown> {
-    const plain: Shown = { ...found, fate: "fetched", bytes: 0, loaded: [] };
+  async #render(page: FetchedPage, target: QueuedTarget, found: PageAnalysis): Promise<Rendered> {
+    const plain: Rendered = { ...found, fate: "fetched", bytes: 0, loaded: [] };
     if (this.#browser === undefined || !found.needsBrowser) return plain;
-    const shown = await this.#browser.open(page, this.#signal).catch((error: unknown) => {
+    const rendered = await this.#browser.open(page, this.#signal).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
-      this.trouble = `${page.url}: ${error.message}`;
+      this.browserError = `${page.url}: ${error.message}`;
       return error.message;
     });
     const bytes = this.#browserBytes;
     this.#browserBytes = 0;
     // The page is already captured as without a browser. A retry in the browser would fail again.
-    if (typeof shown === "string") {
-      return { ...plain, fate: "failed", problem: { kind: "not-shown", detail: shown }, bytes };
+    if (typeof rendered === "string") {
+      return { ...plain, fate: "failed", problem: { kind: "not-shown", detail: rendered }, bytes };
     }
-    const text = this.#secrets?.hideInText(shown.text) ?? shown.text;
-    await this.#write(shownRecords(page.url, { ...shown, text }));
-    const pages = shown.links.flatMap((url) => crawlableUrl(url) ?? []);
+    const text = this.#secrets?.hideInText(rendered.text) ?? rendered.text;
+    await this.#write(renderedRecords(page.url, { ...rendered, text }));
+    const pages = rendered.links.flatMap((url) => crawlableUrl(url) ?? []);
     const { problem } = found;
     return {
       ...plain,
       links: [...found.links, ...followed(pages, target, this.#following)],
       bytes,
-      loaded: shown.loaded.flatMap(({ url, status, mime, payload }) =>
+      loaded: rendered.loaded.flatMap(({ url, status, mime, payload }) =>
         payload === undefined ? [] : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) },
       ),
-      problem: page.status < 400 ? shownProblem(page.url, shown, problem) : problem,
+      problem: page.status < 400 ? problemAfterRendering(page.url, rendered, problem) : problem,
       // Scripts produce different content for each page.
-      likeness: undefined,
+      fingerprint: undefined,
     };
   }
 
@@ -454,7 +454,7 @@ export class CrawlRun {
     const { frontier, folder } = this.#parts;
     const original = ({ payloadSha1 }: FetchedPage) => frontier.original(sha1Field(payloadSha1));
     if (this.#secrets === undefined) return this.#write(recordsOf(page, original(page)));
-    await using anonymous = await anonymousPage(page, this.#secrets, folder);
+    await using anonymous = await redactPage(page, this.#secrets, folder);
     return await this.#write(recordsOf(anonymous, original(anonymous)));
   }
 
@@ -467,7 +467,7 @@ export class CrawlRun {
     });
   }
 
-  #settle(target: WaitingTarget, fate: Fate, of: Partial<Settled> = {}): void {
+  #settle(target: QueuedTarget, fate: FetchResult, of: Partial<Settled> = {}): void {
     this.#parts.frontier.settle({ ...NOTHING, ...of, target, fate, file: this.#writer.open });
   }
 }
@@ -480,9 +480,9 @@ interface Exclusions {
 const exclusionsOf = (patterns: readonly string[]): Exclusions => ({ patterns, matches: urlMatcher(patterns) });
 
 /** A page's links, after rendering if the crawl has a browser. */
-interface Shown extends Omit<Found, "problem"> {
-  readonly fate: Fate;
-  readonly problem: Found["problem"] | Problem;
+interface Rendered extends Omit<PageAnalysis, "problem"> {
+  readonly fate: FetchResult;
+  readonly problem: PageAnalysis["problem"] | Problem;
   /** Bytes that the browser received. */
   readonly bytes: number;
   readonly loaded: Settled["loaded"];
@@ -496,17 +496,21 @@ const NOTHING: Omit<Settled, "target" | "fate" | "file"> = {
   loaded: [],
   seed: undefined,
   problem: undefined,
-  likeness: undefined,
+  fingerprint: undefined,
   repeatingLink: undefined,
 };
 
 /** The problem that remains after the page's scripts have run. */
-function shownProblem(url: string, { title, text, hasPasswordField }: ShownPage, before: Found["problem"]) {
+function problemAfterRendering(
+  url: string,
+  { title, text, hasPasswordField }: RenderedPage,
+  before: PageAnalysis["problem"],
+) {
   if (hasPasswordField && isLogin(url, { title, text, passwordFields: 1, fields: 1 })) return "login";
   return before === "needs-scripts" || before === "empty" || before === "login" ? undefined : before;
 }
 
-const isLastAttempt = ({ attempts }: WaitingTarget): boolean => attempts + 1 >= MAX_ATTEMPTS;
+const isLastAttempt = ({ attempts }: QueuedTarget): boolean => attempts + 1 >= MAX_ATTEMPTS;
 
 const isBusy = ({ status }: FetchedPage): boolean => status === 429 || status === 503;
 

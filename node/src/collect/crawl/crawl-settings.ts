@@ -42,9 +42,9 @@ export function settingsOf(
 /** @throws {CrawlError} `SETTING_INVALID` */
 export function withExclusions(settings: CrawlSettings, patterns: readonly string[]): CrawlSettings {
   const exclude = [...new Set(patterns)];
-  const { patterns: most, patternChars, bytes } = REQUEST_LIMITS;
-  if (exclude.length > most || exclude.some(({ length }) => length === 0 || length > patternChars)) {
-    throw invalid(`enter at most ${most} patterns of 1 to ${patternChars} characters`);
+  const { patterns: maxPatterns, patternChars, bytes } = REQUEST_LIMITS;
+  if (exclude.length > maxPatterns || exclude.some(({ length }) => length === 0 || length > patternChars)) {
+    throw invalid(`enter at most ${maxPatterns} patterns of 1 to ${patternChars} characters`);
   }
   if (Buffer.byteLength(JSON.stringify([settings.seeds, exclude])) > bytes) {
     throw invalid(
@@ -52,8 +52,8 @@ export function withExclusions(settings: CrawlSettings, patterns: readonly strin
     );
   }
   for (const pattern of exclude) {
-    const trouble = settings.exclude?.includes(pattern) === true ? undefined : patternTrouble(pattern);
-    if (trouble !== undefined) throw invalid(trouble);
+    const problem = settings.exclude?.includes(pattern) === true ? undefined : patternTrouble(pattern);
+    if (problem !== undefined) throw invalid(problem);
   }
   return { ...settings, exclude };
 }
@@ -63,10 +63,10 @@ export function withSchedule(settings: CrawlSettings, schedule: string | undefin
   const { schedule: _previous, ...others } = settings;
   if (schedule === undefined) return others;
   // The parser also accepts a date instead of a cron expression.
-  const trouble = schedule.includes(":")
+  const problem = schedule.includes(":")
     ? "enter a cron expression with five fields, such as 30 2 * * *"
     : scheduleTrouble(schedule);
-  if (trouble !== undefined) throw invalid(trouble);
+  if (problem !== undefined) throw invalid(problem);
   if (nextTimeMs(schedule, nowMs) === undefined) throw invalid(`the schedule "${schedule}" matches no future date`);
   return { ...others, schedule };
 }

@@ -17,8 +17,8 @@ function open(): CrawlCalls {
     crawler = new Crawler({ ...options, nowMs: () => Date.now() });
     useTemporaryFolder(crawler.temporaryFolder);
   }
-  const { look } = crawler;
-  return { look };
+  const { poll } = crawler;
+  return { poll };
 }
 
 answerCalls(open, {

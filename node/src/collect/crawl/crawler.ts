@@ -7,22 +7,22 @@ import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
 import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import {
   type CrawlCalls,
-  type CrawlNews,
+  type CrawlPollResult,
   type CrawlProgress,
   type CrawlState,
   type CrawlTask,
   hasEnded,
-  isHeld,
   type RenewedLogin,
+  waitsForSession,
 } from "./crawl-calls.ts";
 import { CrawlRun } from "./crawl-run.ts";
 import { FRONTIER_FILE, Frontier, type Run, type Target } from "./frontier.ts";
-import { HostTurns } from "./host-turns.ts";
+import { HostThrottle } from "./host-turns.ts";
 import { PageReader } from "./page-reader.ts";
 import { siteOf } from "./scope.ts";
 import { firstSeed, seedListOf, seedsDefinition } from "./seed-list.ts";
 import { VolumeRoom } from "./volume-room.ts";
-import { finishedFiles, finishLeftFiles } from "./warc-writer.ts";
+import { finishedFiles, recoverOpenFiles } from "./warc-writer.ts";
 
 export interface CrawlerParts {
   /** Contains one folder per crawl. */
@@ -42,7 +42,7 @@ interface RunningCrawl {
   readonly hasBrowser: boolean;
 }
 
-interface Known {
+interface OpenCrawl {
   readonly folder: string;
   readonly frontier: Frontier;
   running: RunningCrawl | undefined;
@@ -52,20 +52,20 @@ interface Known {
 /** Folder for temporary files, next to the crawl folders; no crawl can have this name. */
 const BROWSERS = ".browsers";
 /** Each takes several hundred megabytes. Further crawls with a browser wait until one of these has ended. */
-const MOST_BROWSERS = 4;
+const MAX_BROWSERS = 4;
 /**
  * A run that ended in one of these states continues when sites are added. Any other state means that it hit a limit.
  */
-const MAY_GO_ON: ReadonlySet<CrawlState> = new Set(["elsewhere", "finished", "unreachable"]);
+const EXTENDABLE: ReadonlySet<CrawlState> = new Set(["elsewhere", "finished", "unreachable"]);
 
 export class Crawler {
   /** Temporary folder for browsers. */
   readonly temporaryFolder: string;
   readonly #parts: CrawlerParts;
-  readonly #turns: HostTurns;
+  readonly #turns: HostThrottle;
   readonly #room: VolumeRoom;
   readonly #reader = new PageReader();
-  readonly #known = new Map<string, Known>();
+  readonly #crawls = new Map<string, OpenCrawl>();
   readonly #lifetime = new AbortController();
   #renewed: RenewedLogin[] = [];
   #failure: unknown;
@@ -73,7 +73,7 @@ export class Crawler {
   constructor(parts: CrawlerParts) {
     this.#parts = parts;
     this.temporaryFolder = join(parts.folder, BROWSERS);
-    this.#turns = new HostTurns(parts.nowMs);
+    this.#turns = new HostThrottle(parts.nowMs);
     this.#room = new VolumeRoom(parts.folder, parts.reserveBytes);
     // Also removes browser profiles left by a killed process.
     rmSync(this.temporaryFolder, { recursive: true, force: true });
@@ -81,7 +81,7 @@ export class Crawler {
   }
 
   /** @throws a volume error that ended a crawl since the last poll; the next poll resumes the crawl */
-  readonly look: CrawlCalls["look"] = async ({ crawls, kept = [] }) => {
+  readonly poll: CrawlCalls["poll"] = async ({ crawls, kept = [] }) => {
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) throw failure as Error;
@@ -91,7 +91,7 @@ export class Crawler {
     const progress = crawls.flatMap((config) => this.#progress(config));
     const files = await this.#collectFiles(names, new Set(kept));
     const nowMs = this.#parts.nowMs();
-    const due = crawls.flatMap((config) => (isHeld(config) ? [] : (this.#dueMs(config, nowMs) ?? [])));
+    const due = crawls.flatMap((config) => (waitsForSession(config) ? [] : (this.#dueMs(config, nowMs) ?? [])));
     const renewed = this.#renewed;
     this.#renewed = [];
     return {
@@ -104,63 +104,63 @@ export class Crawler {
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await Promise.all([...this.#known.values()].flatMap(({ running }) => running?.ended ?? []));
-    for (const { frontier } of this.#known.values()) frontier.close();
+    await Promise.all([...this.#crawls.values()].flatMap(({ running }) => running?.ended ?? []));
+    for (const { frontier } of this.#crawls.values()) frontier.close();
   }
 
   /** Finds the finished files. Closes crawls that have none and are not wanted now, and removes those that are not kept. */
-  async #collectFiles(wanted: ReadonlySet<string>, kept: ReadonlySet<string>): Promise<CrawlNews["files"]> {
-    const files: CrawlNews["files"][number][] = [];
+  async #collectFiles(wanted: ReadonlySet<string>, kept: ReadonlySet<string>): Promise<CrawlPollResult["files"]> {
+    const files: CrawlPollResult["files"][number][] = [];
     const unknown = this.#parts.keepsUnknown === true ? [] : this.#folders().filter((name) => !kept.has(name));
-    for (const name of new Set([...this.#known.keys(), ...unknown])) {
-      const known = await this.#open(name);
-      if (!wanted.has(name)) await known.running?.halt("paused");
-      const { run } = known.frontier;
-      const finished = await finishedFiles(known.folder);
+    for (const name of new Set([...this.#crawls.keys(), ...unknown])) {
+      const crawl = await this.#open(name);
+      if (!wanted.has(name)) await crawl.running?.halt("paused");
+      const { run } = crawl.frontier;
+      const finished = await finishedFiles(crawl.folder);
       if (run !== undefined) files.push(...finished.map((path) => ({ collection: collectionOf(run), path })));
-      if (!wanted.has(name) && finished.length === 0) this.#close(name, known, kept.has(name));
+      if (!wanted.has(name) && finished.length === 0) this.#close(name, crawl, kept.has(name));
     }
     return files;
   }
 
-  #close(name: string, { folder, frontier }: Known, isKept: boolean): void {
+  #close(name: string, { folder, frontier }: OpenCrawl, isKept: boolean): void {
     frontier.close();
-    this.#known.delete(name);
+    this.#crawls.delete(name);
     if (!isKept) rmSync(folder, { recursive: true, force: true });
   }
 
   /** Starts the crawl if it is due, and resumes one that was interrupted or has new work. */
   async #follow(config: CrawlTask): Promise<void> {
-    const known = await this.#open(config.name);
-    const { frontier } = known;
-    await applyExclusions(config, known);
-    if (config.isStopped === true) return stop(config, known, this.#parts.nowMs());
-    if (config.isPaused === true) return pause(known, this.#parts.nowMs());
-    if (known.running === undefined && !(await this.#mayRun(config, known))) return;
+    const crawl = await this.#open(config.name);
+    const { frontier } = crawl;
+    await applyExclusions(config, crawl);
+    if (config.isStopped === true) return stop(config, crawl, this.#parts.nowMs());
+    if (config.isPaused === true) return pause(crawl, this.#parts.nowMs());
+    if (crawl.running === undefined && !(await this.#mayRun(config, crawl))) return;
     const { take = [] } = config;
     if (take.length > 0) {
       const seeds = seedListOf(config).urls.filter((url) => take.includes(siteOf(url)));
       frontier.extend(seeds.map(seedTarget));
-      known.running?.run.extended();
+      crawl.running?.run.extended();
     }
-    if (known.running === undefined) this.#continue(config, known);
+    if (crawl.running === undefined) this.#continue(config, crawl);
   }
 
-  #continue(config: CrawlTask, known: Known): void {
-    const { frontier } = known;
+  #continue(config: CrawlTask, crawl: OpenCrawl): void {
+    const { frontier } = crawl;
     const isExtended = config.share !== undefined && frontier.hosts.length > 0;
-    if (isExtended && MAY_GO_ON.has(frontier.run?.state ?? "waiting")) frontier.reopen();
+    if (isExtended && EXTENDABLE.has(frontier.run?.state ?? "waiting")) frontier.reopen();
     if (frontier.run?.state === "paused") frontier.unpause(this.#parts.nowMs());
-    if (frontier.run?.state === "running") this.#run(config, known);
+    if (frontier.run?.state === "running") this.#run(config, crawl);
   }
 
   /** Starts it if it is due. @returns false if it has to wait */
-  async #mayRun(config: CrawlTask, known: Known): Promise<boolean> {
-    return !isHeld(config) && !this.#waitsForBrowser(config) && (await this.#beginIfDue(config, known));
+  async #mayRun(config: CrawlTask, crawl: OpenCrawl): Promise<boolean> {
+    return !waitsForSession(config) && !this.#waitsForBrowser(config) && (await this.#startIfDue(config, crawl));
   }
 
   /** @returns false if it has to wait for the files of the previous run */
-  async #beginIfDue(config: CrawlTask, { folder, frontier }: Known): Promise<boolean> {
+  async #startIfDue(config: CrawlTask, { folder, frontier }: OpenCrawl): Promise<boolean> {
     const nowMs = this.#parts.nowMs();
     const isDue = (this.#dueMs(config, nowMs) ?? Number.POSITIVE_INFINITY) <= nowMs;
     if (isDue && frontier.run !== undefined && collectionOf(frontier.run) !== config.collection) {
@@ -178,8 +178,8 @@ export class Crawler {
     return true;
   }
 
-  #run(config: CrawlTask, known: Known): void {
-    const { folder, frontier } = known;
+  #run(config: CrawlTask, crawl: OpenCrawl): void {
+    const { folder, frontier } = crawl;
     frontier.resume();
     const run = new CrawlRun(config, {
       folder,
@@ -200,8 +200,8 @@ export class Crawler {
         else this.#failure ??= error;
       })
       .finally(() => {
-        known.running = undefined;
-        known.trouble = run.trouble;
+        crawl.running = undefined;
+        crawl.trouble = run.browserError;
         if (run.renewedLogin !== undefined) this.#renewed.push(run.renewedLogin);
       });
     const halt: RunningCrawl["halt"] = (state) => {
@@ -209,17 +209,17 @@ export class Crawler {
       stopping.abort(new DOMException(`the crawl is ${state}`, "AbortError"));
       return ended;
     };
-    known.running = { run, ended, halt, hasBrowser: config.browser === true };
+    crawl.running = { run, ended, halt, hasBrowser: config.browser === true };
   }
 
   #waitsForBrowser({ browser }: CrawlConfig): boolean {
-    const running = [...this.#known.values()].filter((known) => known.running?.hasBrowser === true);
-    return browser === true && running.length >= MOST_BROWSERS;
+    const running = [...this.#crawls.values()].filter((crawl) => crawl.running?.hasBrowser === true);
+    return browser === true && running.length >= MAX_BROWSERS;
   }
 
   /** When the crawl starts next, epoch milliseconds; `undefined` if it is running or will not run again. */
   #dueMs(config: CrawlTask, nowMs: number): number | undefined {
-    const run = this.#known.get(config.name)?.frontier.run;
+    const run = this.#crawls.get(config.name)?.frontier.run;
     const isSame = run?.definition === definitionOf(config);
     if (run?.state === "running" && isSame) return undefined;
     if (config.schedule === undefined) return isSame ? undefined : nowMs;
@@ -234,24 +234,24 @@ export class Crawler {
     return entries.filter((entry) => entry.isDirectory() && entry.name !== BROWSERS).map(({ name }) => name);
   }
 
-  async #open(name: string): Promise<Known> {
-    const before = this.#known.get(name);
+  async #open(name: string): Promise<OpenCrawl> {
+    const before = this.#crawls.get(name);
     if (before !== undefined) return before;
     const folder = join(this.#parts.folder, name);
     mkdirSync(folder, { recursive: true });
     const frontier = new Frontier(join(folder, FRONTIER_FILE));
-    await finishLeftFiles(folder, frontier.run?.file);
-    const known: Known = { folder, frontier, running: undefined, trouble: undefined };
-    this.#known.set(name, known);
-    return known;
+    await recoverOpenFiles(folder, frontier.run?.file);
+    const crawl: OpenCrawl = { folder, frontier, running: undefined, trouble: undefined };
+    this.#crawls.set(name, crawl);
+    return crawl;
   }
 
   #progress(config: CrawlTask): readonly CrawlProgress[] {
     const { name } = config;
-    const known = this.#known.get(name);
-    const frontier = known?.frontier;
+    const crawl = this.#crawls.get(name);
+    const frontier = crawl?.frontier;
     const run = frontier?.run;
-    const trouble = known?.running?.run.trouble ?? known?.trouble;
+    const trouble = crawl?.running?.run.browserError ?? crawl?.trouble;
     if (frontier === undefined || run === undefined || isOfEarlierRound(run, config)) return [];
     const { state, begunMs, haltedMs, pages, bytes } = run;
     const report = frontier.report();
@@ -277,7 +277,7 @@ export class Crawler {
 }
 
 /** Stops a crawl or prevents it from starting. What it fetched is kept. */
-function stop(config: CrawlTask, { frontier, running }: Known, nowMs: number): void {
+function stop(config: CrawlTask, { frontier, running }: OpenCrawl, nowMs: number): void {
   if (running !== undefined) {
     void running.halt("stopped");
     return;
@@ -288,13 +288,13 @@ function stop(config: CrawlTask, { frontier, running }: Known, nowMs: number): v
   if (!hasEnded(frontier.run?.state ?? "waiting")) frontier.end("stopped", nowMs);
 }
 
-async function applyExclusions({ exclude = [], newExclusions }: CrawlTask, known: Known): Promise<void> {
-  known.running?.run.exclude(exclude);
+async function applyExclusions({ exclude = [], newExclusions }: CrawlTask, crawl: OpenCrawl): Promise<void> {
+  crawl.running?.run.exclude(exclude);
   if (newExclusions === undefined) return;
-  for (const _batch of known.frontier.exclude(urlMatcher(newExclusions))) await nextTurn();
+  for (const _batch of crawl.frontier.exclude(urlMatcher(newExclusions))) await nextTurn();
 }
 
-function pause({ frontier, running }: Known, nowMs: number): void {
+function pause({ frontier, running }: OpenCrawl, nowMs: number): void {
   if (running !== undefined) void running.halt("paused");
   else if (frontier.run?.state === "running") frontier.end("paused", nowMs);
 }
@@ -305,7 +305,7 @@ const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, hops: 0 
 function sitesOf(config: CrawlConfig, frontier: Frontier, state: CrawlState): NonNullable<CrawlProgress["sites"]> {
   const begun = new Set(frontier.seeds);
   const sites = new Set(seedListOf(config).urls.flatMap((url) => (begun.has(url) ? siteOf(url) : [])));
-  const takesMore = state === "running" || MAY_GO_ON.has(state);
+  const takesMore = state === "running" || EXTENDABLE.has(state);
   const unfinished = new Set(takesMore ? frontier.unfinishedHosts.map((host) => siteOf(`http://${host}`)) : []);
   return {
     done: [...sites].filter((site) => !unfinished.has(site)),

@@ -17,7 +17,13 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { SavedSessions, type Sealing } from "../sessions/saved-sessions.ts";
 import type { SessionState } from "../sessions/session-state.ts";
-import { type CrawlCalls, type CrawlNews, type CrawlProgress, type CrawlTask, isHeld } from "./crawl-calls.ts";
+import {
+  type CrawlCalls,
+  type CrawlPollResult,
+  type CrawlProgress,
+  type CrawlTask,
+  waitsForSession,
+} from "./crawl-calls.ts";
 import type { CrawlService } from "./crawl-service.ts";
 import { CrawlStore } from "./crawl-store.ts";
 import { CrawlUrls } from "./crawl-urls.ts";
@@ -25,7 +31,7 @@ import type { CrawlMetrics } from "./metrics.ts";
 import { RequestedCrawls } from "./requested-crawls.ts";
 import { ScopePreviews } from "./scope-previews.ts";
 import { crawlsOf, type SharedCrawls } from "./shared-crawls.ts";
-import { ROOM_BYTES } from "./volume-room.ts";
+import { HEADROOM_BYTES } from "./volume-room.ts";
 
 export interface CrawlsParts {
   readonly config: NodeConfig;
@@ -34,7 +40,7 @@ export interface CrawlsParts {
   readonly intake: IntakeService;
   /** Stores the crawls that users start. */
   readonly edits: Pick<EditService, "write" | "list">;
-  readonly sharing: Pick<SharedCrawls, "ask" | "shares" | "learn" | "pauseMs">;
+  readonly sharing: Pick<SharedCrawls, "pollPeers" | "shares" | "applyProgress" | "pauseMs">;
   readonly metrics: CrawlMetrics;
   readonly state: NodeState;
   readonly logger: Logger;
@@ -45,11 +51,11 @@ export interface CrawlsParts {
 }
 
 /** Poll interval while a crawl runs; `awaited`: while a user waits for a page. */
-const LOOK_MS = { usual: 2_000, awaited: 100 };
+const POLL_MS = { usual: 2_000, awaited: 100 };
 /** The thread stays for this long after a single page: people often archive several, and loading the browser's driver is slow. */
 const LINGER_MS = 15_000;
 /** Retry delay after a volume failure. */
-const AGAIN_MS = 30_000;
+const RETRY_MS = 30_000;
 /** Pages are untrusted; one that needs more memory must not exhaust the node's. */
 export const HEAP_MB = 512;
 
@@ -61,27 +67,27 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const { config, state, logger, collections = () => config.collections } = parts;
   const configured = crawlsOf(config);
   // Without its patterns, a crawl would fetch excluded URLs.
-  const crawls = configured.filter((crawl) => exclusionTrouble(crawl) === undefined);
+  const crawls = configured.filter((crawl) => exclusionProblem(crawl) === undefined);
   const lifetime = new AbortController();
   const note = state.note();
   let timer: NodeJS.Timeout | undefined;
-  let looking: Promise<void> | undefined;
+  let polling: Promise<void> | undefined;
   let isStarted = false;
   /** A poll was requested and has not started yet. */
   let isWanted = false;
-  const lookSoon = (): void => {
-    looks.reconsider();
+  const pollSoon = (): void => {
+    poller.reconsider();
     isWanted = true;
-    if (!isStarted || looking !== undefined || lifetime.signal.aborted) return;
+    if (!isStarted || polling !== undefined || lifetime.signal.aborted) return;
     clearTimeout(timer);
-    plan(0);
+    schedulePoll(0);
   };
   const files = dataFiles(config.dataDir);
   const sessions = new SavedSessions({
     file: files.savedSessions,
     sealing: parts.sealing,
     nowMs: () => Date.now(),
-    changed: lookSoon,
+    changed: pollSoon,
   });
   const urls = new CrawlUrls(files.crawls);
   const previews = new ScopePreviews({ folder: files.incoming, reserveBytes: config.limits.reserveBytes });
@@ -93,22 +99,22 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     nowMs: () => Date.now(),
     collections: () => collections().map(({ name }) => name),
     sessions,
-    changed: lookSoon,
+    changed: pollSoon,
   });
   // A skipped crawl resumes where it was once its patterns are fixed.
   const keepsUnknown = parts.keepsUnknown === true || crawls.length < configured.length;
-  const looks = new Looks({ ...parts, keepsUnknown, requested }, crawls, lifetime.signal);
-  const troubles = configured.flatMap((crawl) => {
-    const trouble = exclusionTrouble(crawl) ?? scheduleTrouble(crawl.schedule);
-    return trouble === undefined ? [] : [`crawl ${crawl.name}: ${trouble}`];
+  const poller = new Poller({ ...parts, keepsUnknown, requested }, crawls, lifetime.signal);
+  const configProblems = configured.flatMap((crawl) => {
+    const problem = exclusionProblem(crawl) ?? scheduleTrouble(crawl.schedule);
+    return problem === undefined ? [] : [`crawl ${crawl.name}: ${problem}`];
   });
-  const plan = (inMs: number): void => {
+  const schedulePoll = (inMs: number): void => {
     timer = setTimeout(() => {
       isWanted = false;
-      looking = looks
-        .look()
+      polling = poller
+        .poll()
         .then((nextMs) => {
-          const all = [...troubles, ...looks.held];
+          const all = [...configProblems, ...poller.blocked];
           note(all.length === 0 ? undefined : all.join("; "));
           return nextMs;
         })
@@ -116,12 +122,12 @@ export function createCrawls(parts: CrawlsParts): Crawls {
           if (lifetime.signal.aborted) return undefined;
           logger.error({ err: error }, "crawls were interrupted and will resume shortly");
           note(`crawls are suspended: ${error instanceof Error ? error.message : String(error)}`);
-          return AGAIN_MS;
+          return RETRY_MS;
         })
         .then((nextMs) => {
-          looking = undefined;
+          polling = undefined;
           const inMs = isWanted ? 0 : nextMs;
-          if (inMs !== undefined && !lifetime.signal.aborted) plan(inMs);
+          if (inMs !== undefined && !lifetime.signal.aborted) schedulePoll(inMs);
         });
     }, inMs);
     timer.unref();
@@ -132,37 +138,37 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     start: async () => {
       isStarted = true;
       // A crawl that is not configured any more may have left files for the archive.
-      if (configured.length > 0 || existsSync(files.crawls) || (await requested.kept()).length > 0) plan(0);
+      if (configured.length > 0 || existsSync(files.crawls) || (await requested.kept()).length > 0) schedulePoll(0);
     },
     stop: async () => {
       clearTimeout(timer);
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-      await looking;
-      await Promise.all([looks.close(), urls.close(), previews.close()]);
+      await polling;
+      await Promise.all([poller.close(), urls.close(), previews.close()]);
     },
   };
 }
 
-function exclusionTrouble({ exclude = [] }: CrawlConfig): string | undefined {
+function exclusionProblem({ exclude = [] }: CrawlConfig): string | undefined {
   for (const pattern of exclude) {
-    const trouble = patternTrouble(pattern);
-    if (trouble !== undefined) return `skipped because ${trouble}`;
+    const problem = patternTrouble(pattern);
+    if (problem !== undefined) return `skipped because ${problem}`;
   }
   return undefined;
 }
 
-interface LooksParts extends CrawlsParts {
+interface PollerParts extends CrawlsParts {
   readonly requested: RequestedCrawls;
 }
 
 /** Polls the crawls on request, and keeps a thread while any of them runs. */
-class Looks {
-  readonly #parts: LooksParts;
+class Poller {
+  readonly #parts: PollerParts;
   readonly #crawls: readonly CrawlConfig[];
   readonly #signal: AbortSignal;
   readonly #states = new Map<string, CrawlProgress["state"]>();
   /** Crawls that wait for user action, with the reason. */
-  held: readonly string[] = [];
+  blocked: readonly string[] = [];
   #thread: WorkerCalls<CrawlCalls> | undefined;
   /** When the next crawl begins, epoch milliseconds. */
   #dueMs = 0;
@@ -170,18 +176,18 @@ class Looks {
   #isChanged = false;
   #lingersUntilMs = 0;
 
-  constructor(parts: LooksParts, crawls: readonly CrawlConfig[], signal: AbortSignal) {
+  constructor(parts: PollerParts, crawls: readonly CrawlConfig[], signal: AbortSignal) {
     this.#parts = parts;
     this.#crawls = crawls;
     this.#signal = signal;
   }
 
   /** @returns how long to wait until the next poll, milliseconds; `undefined`: none is needed */
-  async look(): Promise<number | undefined> {
+  async poll(): Promise<number | undefined> {
     const { intake, requested, sharing, metrics, logger } = this.#parts;
     const isChanged = this.#isChanged;
     this.#isChanged = false;
-    await sharing.ask(this.#signal);
+    await sharing.pollPeers(this.#signal);
     const shares = sharing.shares();
     const wanted = await requested.tasks();
     // The remaining work belongs to peers.
@@ -195,31 +201,31 @@ class Looks {
         login: await this.#loginOf(crawl),
       })),
     );
-    this.held = configured
-      .filter(isHeld)
+    this.blocked = configured
+      .filter(waitsForSession)
       .map(({ name, session }) => `crawl ${name} is waiting: save the session ${session}`);
-    const asked = await Promise.all(wanted.map((task) => this.#withLogin(task)));
-    const crawls = [...configured, ...asked];
-    const news = await this.#thread.call("look", { crawls, kept: await requested.kept() }, this.#signal);
-    await this.#noteLogins(news, crawls);
-    sharing.learn(news.crawls);
-    tellChanges(news, this.#states, logger);
+    const requestedTasks = await Promise.all(wanted.map((task) => this.#withLogin(task)));
+    const crawls = [...configured, ...requestedTasks];
+    const polled = await this.#thread.call("poll", { crawls, kept: await requested.kept() }, this.#signal);
+    await this.#noteLogins(polled, crawls);
+    sharing.applyProgress(polled.crawls);
+    logStateChanges(polled, this.#states, logger);
     // Names of other crawls are never used again, and each would be a time series.
-    metrics.set(news.crawls.filter(({ name }) => this.#crawls.some((crawl) => crawl.name === name)));
-    for (const { collection, path } of news.files) await take(path, collection, intake);
-    const isAwaited = await requested.learn(news.crawls);
+    metrics.set(polled.crawls.filter(({ name }) => this.#crawls.some((crawl) => crawl.name === name)));
+    for (const { collection, path } of polled.files) await ingestCrawlFile(path, collection, intake);
+    const isAwaited = await requested.applyProgress(polled.crawls);
     if (isAwaited) this.#lingersUntilMs = Date.now() + LINGER_MS;
-    if (news.crawls.some((crawl) => crawl.state === "running") || sharing.shares().size > 0) {
+    if (polled.crawls.some((crawl) => crawl.state === "running") || sharing.shares().size > 0) {
       // Crawls wait while the volume is nearly full, which must be reported.
-      await intake.checkRoom(ROOM_BYTES);
-      return isAwaited ? LOOK_MS.awaited : LOOK_MS.usual;
+      await intake.checkRoom(HEADROOM_BYTES);
+      return isAwaited ? POLL_MS.awaited : POLL_MS.usual;
     }
     // Crawls that waited for a browser can begin.
     if (wanted.length > 0) return 0;
-    if (Date.now() < this.#lingersUntilMs) return LOOK_MS.usual;
+    if (Date.now() < this.#lingersUntilMs) return POLL_MS.usual;
     // No thread is kept for a crawl that begins in days.
     await this.close();
-    this.#dueMs = news.nextMs ?? Number.POSITIVE_INFINITY;
+    this.#dueMs = polled.nextMs ?? Number.POSITIVE_INFINITY;
     return this.#pauseMs();
   }
 
@@ -235,11 +241,11 @@ class Looks {
   /** A user-started crawl does not wait for a deleted session. */
   async #withLogin(task: CrawlTask): Promise<CrawlTask> {
     const login = await this.#loginOf(task);
-    return isHeld({ ...task, login }) ? { ...task, isStopped: true } : { ...task, login };
+    return waitsForSession({ ...task, login }) ? { ...task, isStopped: true } : { ...task, login };
   }
 
   /** Records which sessions were renewed or rejected by sites. */
-  async #noteLogins({ crawls, renewed }: CrawlNews, tasks: readonly CrawlTask[]): Promise<void> {
+  async #noteLogins({ crawls, renewed }: CrawlPollResult, tasks: readonly CrawlTask[]): Promise<void> {
     for (const login of renewed) await this.#parts.requested.sessions.renew(login);
     for (const { name, begunMs, report } of crawls) {
       const session = tasks.find((task) => task.name === name)?.session;
@@ -272,7 +278,11 @@ class Looks {
   }
 }
 
-function tellChanges({ crawls }: CrawlNews, states: Map<string, CrawlProgress["state"]>, logger: Logger): void {
+function logStateChanges(
+  { crawls }: CrawlPollResult,
+  states: Map<string, CrawlProgress["state"]>,
+  logger: Logger,
+): void {
   for (const { name, state, pages, bytes, excluded, failed, report, trouble } of crawls) {
     if (states.get(name) === state) continue;
     states.set(name, state);
@@ -283,7 +293,7 @@ function tellChanges({ crawls }: CrawlNews, states: Map<string, CrawlProgress["s
 }
 
 /** Flushes a finished file and moves it into the archive. @throws {IngestError} {StorageError} */
-export async function take(path: string, collection: string, intake: IntakeService): Promise<void> {
+export async function ingestCrawlFile(path: string, collection: string, intake: IntakeService): Promise<void> {
   // On a full volume the file would be lost, because the archive keeps nothing that it cannot index.
   await intake.checkRoom(0);
   const hash = createHash("sha256");

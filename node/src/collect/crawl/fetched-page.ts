@@ -4,7 +4,7 @@ import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { HeaderField } from "../../archive/warc/record.ts";
 import type { WebAnswer, WebClient } from "../../platform/outgoing/web-client.ts";
-import type { Headers } from "./introduction.ts";
+import type { RequestHeaders } from "./introduction.ts";
 import { BODY } from "./warc-writer.ts";
 
 /** Time limit for one response, even if the server keeps sending. */
@@ -14,11 +14,11 @@ export interface PageRequest {
   readonly url: string;
   /** The value of the `Cookie` header; empty: none is sent. */
   readonly cookies: string;
-  readonly headers: Headers;
+  readonly headers: RequestHeaders;
 }
 
 /** Returns how many bytes of the next chunk to accept. Accepting less than all of it ends the body. */
-export type Allowance = (pieceBytes: number) => Promise<number>;
+export type Allowance = (chunkBytes: number) => Promise<number>;
 
 interface SentRequest {
   readonly method: string;
@@ -59,23 +59,27 @@ export interface FetchParts {
 /** @throws {PeerError}; the signal's reason; file system errors */
 export async function fetchPage(
   { client, folder, now }: FetchParts,
-  { url, cookies, headers: asked }: PageRequest,
+  { url, cookies, headers: requestHeaders }: PageRequest,
   allowance: Allowance,
   signal: AbortSignal,
 ): Promise<FetchedPage> {
   const within = AbortSignal.any([signal, AbortSignal.timeout(LONGEST_MS)]);
   const date = now();
   const cookie = cookies === "" ? {} : { cookie: cookies };
-  const answer = await client.request("GET", url, { ...asked.sent, ...cookie }, within);
-  const headers = headersOf(answer);
-  const head = headOf(answer, storedHeaders(headers, asked));
+  const response = await client.request("GET", url, { ...requestHeaders.sent, ...cookie }, within);
+  const headers = headersOf(response);
+  const head = headOf(response, storedHeaders(headers, requestHeaders));
   const path = join(folder, `${randomUUID()}${BODY}`);
   const remove = () => rm(path, { force: true });
   try {
-    const received = await receive(answer.body, path, head, allowance);
-    const { status, address } = answer;
+    const received = await receive(response.body, path, head, allowance);
+    const { status, address } = response;
     const body = { path, size: received.size };
-    const stored = { connection: "keep-alive", ...asked.stored, ...(asked.isLoggedIn === true ? {} : cookie) };
+    const stored = {
+      connection: "keep-alive",
+      ...requestHeaders.stored,
+      ...(requestHeaders.isLoggedIn === true ? {} : cookie),
+    };
     return {
       url,
       cookies,
@@ -103,7 +107,7 @@ export async function receive(
   path: string,
   head: Buffer,
   allowance: Allowance,
-  pass?: (piece: Buffer) => Promise<void>,
+  pass?: (chunk: Buffer) => Promise<void>,
 ) {
   const payload = createHash("sha1");
   const block = createHash("sha1").update(head);
@@ -131,7 +135,7 @@ export function headersOf({ rawHeaders }: WebAnswer): FetchedPage["headers"] {
 }
 
 /** The response headers that are archived. */
-export function storedHeaders(headers: FetchedPage["headers"], { isLoggedIn }: Headers): FetchedPage["headers"] {
+export function storedHeaders(headers: FetchedPage["headers"], { isLoggedIn }: RequestHeaders): FetchedPage["headers"] {
   return isLoggedIn === true ? headers.filter(([name]) => !/^set-cookie2?$/i.test(name)) : headers;
 }
 

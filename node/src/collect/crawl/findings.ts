@@ -40,7 +40,7 @@ export class Findings {
    * @param place - the report has one entry per place
    * @param skipped - links that are not followed because of the trap
    */
-  noteTrap(kind: TrapKind, place: string, example: string, skipped: number): void {
+  recordTrap(kind: TrapKind, place: string, example: string, skipped: number): void {
     prepared(
       this.#database,
       `INSERT INTO traps VALUES (:kind, :place, :example, :skipped)
@@ -53,8 +53,8 @@ export class Findings {
    *
    * @param chain - number of consecutive such pages, each linked from the previous one, that led to this page
    */
-  isRepeated(url: string, likeness: string, chain: number): boolean {
-    const { changes } = prepared(this.#database, "INSERT OR IGNORE INTO likenesses VALUES (?)").run(likeness);
+  isRepeated(url: string, fingerprint: string, chain: number): boolean {
+    const { changes } = prepared(this.#database, "INSERT OR IGNORE INTO likenesses VALUES (?)").run(fingerprint);
     const isRepeated = changes === 0;
     if (chain === 0) return isRepeated;
     for (const place of [shapeOf(url), new URL(url).host]) {
@@ -76,7 +76,7 @@ export class Findings {
     const shape = shapeOf(url);
     const isSeries = this.#lengthOf(shape) >= longestSeries(url);
     if (!isSeries && this.#lengthOf(host) < LONGEST_SERIES) return false;
-    this.noteTrap("endless-series", isSeries ? shape : host, url, 1);
+    this.recordTrap("endless-series", isSeries ? shape : host, url, 1);
     return true;
   }
 

@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { Frontier, type Settled, type Target, type WaitingTarget } from "./frontier.ts";
+import { Frontier, type QueuedTarget, type Settled, type Target } from "./frontier.ts";
 
 const page = (url: string, more: Partial<Target> = {}): Target => ({ url, depth: 0, level: 0, hops: 0, ...more });
-const settled = (target: WaitingTarget, more: Partial<Settled> = {}): Settled => ({
+const settled = (target: QueuedTarget, more: Partial<Settled> = {}): Settled => ({
   target,
   fate: "fetched",
   bytes: 10,
@@ -16,7 +16,7 @@ const settled = (target: WaitingTarget, more: Partial<Settled> = {}): Settled =>
   file: undefined,
   seed: undefined,
   problem: undefined,
-  likeness: undefined,
+  fingerprint: undefined,
   repeatingLink: undefined,
   ...more,
 });
@@ -110,7 +110,7 @@ test("an endless calendar neither uses up the limit nor keeps the crawl busy, an
   for (let target = frontier.take("example.org"); target !== undefined; target = frontier.take("example.org")) {
     asked += 1;
     if (asked > 1_000) break;
-    frontier.settle(settled(target, { links: [month(target.depth + 1)], likeness: "an empty month" }));
+    frontier.settle(settled(target, { links: [month(target.depth + 1)], fingerprint: "an empty month" }));
   }
   expect(asked).toBeLessThan(40);
   expect(frontier.run?.visited).toBe(1);
@@ -120,7 +120,7 @@ test("an endless calendar neither uses up the limit nor keeps the crawl busy, an
   const short = Array.from({ length: 200 }, (_, at) => page(`https://example.org/page-${at}`));
   frontier.begin("{}", 0, short);
   for (let target = frontier.take("example.org"); target !== undefined; target = frontier.take("example.org")) {
-    frontier.settle(settled(target, { likeness: "a page" }));
+    frontier.settle(settled(target, { fingerprint: "a page" }));
   }
   expect(frontier.run).toMatchObject({ pages: 200, visited: 200 });
   expect(frontier.report().traps).toEqual([]);

@@ -81,7 +81,7 @@ const EXCLUSION_BATCH = 1_000;
 const MAX_URL_CHARS = 1024 ** 3;
 
 /** How fetching a URL ended. `absent`: the URL was guessed and does not exist. */
-export type Fate = "fetched" | "excluded" | "failed" | "absent";
+export type FetchResult = "fetched" | "excluded" | "failed" | "absent";
 
 export interface Target {
   readonly url: string;
@@ -95,7 +95,7 @@ export interface Target {
   readonly origin?: "sitemap" | "entry" | undefined;
 }
 
-export interface WaitingTarget extends Target {
+export interface QueuedTarget extends Target {
   readonly id: number;
   /** Number of consecutive duplicate pages, each linked from the previous one, that led to it. */
   readonly chain: number;
@@ -154,8 +154,8 @@ export interface Redirected {
 }
 
 export interface Settled {
-  readonly target: WaitingTarget;
-  readonly fate: Fate;
+  readonly target: QueuedTarget;
+  readonly fate: FetchResult;
   /** HTTP status; absent without a response. */
   readonly status?: number;
   readonly bytes: number;
@@ -169,7 +169,7 @@ export interface Settled {
   readonly seed: string | undefined;
   readonly problem: Problem | undefined;
   /** Equal for pages that differ only in numbers and dates; `undefined` if it is not a page with text. */
-  readonly likeness: string | undefined;
+  readonly fingerprint: string | undefined;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }
@@ -234,7 +234,7 @@ export class Frontier {
         .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, ?, ?, ?)")
         .run(definition, nowMs, state);
       this.#addSeeds(seeds);
-      this.#noteUnusable(unusable);
+      this.#recordUnusable(unusable);
     });
   }
 
@@ -272,7 +272,7 @@ export class Frontier {
       inTransaction(this.#database, () => {
         for (const { id } of rows.filter(({ key }) => isExcluded(String(key)))) {
           this.#setState(Number(id), "excluded");
-          this.#noteProblem(Number(id), { kind: "pattern" });
+          this.#recordProblem(Number(id), { kind: "pattern" });
         }
       });
       if (rows.length < EXCLUSION_BATCH) return;
@@ -301,7 +301,7 @@ export class Frontier {
   }
 
   /** How many URLs ended in each way. */
-  count(fate: Fate): number {
+  count(fate: FetchResult): number {
     return Number(this.#database.prepare("SELECT count(*) AS n FROM urls WHERE state = ?").get(fate)?.["n"]);
   }
 
@@ -312,7 +312,7 @@ export class Frontier {
   }
 
   /** Takes resources of started pages first, then the pages nearest to a seed. Links from duplicate pages come last. */
-  take(host: string): WaitingTarget | undefined {
+  take(host: string): QueuedTarget | undefined {
     for (;;) {
       const target = this.#first(host);
       if (target === undefined) return undefined;
@@ -326,7 +326,7 @@ export class Frontier {
     prepared(this.#database, "UPDATE urls SET state = ? WHERE id = ?").run(state, id);
   }
 
-  #first(host: string): WaitingTarget | undefined {
+  #first(host: string): QueuedTarget | undefined {
     const next =
       "SELECT * FROM urls WHERE state = 'waiting' AND host = ? ORDER BY level DESC, chain > 0, depth, id LIMIT 1";
     const row = prepared(this.#database, next).get(host);
@@ -373,7 +373,7 @@ export class Frontier {
   }
 
   /** Requeues a target. @param attempts - 0 if it was not requested */
-  putBack({ id }: WaitingTarget, attempts: 0 | 1): void {
+  requeue({ id }: QueuedTarget, attempts: 0 | 1): void {
     this.#database.prepare("UPDATE urls SET state = 'waiting', attempts = attempts + ? WHERE id = ?").run(attempts, id);
   }
 
@@ -392,18 +392,18 @@ export class Frontier {
   settle(settled: Settled): void {
     const { target, links, redirect } = settled;
     inTransaction(this.#database, () => {
-      this.#noteResponse(settled);
+      this.#recordResponse(settled);
       const isRepeated = this.#isRepeated(settled);
       this.#count(settled, isRepeated && isSuspect(target.url));
       this.#remember(settled);
       this.#addLinks(links, isRepeated ? target.chain + 1 : 0);
       const isLoop = redirect !== undefined && this.#follow(target, redirect) === "loop";
       const problem = isLoop ? LOOP : settled.problem;
-      if (problem !== undefined) this.#noteProblem(target.id, problem);
+      if (problem !== undefined) this.#recordProblem(target.id, problem);
     });
   }
 
-  #noteResponse({ target, fate, redirect, status, bytes, payload }: Settled): void {
+  #recordResponse({ target, fate, redirect, status, bytes, payload }: Settled): void {
     prepared(
       this.#database,
       "UPDATE urls SET state = :fate, sent = :sent, status = :status, bytes = :bytes, date = :date WHERE id = :id",
@@ -422,17 +422,17 @@ export class Frontier {
     if (payload !== undefined) this.#keepPayload(target.url, payload);
     for (const one of loaded) {
       this.#keepPayload(one.url, one.payload);
-      if (one.isComplete) this.#noteFetched(one, target);
+      if (one.isComplete) this.#recordFetched(one, target);
     }
     if (target.origin === "entry" && fate === "fetched") {
       prepared(this.#database, "INSERT OR IGNORE INTO entries VALUES (?)").run(withoutSession(target.url));
     }
     if (repeatingLink !== undefined) {
-      this.#findings.noteTrap("repeating-path", new URL(repeatingLink).host, repeatingLink, 1);
+      this.#findings.recordTrap("repeating-path", new URL(repeatingLink).host, repeatingLink, 1);
     }
   }
 
-  #noteFetched({ url, status, payload }: Loaded, { depth, level }: Target): void {
+  #recordFetched({ url, status, payload }: Loaded, { depth, level }: Target): void {
     prepared(
       this.#database,
       `INSERT INTO urls (key, host, depth, level, state, status, date)
@@ -449,7 +449,7 @@ export class Frontier {
     });
   }
 
-  #noteProblem(id: number, { kind, detail }: Problem): void {
+  #recordProblem(id: number, { kind, detail }: Problem): void {
     prepared(this.#database, "UPDATE urls SET problem = :kind, detail = :detail WHERE id = :id").run({
       kind,
       detail: detail?.slice(0, MAX_DETAIL_CHARS) ?? null,
@@ -458,12 +458,12 @@ export class Frontier {
     this.#findings.countProblems(kind, 1);
   }
 
-  #isRepeated({ target, likeness }: Settled): boolean {
-    return likeness !== undefined && this.#findings.isRepeated(target.url, likeness, target.chain);
+  #isRepeated({ target, fingerprint }: Settled): boolean {
+    return fingerprint !== undefined && this.#findings.isRepeated(target.url, fingerprint, target.chain);
   }
 
-  /** @param isOneTooMany - it does not count towards the limit */
-  #count({ target, fate, redirect, problem, bytes, file }: Settled, isOneTooMany: boolean): void {
+  /** @param isDuplicate - it does not count towards the limit */
+  #count({ target, fate, redirect, problem, bytes, file }: Settled, isDuplicate: boolean): void {
     // A page that the browser could not render was still fetched.
     const isFetched = fate === "fetched" || problem?.kind === "not-shown";
     const isPage = target.level === 0 && target.origin !== "sitemap" && isFetched && redirect === undefined;
@@ -473,8 +473,8 @@ export class Frontier {
        bytes = bytes + :bytes, file = :file, file_bytes = :fileBytes`,
     ).run({
       pages: isPage && problem === undefined ? 1 : 0,
-      visited: isPage && !isOneTooMany ? 1 : 0,
-      repeated: isPage && isOneTooMany ? 1 : 0,
+      visited: isPage && !isDuplicate ? 1 : 0,
+      repeated: isPage && isDuplicate ? 1 : 0,
       bytes,
       file: file?.name ?? null,
       fileBytes: file?.size ?? null,
@@ -495,7 +495,7 @@ export class Frontier {
     this.#database.close();
   }
 
-  #noteUnusable(seeds: readonly string[]): void {
+  #recordUnusable(seeds: readonly string[]): void {
     const note = prepared(
       this.#database,
       "INSERT OR IGNORE INTO urls (key, host, depth, level, state, problem) VALUES (?, '', 0, 0, 'failed', 'no-url')",
@@ -530,7 +530,7 @@ export class Frontier {
       const { host } = new URL(url);
       const { changes } = add.run({ key, host, depth, level, hops, origin: origin ?? null, chain });
       if (changes > 0) chars += key.length;
-      if (key !== url) this.#findings.noteTrap("session-ids", host, url, changes === 0 ? 1 : 0);
+      if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);
   }

@@ -12,63 +12,63 @@ export interface Politeness {
   readonly perHost: number;
 }
 
-interface Turns {
+interface HostState {
   running: number;
   nextMs: number;
   failures: number;
 }
 
-export class HostTurns {
-  readonly #hosts = new Map<string, Turns>();
+export class HostThrottle {
+  readonly #hosts = new Map<string, HostState>();
   readonly #nowMs: () => number;
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
   }
 
-  mayBegin(host: string, { perHost }: Politeness): boolean {
-    const turns = this.#hosts.get(host);
-    return turns === undefined || (turns.running < perHost && turns.nextMs <= this.#nowMs());
+  mayStart(host: string, { perHost }: Politeness): boolean {
+    const state = this.#hosts.get(host);
+    return state === undefined || (state.running < perHost && state.nextMs <= this.#nowMs());
   }
 
-  begin(host: string, { delayMs }: Politeness): void {
-    const turns = this.#of(host);
-    turns.running += 1;
-    turns.nextMs = this.#nowMs() + delayMs;
+  start(host: string, { delayMs }: Politeness): void {
+    const state = this.#of(host);
+    state.running += 1;
+    state.nextMs = this.#nowMs() + delayMs;
   }
 
-  answered(host: string, delayMs: number): void {
-    const turns = this.#of(host);
-    turns.running -= 1;
-    turns.failures = 0;
-    turns.nextMs = Math.max(turns.nextMs, this.#nowMs() + delayMs);
+  succeeded(host: string, delayMs: number): void {
+    const state = this.#of(host);
+    state.running -= 1;
+    state.failures = 0;
+    state.nextMs = Math.max(state.nextMs, this.#nowMs() + delayMs);
   }
 
   /** Returns an unused turn: no request was sent, so no delay applies. */
   unused(host: string): void {
-    const turns = this.#of(host);
-    turns.running -= 1;
-    turns.nextMs = this.#nowMs();
+    const state = this.#of(host);
+    state.running -= 1;
+    state.nextMs = this.#nowMs();
   }
 
   /**
-   * @param asked - minimum delay before the next request, milliseconds
+   * @param minDelayMs - minimum delay before the next request, milliseconds
    * @returns whether the host is given up
    */
-  failed(host: string, asked = 0): boolean {
-    const turns = this.#of(host);
-    turns.running -= 1;
-    turns.failures += 1;
-    const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (turns.failures - 1));
-    turns.nextMs = Math.max(turns.nextMs, this.#nowMs() + Math.max(asked, pause));
-    return turns.failures >= MAX_FAILURES;
+  failed(host: string, minDelayMs = 0): boolean {
+    const state = this.#of(host);
+    state.running -= 1;
+    state.failures += 1;
+    const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (state.failures - 1));
+    state.nextMs = Math.max(state.nextMs, this.#nowMs() + Math.max(minDelayMs, pause));
+    return state.failures >= MAX_FAILURES;
   }
 
-  #of(host: string): Turns {
+  #of(host: string): HostState {
     const before = this.#hosts.get(host);
     if (before !== undefined) return before;
-    const turns: Turns = { running: 0, nextMs: 0, failures: 0 };
-    this.#hosts.set(host, turns);
-    return turns;
+    const state: HostState = { running: 0, nextMs: 0, failures: 0 };
+    this.#hosts.set(host, state);
+    return state;
   }
 }

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { isSuspect, likenessOf, shapeOf } from "./likeness.ts";
+import { fingerprintOf, isSuspect, shapeOf } from "./likeness.ts";
 import { readHtml } from "./links.ts";
 
-const likeness = (url: string, html: string) => likenessOf(url, readHtml(html, url));
+const fingerprint = (url: string, html: string) => fingerprintOf(url, readHtml(html, url));
 const SITE = "https://example.org";
 
 test.each([
@@ -18,16 +18,19 @@ const month = (name: string, year: number, days: number) =>
   `<title>${name} ${year}</title><p>Events in ${name} ${year}: none</p>${Array.from({ length: days }, (_, day) => `<td>${day + 1}</td>`).join("")}`;
 
 test("empty calendar months are duplicates in any language, and those with an event are not", () => {
-  const december = likeness(`${SITE}/c?m=12&y=2026`, month("December", 2026, 31));
-  expect(likeness(`${SITE}/c?m=2&y=2031`, month("February", 2031, 28))).toBe(december);
-  expect(likeness(`${SITE}/c?m=2&y=2031`, `${month("February", 2031, 28)}<p>Fern day</p>`)).not.toBe(december);
-  expect(likeness(`${SITE}/k?m=3`, month("März", 2027, 31))).toBe(likeness(`${SITE}/k?m=5`, month("Mai", 2027, 31)));
+  const december = fingerprint(`${SITE}/c?m=12&y=2026`, month("December", 2026, 31));
+  expect(fingerprint(`${SITE}/c?m=2&y=2031`, month("February", 2031, 28))).toBe(december);
+  expect(fingerprint(`${SITE}/c?m=2&y=2031`, `${month("February", 2031, 28)}<p>Fern day</p>`)).not.toBe(december);
+  expect(fingerprint(`${SITE}/k?m=3`, month("März", 2027, 31))).toBe(
+    fingerprint(`${SITE}/k?m=5`, month("Mai", 2027, 31)),
+  );
 });
 
 test("galleries and tables of figures are not duplicates", () => {
-  const picture = (at: number) => likeness(`${SITE}/p/${at}`, `<p>Picture ${at} of 500</p><img src="/i/${at}.jpg">`);
+  const picture = (at: number) => fingerprint(`${SITE}/p/${at}`, `<p>Picture ${at} of 500</p><img src="/i/${at}.jpg">`);
   expect(picture(1)).not.toBe(picture(2));
-  const table = (year: number, rain: number) => likeness(`${SITE}/rain/${year}`, `<p>Rain in ${year}: ${rain} mm</p>`);
+  const table = (year: number, rain: number) =>
+    fingerprint(`${SITE}/rain/${year}`, `<p>Rain in ${year}: ${rain} mm</p>`);
   expect(table(2025, 640)).not.toBe(table(2026, 702));
 });
 

@@ -85,18 +85,18 @@ export function longestSeries(url: string): number {
  * Equal for pages of a host that differ only in numbers and dates. Images are included, so galleries are not
  * duplicates.
  */
-export function likenessOf(url: string, { content, embedded }: Pick<HtmlPage, "content" | "embedded">): string {
+export function fingerprintOf(url: string, { content, embedded }: Pick<HtmlPage, "content" | "embedded">): string {
   const own = (url.match(/\d+/g) ?? []).map(Number);
-  const isPlace = (number: number): boolean => own.some((one) => Math.abs(one - number) <= NEAR);
+  const isNearUrlNumber = (number: number): boolean => own.some((one) => Math.abs(one - number) <= NEAR);
   const isYear = (number: number): boolean => number >= 1000 && number < 3000;
-  const telling = wordsOf(`${content.title} ${content.text}`).filter((word) => {
+  const significant = wordsOf(`${content.title} ${content.text}`).filter((word) => {
     if (!/^\d+$/.test(word)) return !isDateWord(word) && !RANDOM.test(word);
     const number = Number(word);
-    return number > LARGEST_DAY && !isYear(number) && !isPlace(number);
+    return number > LARGEST_DAY && !isYear(number) && !isNearUrlNumber(number);
   });
   const parts = [
     new URL(url).host,
-    ...telling.toSorted(),
+    ...significant.toSorted(),
     ...embedded.map((link) => link.replace(/=[\d.]{10,}/g, "=")),
   ];
   return hash("sha256", parts.join("\n"));

@@ -7,19 +7,19 @@ export const MAX_LINKS = 10_000;
 const LINK_CHARS = 200;
 
 export class LinkSet {
-  readonly #most: number;
+  readonly #maxLinks: number;
   readonly #links = new Set<string>();
   #chars = 0;
 
   /** The first link that was left out because parts of its path repeat. */
   repeating: string | undefined;
 
-  constructor(most: number = MAX_LINKS) {
-    this.#most = most;
+  constructor(maxLinks: number = MAX_LINKS) {
+    this.#maxLinks = maxLinks;
   }
 
   add(link: string, base: string): void {
-    const isFull = this.#links.size >= this.#most || this.#chars >= this.#most * LINK_CHARS;
+    const isFull = this.#links.size >= this.#maxLinks || this.#chars >= this.#maxLinks * LINK_CHARS;
     if (isFull || link.startsWith("#")) return;
     const url = crawlableUrl(link.trim(), base);
     if (url === undefined) this.repeating ??= repeatingUrl(link.trim(), base);

@@ -15,7 +15,7 @@ export interface PageLinks {
 }
 
 /** A client-side redirect. */
-export interface Forward {
+export interface ClientRedirect {
   readonly url: string;
   /** Cookies that its scripts set first, each in `Set-Cookie` form. */
   readonly cookies: readonly string[];
@@ -23,7 +23,7 @@ export interface Forward {
 
 export interface HtmlPage extends PageLinks {
   /** `undefined` if the page does not redirect. */
-  readonly forward: Forward | undefined;
+  readonly forward: ClientRedirect | undefined;
   /** A `meta` element loads the same URL again soon. */
   readonly reloads: boolean;
   readonly content: PageContent;
@@ -96,7 +96,7 @@ export function readHtml(html: string, url: string, charset = "utf-8"): HtmlPage
   return new HtmlReader({ url, charset, inner: 0 }, url).read(html);
 }
 
-interface PagePlace {
+interface DocumentContext {
   readonly url: string;
   readonly charset: string;
   /** Nesting depth of this document. */
@@ -104,7 +104,7 @@ interface PagePlace {
 }
 
 class HtmlReader {
-  readonly #place: PagePlace;
+  readonly #place: DocumentContext;
   readonly #url: string;
   readonly #pages = new LinkSet();
   readonly #embedded = new LinkSet();
@@ -116,7 +116,7 @@ class HtmlReader {
   #reloads = false;
   #needsBrowser = false;
 
-  constructor(place: PagePlace, base: string) {
+  constructor(place: DocumentContext, base: string) {
     this.#place = place;
     this.#url = place.url;
     this.#base = base;
@@ -155,11 +155,12 @@ class HtmlReader {
     }
     const { charset } = this.#place;
     const pages = [...pageLinks(name, attributes), ...scriptedLinks(name, attributes, this.#url)];
-    for (const link of pages) this.#pages.add(asBrowsersAsk(link, charset), this.#base);
-    for (const link of embeddedLinks(name, attributes)) this.#embedded.add(asBrowsersAsk(link, charset), this.#base);
+    for (const link of pages) this.#pages.add(encodeLikeBrowsers(link, charset), this.#base);
+    for (const link of embeddedLinks(name, attributes))
+      this.#embedded.add(encodeLikeBrowsers(link, charset), this.#base);
     for (const link of styleUrls(attributes["style"] ?? "")) this.#embedded.add(link, this.#base);
     if (name === "iframe" && attributes["srcdoc"] !== undefined) this.#readInner(attributes["srcdoc"]);
-    const refresh = soonRefresh(refreshValue(name, attributes));
+    const refresh = promptRefreshLink(refreshValue(name, attributes));
     if (refresh === "") this.#reloads = true;
     else this.#refresh ??= refresh;
     this.#needsBrowser ||= needsBrowser(name, attributes);
@@ -186,7 +187,7 @@ class HtmlReader {
    * Only bare pages count: pages with content refresh for slide shows, and their scripts navigate on clicks or on small
    * screens.
    */
-  #forward({ scripts, isBare }: PageContent): Forward | undefined {
+  #forward({ scripts, isBare }: PageContent): ClientRedirect | undefined {
     if (!isBare) return undefined;
     const refresh = this.#refresh === undefined ? undefined : crawlableUrl(this.#refresh, this.#base);
     if (refresh !== undefined) return { url: refresh, cookies: [] };
@@ -222,7 +223,7 @@ function scriptedLinks(name: string, attributes: Attributes, url: string): reado
 }
 
 /** Browsers encode a query in the charset of its page, and the rest of a URL in UTF-8. */
-function asBrowsersAsk(link: string, charset: string): string {
+function encodeLikeBrowsers(link: string, charset: string): string {
   const query = /\?[^#]*/.exec(link)?.[0] ?? "";
   if (/^utf-/.test(charset) || !BEYOND_ASCII.test(query)) return link;
   const escaped = query.replace(new RegExp(BEYOND_ASCII, "g"), (text) =>
@@ -238,7 +239,7 @@ function refreshValue(name: string, attributes: Attributes): string {
 }
 
 /** @param value - of a `Refresh` header or element. @returns its link, empty for the page itself; `undefined`: none, or a late one */
-export function soonRefresh(value: string): string | undefined {
+export function promptRefreshLink(value: string): string | undefined {
   const found = value === "" ? null : REFRESH.exec(value);
   return found === null || Number(found[1]) > LONGEST_REFRESH_S ? undefined : (found[2] ?? "");
 }

@@ -22,7 +22,7 @@ export interface PageContent {
   /** The inline scripts, concatenated. */
   readonly scripts: string;
   /** URLs of external scripts, one per line. */
-  readonly scriptPlaces: string;
+  readonly scriptUrls: string;
   /** Number of input fields. */
   readonly fields: number;
   readonly passwordFields: number;
@@ -56,7 +56,7 @@ const plain = (text: string): string => text.replace(/\s+/g, " ").trim();
 type Attributes = Readonly<Record<string, string | undefined>>;
 
 export class ContentReader {
-  readonly #texts = { title: "", shown: "", noscript: "", scripts: "", scriptPlaces: "" };
+  readonly #texts = { title: "", shown: "", noscript: "", scripts: "", scriptUrls: "" };
   readonly #ids = new Set<string>();
   /** Hidden elements that are open. */
   readonly #hidden: string[] = [];
@@ -65,7 +65,7 @@ export class ContentReader {
   open(name: string, attributes: Attributes): void {
     if (HIDDEN.has(name)) this.#hidden.push(name);
     if (this.#hidden.length === 0 || name === "iframe") this.#count(name, attributes["type"]?.toLowerCase() ?? "text");
-    if (name === "script" && attributes["src"] !== undefined) this.#add("scriptPlaces", `${attributes["src"]}\n`);
+    if (name === "script" && attributes["src"] !== undefined) this.#add("scriptUrls", `${attributes["src"]}\n`);
     if (name === "body") this.#add("scripts", `${attributes["onload"] ?? ""};\n`);
     const id = attributes["id"];
     if (id !== undefined && this.#ids.size < MAX_IDS) this.#ids.add(id.toLowerCase());
@@ -88,14 +88,14 @@ export class ContentReader {
 
   /** @param links - how many other pages the page leads to */
   result(links: number): PageContent {
-    const { shown, title, noscript, scripts, scriptPlaces } = this.#texts;
+    const { shown, title, noscript, scripts, scriptUrls } = this.#texts;
     const text = plain(shown);
     return {
       title: plain(title),
       text,
       noscript: plain(noscript),
       scripts,
-      scriptPlaces,
+      scriptUrls,
       ...this.#counts,
       links,
       ids: this.#ids,
@@ -112,7 +112,7 @@ export class ContentReader {
     if (MEDIA.has(name)) counts.media += 1;
   }
 
-  #add(kind: "title" | "shown" | "noscript" | "scripts" | "scriptPlaces", text: string): void {
+  #add(kind: "title" | "shown" | "noscript" | "scripts" | "scriptUrls", text: string): void {
     const most = kind === "scripts" ? MAX_SCRIPT_CHARS : MAX_TEXT_CHARS;
     const before = this.#texts[kind];
     if (before.length < most) this.#texts[kind] = before + text.slice(0, most - before.length);

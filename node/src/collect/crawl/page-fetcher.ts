@@ -2,13 +2,13 @@
 import { WebClient, type WebClientOptions } from "../../platform/outgoing/web-client.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
-import type { Headers, Introduction } from "./introduction.ts";
+import type { HeadersFor, RequestHeaders } from "./introduction.ts";
 import type { VolumeRoom } from "./volume-room.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
 const LONGEST_BODY_MS = 30 * 60_000;
 /** Bytes received between checks of free space. */
-const LOOK_BYTES = 4 * 1024 ** 2;
+const SPACE_CHECK_BYTES = 4 * 1024 ** 2;
 
 export interface FetcherParts {
   /** Folder for response bodies. */
@@ -21,7 +21,7 @@ export interface FetcherParts {
   readonly isNamed: (site: string) => boolean;
   /** Networks that those sites may be in. */
   readonly networks?: WebClientOptions["networks"];
-  readonly headersFor: Introduction;
+  readonly headersFor: HeadersFor;
 }
 
 /** The bytes that one response may still use. They count until the budget is disposed of. */
@@ -36,7 +36,7 @@ export class PageFetcher {
   readonly #checkingClient: WebClient;
   readonly #parts: FetcherParts;
   /** Bytes of all pages that are being fetched. */
-  #coming = 0;
+  #inFlightBytes = 0;
 
   constructor(parts: FetcherParts) {
     this.cookies = new CookieJar(parts.nowMs);
@@ -47,18 +47,19 @@ export class PageFetcher {
   }
 
   /** The client to use for a request with these headers. */
-  readonly clientFor = ({ isSecret }: Headers): WebClient => (isSecret ? this.#checkingClient : this.#client);
+  readonly clientFor = ({ isSecret }: RequestHeaders): WebClient => (isSecret ? this.#checkingClient : this.#client);
 
   /** @param maxBytes - limit for this response, in addition to the crawl's limits */
   budget(maxBytes: number): Budget {
     const { nowMs } = this.#parts;
     const endMs = nowMs() + LONGEST_BODY_MS;
     let received = 0;
-    const take = async (pieceBytes: number) => {
-      const isLook = Math.floor(received / LOOK_BYTES) < Math.floor((received + pieceBytes) / LOOK_BYTES);
-      if (nowMs() > endMs || (isLook && !(await this.#parts.room.isLeft()))) return 0;
-      const left = Math.min(maxBytes - received, this.#parts.leftBytes() - this.#coming);
-      const wanted = Math.max(0, Math.min(pieceBytes, left));
+    const take = async (chunkBytes: number) => {
+      const isCheckDue =
+        Math.floor(received / SPACE_CHECK_BYTES) < Math.floor((received + chunkBytes) / SPACE_CHECK_BYTES);
+      if (nowMs() > endMs || (isCheckDue && !(await this.#parts.room.isEnough()))) return 0;
+      const left = Math.min(maxBytes - received, this.#parts.leftBytes() - this.#inFlightBytes);
+      const wanted = Math.max(0, Math.min(chunkBytes, left));
       received += wanted;
       this.#count(wanted);
       return wanted;
@@ -78,7 +79,7 @@ export class PageFetcher {
         budget.take,
         signal,
       );
-      this.cookies.keep(url, page.headers);
+      this.cookies.store(url, page.headers);
       const remove = async () => {
         budget[Symbol.dispose]();
         await page[Symbol.asyncDispose]();
@@ -96,7 +97,7 @@ export class PageFetcher {
   }
 
   #count(bytes: number): void {
-    this.#coming += bytes;
+    this.#inFlightBytes += bytes;
     this.#parts.room.count(bytes);
   }
 }

@@ -6,8 +6,8 @@ import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../search/text/charset.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Target } from "./frontier.ts";
-import { likenessOf } from "./likeness.ts";
-import { type Forward, type HtmlPage, readHtml, soonRefresh, styleLinks } from "./links.ts";
+import { fingerprintOf } from "./likeness.ts";
+import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml, styleLinks } from "./links.ts";
 import { type PageProblem, pageProblem } from "./page-problems.ts";
 import { crawlableUrl } from "./scope.ts";
 import { type PageList, readPageList } from "./xml-lists.ts";
@@ -24,7 +24,7 @@ const MAX_SITEMAP_HOPS = 3;
 /** As many as browsers follow. */
 const MAX_HOPS = 20;
 
-export interface Found {
+export interface PageAnalysis {
   readonly links: readonly Target[];
   /** Where the page redirects, by its status or its content. */
   readonly redirect: Redirect | undefined;
@@ -37,7 +37,7 @@ export interface Found {
   /** A browser would show more of this page. */
   readonly needsBrowser: boolean;
   /** Equal for pages that differ only in numbers and dates; `undefined`: it has no text. */
-  readonly likeness: string | undefined;
+  readonly fingerprint: string | undefined;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }
@@ -49,13 +49,13 @@ export interface Redirect {
   readonly cookies: readonly string[];
 }
 
-export interface Following {
+export interface FollowRules {
   readonly isInScope: (url: string) => boolean;
   /** Maximum link distance from a seed. */
   readonly maxDepth: number;
 }
 
-export async function linksOf(page: FetchedPage, target: Target, following: Following): Promise<Found> {
+export async function linksOf(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const moved = redirection(page);
   if (moved !== undefined) return { ...NOTHING, ...redirected({ url: moved, cookies: [] }, target, following) };
   const isSitemap = target.origin === "sitemap";
@@ -73,14 +73,14 @@ async function textLinks(
   page: FetchedPage,
   kind: ReturnType<typeof kindOf>,
   target: Target,
-  following: Following,
-): Promise<Found> {
+  following: FollowRules,
+): Promise<PageAnalysis> {
   const html = kind === "html" ? await readPage(page) : undefined;
   const embedded = html?.embedded ?? (kind === "style" ? styleLinks((await textOf(page, false)).text, page.url) : []);
   // A frame's content is a page too, often the site's menu.
   const place = html !== undefined && following.isInScope(page.url) ? { ...target, level: 0 } : target;
-  const links = [...belonging(embedded, target), ...followed(html?.pages ?? [], place, following)];
-  const about = target.level === 0 ? aboutPage(page, html, following) : {};
+  const links = [...resourceTargets(embedded, target), ...followed(html?.pages ?? [], place, following)];
+  const about = target.level === 0 ? classifyPage(page, html, following) : {};
   return { ...NOTHING, links, ...about, ...redirected(html?.forward, target, following) };
 }
 
@@ -94,32 +94,36 @@ async function readPage(page: FetchedPage): Promise<HtmlPage> {
  * A redirect by the `Refresh` header, or to the same URL. A page that reloads without setting a cookie is content, such
  * as a webcam.
  */
-function refreshOf({ url, headers }: FetchedPage, { reloads }: HtmlPage): Forward | undefined {
-  const link = soonRefresh((fieldOf(headers, "refresh") ?? "").trim()) ?? (reloads ? "" : undefined);
+function refreshOf({ url, headers }: FetchedPage, { reloads }: HtmlPage): ClientRedirect | undefined {
+  const link = promptRefreshLink((fieldOf(headers, "refresh") ?? "").trim()) ?? (reloads ? "" : undefined);
   const next = link === undefined ? undefined : crawlableUrl(link, url);
   const isReload = next === url && fieldOf(headers, "set-cookie") === undefined;
   return next === undefined || isReload ? undefined : { url: next, cookies: [] };
 }
 
-function aboutPage(page: FetchedPage, html: HtmlPage | undefined, { isInScope }: Following): Partial<Found> {
+function classifyPage(
+  page: FetchedPage,
+  html: HtmlPage | undefined,
+  { isInScope }: FollowRules,
+): Partial<PageAnalysis> {
   const { url, status, headers, body } = page;
   const { forward, content, repeatingLink, needsBrowser = false } = html ?? {};
   return {
     needsBrowser: needsBrowser && forward === undefined,
     problem: forward === undefined ? pageProblem({ url, status, headers, size: body.size, content }) : undefined,
-    likeness: html === undefined || forward !== undefined || status !== 200 ? undefined : likenessOf(url, html),
+    fingerprint: html === undefined || forward !== undefined || status !== 200 ? undefined : fingerprintOf(url, html),
     repeatingLink: repeatingLink !== undefined && isInScope(repeatingLink) ? repeatingLink : undefined,
   };
 }
 
-const NOTHING: Found = {
+const NOTHING: PageAnalysis = {
   links: [],
   redirect: undefined,
   seed: undefined,
   isMissing: false,
   problem: undefined,
   needsBrowser: false,
-  likeness: undefined,
+  fingerprint: undefined,
   repeatingLink: undefined,
 };
 
@@ -127,17 +131,21 @@ const NOTHING: Found = {
 const isSeed = ({ depth, level }: Target): boolean => depth === 0 && level === 0;
 
 /** The linked pages that are followed. */
-export function followed(pages: readonly string[], { depth, level }: Target, following: Following): readonly Target[] {
+export function followed(
+  pages: readonly string[],
+  { depth, level }: Target,
+  following: FollowRules,
+): readonly Target[] {
   if (level > 0 || depth >= following.maxDepth) return [];
   return pages.filter(following.isInScope).map((url) => ({ url, depth: depth + 1, level: 0, hops: 0 }));
 }
 
-function belonging(embedded: readonly string[], { depth, level }: Target): readonly Target[] {
+function resourceTargets(embedded: readonly string[], { depth, level }: Target): readonly Target[] {
   return level < MAX_LEVEL ? embedded.map((url) => ({ url, depth, level: level + 1, hops: 0 })) : [];
 }
 
 /** Entries of a seed feed are followed regardless of scope; other lists are treated like pages with links. */
-function listedTargets(list: PageList, target: Target, following: Following): readonly Target[] {
+function listedTargets(list: PageList, target: Target, following: FollowRules): readonly Target[] {
   const { depth, hops } = target;
   if (list.kind === "feed" && isSeed(target) && target.origin === undefined) {
     return list.pages.map((url) => ({ url, depth, level: 0, hops: 0, origin: "entry" }));
@@ -149,7 +157,11 @@ function listedTargets(list: PageList, target: Target, following: Following): re
   ];
 }
 
-function redirected(forward: Forward | undefined, target: Target, { isInScope }: Following): Partial<Found> {
+function redirected(
+  forward: ClientRedirect | undefined,
+  target: Target,
+  { isInScope }: FollowRules,
+): Partial<PageAnalysis> {
   if (forward === undefined) return {};
   const { url, cookies } = forward;
   const { hops, level, origin } = target;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { readHtml } from "./links.ts";
-import { type AnsweredPage, isLogoutPlace, pageProblem } from "./page-problems.ts";
+import { isLogoutUrl, type PageResponse, pageProblem } from "./page-problems.ts";
 
-const problemOf = (html: string, { url = "https://example.org/ferns", ...more }: Partial<AnsweredPage> = {}) =>
+const problemOf = (html: string, { url = "https://example.org/ferns", ...more }: Partial<PageResponse> = {}) =>
   pageProblem({ url, status: 200, headers: [], size: html.length, content: readHtml(html, url).content, ...more });
 
 const ARTICLE = `<h1>Ferns</h1>${"<p>The maidenhair spleenwort grows on walls.</p>".repeat(60)}`;
@@ -80,7 +80,7 @@ test("logout links are recognised", () => {
     "/de/abmelden",
   ];
   const stay = ["/catalog-offers", "/blogout", "/log-output.html", "/login", "/signoffice"];
-  const found = [...ends, ...stay].filter((path) => isLogoutPlace(`https://site.example${path}`));
+  const found = [...ends, ...stay].filter((path) => isLogoutUrl(`https://site.example${path}`));
   expect(found).toEqual(ends);
 });
 

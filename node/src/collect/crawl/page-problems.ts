@@ -11,7 +11,7 @@ export type PageProblem = Exclude<
   "session-expired" | "redirect-loop" | "unreachable" | "not-shown" | "robots" | "pattern" | "host-limit" | "no-url"
 >;
 
-export interface AnsweredPage {
+export interface PageResponse {
   readonly url: string;
   readonly status: number;
   readonly headers: readonly HeaderField[];
@@ -31,23 +31,22 @@ const MAX_CONSENT_CHARS = 300;
 const MAX_CONSENT_LINKS = 6;
 
 /** Headers of bot protection services, with the values that indicate a block. */
-const CHECKING_HEADERS: readonly (readonly [name: string, value: RegExp])[] = [
+const BOT_CHECK_HEADERS: readonly (readonly [name: string, value: RegExp])[] = [
   ["cf-mitigated", /challenge/i],
   ["x-amzn-waf-action", /challenge|captcha/i],
   ["x-datadome", /protected/i],
   ["x-vercel-mitigated", /challenge/i],
 ];
-const CHECKING_SCRIPTS =
+const BOT_CHECK_SCRIPTS =
   /\/cdn-cgi\/challenge-platform\/|_cf_chl_opt|_incapsula_resource|captcha-delivery\.com|\/\.within\.website\/|px-captcha|awswafcookiedomainlist|sucuri_cloudproxy|ddos-guard|grecaptcha|hcaptcha|turnstile/i;
-const CHECKING_TEXT =
+const BOT_CHECK_TEXT =
   /just a moment|checking (?:if |that |whether )?(?:your|the site) (?:browser|connection)|(?:verify|verifying|confirm|prove|making sure)(?: that)? (?:you are|you're|you’re) (?:a |not a |an? actual )?(?:human|robot|bot)|are you (?:a )?(?:human|robot)|i(?:'|’)?a?m not a robot|not a (?:robot|bot)\b|unusual traffic|bot (?:check|detection|verification)|captcha|pardon our interruption|attention required|security check|enable (?:javascript and )?cookies to continue|kein roboter|sicherheitsüberprüfung|ungewöhnlichen datenverkehr|pas un robot|no soy un robot|non sono un robot/i;
-const LOGIN_PLACE = /\/(?:log-?in|sign-?in|sso|saml2?|oauth2?|openid|cas|idp|anmelden|connexion|wp-login)(?:[/.?;]|$)/i;
-const LOGOUT_PLACE =
+const LOGIN_URL = /\/(?:log-?in|sign-?in|sso|saml2?|oauth2?|openid|cas|idp|anmelden|connexion|wp-login)(?:[/.?;]|$)/i;
+const LOGOUT_URL =
   /(?<![a-z])(?:user)?(?:(?:log|sign)[-_]?(?:out|off)|abmelden|ausloggen|deconnexion|cerrar-?sesion|uitloggen)(?![a-z])/i;
 const LOGIN_TEXT =
   /\b(?:log ?in|sign ?in|logon|single sign-on|anmelden|anmeldung|einloggen|se connecter|connexion|iniciar sesión|accedi|inloggen|logga in|zaloguj)\b/i;
-const CONSENT_PLACE =
-  /^https?:\/\/(?:consent|cookie-?consent|cmp)\.|\/(?:cookie-?(?:wall|consent)|consent)(?:[/.?;]|$)/i;
+const CONSENT_URL = /^https?:\/\/(?:consent|cookie-?consent|cmp)\.|\/(?:cookie-?(?:wall|consent)|consent)(?:[/.?;]|$)/i;
 const CONSENT_TEXT =
   /\b(?:cookies?|consent|gdpr|tracking|privacy|datenschutz|einwilligung|confidentialité|privacidad|partners?|partner[n]?)\b/gi;
 const CONSENT_CHOICE =
@@ -71,8 +70,8 @@ const NEEDS_SCRIPTS =
   /(?:enable|need|requires?|activate|turn on|without)[^.]{0,40}javascript|javascript (?:is|must be|to be)? ?(?:required|disabled|enabled)|javascript (?:aktivieren|benötigt)|activer javascript/i;
 
 /** @returns `undefined` for a normal page */
-export function pageProblem(page: AnsweredPage): PageProblem | undefined {
-  if (isCheck(page)) return "bot-check";
+export function pageProblem(page: PageResponse): PageProblem | undefined {
+  if (isBotCheck(page)) return "bot-check";
   const { status, size, content } = page;
   if (status === 401 || status === 407) return "login";
   if (status === 403 || status === 451) return "forbidden";
@@ -84,33 +83,33 @@ export function pageProblem(page: AnsweredPage): PageProblem | undefined {
 }
 
 /** Whether opening a URL logs the user out. */
-export function isLogoutPlace(url: string): boolean {
+export function isLogoutUrl(url: string): boolean {
   const { pathname, search } = new URL(url);
-  return LOGOUT_PLACE.test(`${pathname}${search}`);
+  return LOGOUT_URL.test(`${pathname}${search}`);
 }
 
 /** Whether the path of a URL is that of a login. */
-export const isLoginPlace = (url: string): boolean => LOGIN_PLACE.test(new URL(url).pathname);
+export const isLoginUrl = (url: string): boolean => LOGIN_URL.test(new URL(url).pathname);
 
 /** Whether the page is a shell that its scripts fill. */
-export function needsScripts({ text, title, noscript, scripts, scriptPlaces, media, ids }: PageContent): boolean {
-  if (text.length > MAX_SHELL_CHARS || `${scripts}${scriptPlaces}`.replace(/[\s;]+/g, "") === "") return false;
+export function needsScripts({ text, title, noscript, scripts, scriptUrls, media, ids }: PageContent): boolean {
+  if (text.length > MAX_SHELL_CHARS || `${scripts}${scriptUrls}`.replace(/[\s;]+/g, "") === "") return false;
   const isShell = SHELL_IDS.some((id) => ids.has(id));
   const asksForScripts = NEEDS_SCRIPTS.test(noscript) || NEEDS_SCRIPTS.test(text);
   const isBlank = LOADING_TEXT.test(text) || text === title;
   return asksForScripts || (isBlank && (media === 0 || isShell));
 }
 
-function isCheck({ headers, status, content }: AnsweredPage): boolean {
-  if (CHECKING_HEADERS.some(([name, value]) => value.test(fieldOf(headers, name) ?? ""))) return true;
+function isBotCheck({ headers, status, content }: PageResponse): boolean {
+  if (BOT_CHECK_HEADERS.some(([name, value]) => value.test(fieldOf(headers, name) ?? ""))) return true;
   if (content === undefined || content.text.length > MAX_CHECK_CHARS) return false;
-  const says =
-    CHECKING_TEXT.test(content.title) || CHECKING_TEXT.test(content.text) || CHECKING_TEXT.test(content.noscript);
+  const hasText =
+    BOT_CHECK_TEXT.test(content.title) || BOT_CHECK_TEXT.test(content.text) || BOT_CHECK_TEXT.test(content.noscript);
   // A contact form has a captcha too, but more text than an error page.
   const isRefused = status === 403 || status === 429 || status === 503 || status === 202;
-  const hasScript = CHECKING_SCRIPTS.test(content.scripts) || CHECKING_SCRIPTS.test(content.scriptPlaces);
+  const hasScript = BOT_CHECK_SCRIPTS.test(content.scripts) || BOT_CHECK_SCRIPTS.test(content.scriptUrls);
   return (
-    (says && (isRefused || content.isBare)) || (hasScript && (isRefused || (content.isBare && content.fields === 0)))
+    (hasText && (isRefused || content.isBare)) || (hasScript && (isRefused || (content.isBare && content.fields === 0)))
   );
 }
 
@@ -127,7 +126,7 @@ export function isLogin(
   { text, title, passwordFields, fields }: Pick<PageContent, "text" | "title" | "passwordFields" | "fields">,
 ): boolean {
   if (text.length > MAX_LOGIN_CHARS) return false;
-  const isNamed = isLoginPlace(url) || LOGIN_TEXT.test(title);
+  const isNamed = isLoginUrl(url) || LOGIN_TEXT.test(title);
   if (passwordFields > 0) return isNamed || LOGIN_TEXT.test(text) || text.length < MAX_LOGIN_CHARS / 3;
   // Some ask for the name first, and for the password on the next page.
   return isNamed && fields > 0 && LOGIN_TEXT.test(text);
@@ -136,7 +135,7 @@ export function isLogin(
 /** Small pages have a banner too, but it is not all that there is. */
 function isConsent(url: string, { text, title, links, buttons, media }: PageContent): boolean {
   if (text.length > MAX_CHECK_CHARS || links > MAX_CONSENT_LINKS || !CONSENT_CHOICE.test(text)) return false;
-  if (CONSENT_PLACE.test(url) || CONSENT_TITLE.test(title)) return true;
+  if (CONSENT_URL.test(url) || CONSENT_TITLE.test(title)) return true;
   const words = text.match(CONSENT_TEXT)?.length ?? 0;
   const isAll = text.length < MAX_CONSENT_CHARS && media === 0 && links <= 2;
   return buttons > 0 && (words >= 3 || (isAll && words > 0));

@@ -4,12 +4,12 @@
  */
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Target } from "./frontier.ts";
-import { type Following, type Found, linksOf } from "./page-links.ts";
+import { type FollowRules, linksOf, type PageAnalysis } from "./page-links.ts";
 
 export class PageReader {
   #last: Promise<unknown> = Promise.resolve();
 
-  read(page: FetchedPage, target: Target, following: Following): Promise<Found> {
+  read(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
     const found = this.#last.then(() => linksOf(page, target, following));
     this.#last = found.catch(() => undefined);
     return found;

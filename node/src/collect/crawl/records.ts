@@ -2,7 +2,7 @@
 
 import { shownTextPage } from "../../archive/ingest/page-texts.ts";
 import type { CrawlConfig } from "../../contract/config-schema.ts";
-import type { ShownPage } from "../browser/page-browser.ts";
+import type { RenderedPage } from "../browser/page-browser.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Original } from "./frontier.ts";
 import { blockOf, type NewRecord, newRecordId, sha1Field } from "./warc-writer.ts";
@@ -16,19 +16,19 @@ export function recordsOf(page: FetchedPage, original: Original | undefined): re
   const { url, date, address, request } = page;
   const id = newRecordId();
   const fields = { "WARC-IP-Address": address };
-  const answer = { url, date, id, contentType: "application/http; msgtype=response" };
+  const common = { url, date, id, contentType: "application/http; msgtype=response" };
   const payload = { ...fields, "WARC-Payload-Digest": sha1Field(page.payloadSha1) };
   const isSame = original !== undefined && !page.isCut && page.body.size > 0;
   const response: NewRecord = isSame
-    ? { ...answer, type: "revisit", fields: { ...payload, ...referring(original) }, block: blockOf(page.head) }
+    ? { ...common, type: "revisit", fields: { ...payload, ...referring(original) }, block: blockOf(page.head) }
     : {
-        ...answer,
+        ...common,
         type: "response",
         fields: { ...payload, "WARC-Truncated": page.isCut ? "unspecified" : undefined },
         block: { head: page.head, body: page.body, sha1: page.blockSha1 },
       };
-  const asked = { url, date, contentType: "application/http; msgtype=request", block: blockOf(request) };
-  return [response, { ...asked, type: "request", fields: { ...fields, "WARC-Concurrent-To": id } }];
+  const requestRecord = { url, date, contentType: "application/http; msgtype=request", block: blockOf(request) };
+  return [response, { ...requestRecord, type: "request", fields: { ...fields, "WARC-Concurrent-To": id } }];
 }
 
 function referring({ url, date }: Original): NonNullable<NewRecord["fields"]> {
@@ -54,7 +54,10 @@ export function crawlInfo(
 }
 
 /** The records of a page that a browser rendered, with the names that Browsertrix uses. */
-export function shownRecords(url: string, { title, text, screenshot, date, loaded }: ShownPage): readonly NewRecord[] {
+export function renderedRecords(
+  url: string,
+  { title, text, screenshot, date, loaded }: RenderedPage,
+): readonly NewRecord[] {
   const urls = Object.fromEntries(loaded.map((one) => [one.url, { status: one.status, mime: one.mime }]));
   const list = JSON.stringify({ url, title, ts: date.toISOString(), urls });
   const record = (name: string, contentType: string, content: string | Buffer): NewRecord => ({

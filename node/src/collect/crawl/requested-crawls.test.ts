@@ -54,7 +54,7 @@ test("concurrent browser crawls are limited, and further ones are queued", async
   await crawls.stop(fourth);
   // The thread gets it, so that it counts as ended.
   expect(await names()).toEqual([site, first, second, fourth, plain]);
-  await crawls.learn([progress(first, "finished")]);
+  await crawls.applyProgress([progress(first, "finished")]);
   expect(await names()).toEqual([site, second, third, fourth, plain]);
 });
 
@@ -70,7 +70,7 @@ test("a schedule starts a run when it is due, also after a restart, and not whil
   expect(await crawls.tasks()).toMatchObject([{ name: id, round: 1 }]);
   // The run takes longer than a day.
   now = "2026-03-03T06:00:00Z";
-  await crawls.learn([progress(id, "finished")]);
+  await crawls.applyProgress([progress(id, "finished")]);
   expect([await crawls.tasks(), crawls.nextMs]).toEqual([[], Date.parse("2026-03-04T03:00:00Z")]);
 
   await crawls.change(id, { action: "pause" }, "ada");
@@ -85,10 +85,10 @@ test("a schedule starts a run when it is due, also after a restart, and not whil
 test("a run that was being paused when the volume was lost stays paused", async () => {
   const crawls = requestedCrawls(folder.path);
   const id = await crawls.start({ seed: SEED });
-  await crawls.learn([progress(id, "running")]);
+  await crawls.applyProgress([progress(id, "running")]);
   await crawls.change(id, { action: "pause" }, "ada");
   expect(await crawls.tasks()).toMatchObject([{ isPaused: true }]);
-  await crawls.learn([]);
+  await crawls.applyProgress([]);
   expect([await crawls.tasks(), (await crawls.status(id))?.state]).toEqual([[], "paused"]);
 });
 
@@ -96,7 +96,7 @@ test("only the last hundred ended crawls are kept, and all scheduled ones", asyn
   const crawls = requestedCrawls(folder.path);
   const ids = [await crawls.start({ seed: SEED, schedule: "0 3 * * *" })];
   while (ids.length < 103) ids.push(await crawls.start({ seed: SEED }));
-  await crawls.learn(ids.map((id) => progress(id, "finished")));
+  await crawls.applyProgress(ids.map((id) => progress(id, "finished")));
   expect(await crawls.kept()).toEqual(ids.toSpliced(1, 2));
 });
 

@@ -9,7 +9,7 @@ import { isSinglePage, REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
 import { checkBrowser } from "../browser/find-chromium.ts";
 import type { SavedSessions } from "../sessions/saved-sessions.ts";
 import type { CrawlProgress, CrawlTask } from "./crawl-calls.ts";
-import { type CrawlEntry, changed, dueMs, newEntry, statusOf, withNewRun, withProgress } from "./crawl-entry.ts";
+import { applyChange, type CrawlEntry, dueMs, newEntry, statusOf, withNewRun, withProgress } from "./crawl-entry.ts";
 import type {
   AllCrawls,
   ConfiguredCrawl,
@@ -31,7 +31,7 @@ const KEPT = 100;
  * Concurrent browser crawls, counted separately for single pages and sites: browsers take hundreds of megabytes each,
  * and sites take hours.
  */
-const MOST_BROWSERS = 2;
+const MAX_BROWSERS = 2;
 
 export interface RequestedCrawlsParts {
   readonly store: CrawlStore;
@@ -91,7 +91,7 @@ export class RequestedCrawls implements CrawlService {
     const isKnown = await this.#update(async () => {
       const entry = this.#entries.get(id);
       if (entry === undefined) return false;
-      const next = changed(entry, change, this.#parts.nowMs());
+      const next = applyChange(entry, change, this.#parts.nowMs());
       await (next === undefined ? this.#remove(entry, author) : this.#put(next, author));
       if (change.action === "exclude" && !entry.isOver) {
         const added = [...(this.#newExclusions.get(id) ?? []), ...addedTo(entry.settings, change.patterns)];
@@ -149,7 +149,7 @@ export class RequestedCrawls implements CrawlService {
    *
    * @returns whether a user probably waits for a crawl: for a single page, or for a run to pause or stop
    */
-  learn(crawls: readonly CrawlProgress[]): Promise<boolean> {
+  applyProgress(crawls: readonly CrawlProgress[]): Promise<boolean> {
     return this.#update(async () => {
       this.#configured = crawls.filter(({ name }) => !this.#entries.has(name));
       const reported = new Map(crawls.map((progress) => [progress.name, progress]));
@@ -251,5 +251,5 @@ function waitingForBrowser(open: readonly CrawlEntry[]): ReadonlySet<CrawlEntry>
     .filter(({ settings, isStopped, isPaused }) => settings.browser === true && !isStopped && !isPaused)
     .sort((a, b) => Number(isRunning(b)) - Number(isRunning(a)));
   const groups = Map.groupBy(wanting, ({ settings }) => isSinglePage(settings));
-  return new Set([...groups.values()].flatMap((group) => group.slice(MOST_BROWSERS)));
+  return new Set([...groups.values()].flatMap((group) => group.slice(MAX_BROWSERS)));
 }

@@ -21,7 +21,7 @@ const MAX_DELAY_MS = 60_000;
  */
 const MAX_KEPT_CHARS = 16 * 1024 ** 2;
 /** Memory used by a site without rules. */
-const LEAST_CHARS = 500;
+const MIN_CHARS = 500;
 
 const MAX_SITEMAPS = 100;
 
@@ -42,7 +42,7 @@ interface Rules {
   /** Sitemaps that it names; `undefined`: there is no robots.txt. */
   readonly sitemaps: readonly string[] | undefined;
   /** Final URL of the robots.txt, or the URL tried on another host; `undefined` if the site has none. */
-  readonly place: string | undefined;
+  readonly finalUrl: string | undefined;
   readonly fetchedMs: number;
   /** Approximate memory use. */
   readonly chars: number;
@@ -61,7 +61,7 @@ export class SiteRules {
   readonly #nowMs: () => number;
   /** Oldest first. */
   readonly #rules = new Map<string, Rules>();
-  readonly #coming = new Map<string, Promise<Rules>>();
+  readonly #pending = new Map<string, Promise<Rules>>();
   #chars = 0;
 
   constructor(
@@ -83,14 +83,14 @@ export class SiteRules {
   /** @throws when the site's robots.txt cannot be fetched now */
   async fetch(url: string): Promise<Rules> {
     const site = siteUrl(url);
-    const coming = this.#coming.get(site) ?? this.#read(new URL("/robots.txt", url).href);
-    this.#coming.set(site, coming);
+    const pending = this.#pending.get(site) ?? this.#read(new URL("/robots.txt", url).href);
+    this.#pending.set(site, pending);
     try {
-      const rules = await coming;
+      const rules = await pending;
       this.#keep(site, rules);
       return rules;
     } finally {
-      this.#coming.delete(site);
+      this.#pending.delete(site);
     }
   }
 
@@ -115,7 +115,7 @@ export class SiteRules {
     const {
       status,
       text,
-      url: place = url,
+      url: finalUrl = url,
     } = await this.#fetch(url).catch((error: unknown) => {
       if (isObeyed) throw error;
       return { status: 404, text: "" } as RobotsText;
@@ -126,21 +126,21 @@ export class SiteRules {
         allows: () => true,
         delayMs: 0,
         sitemaps: undefined,
-        place: place === url ? undefined : place,
+        finalUrl: finalUrl === url ? undefined : finalUrl,
         fetchedMs,
-        chars: LEAST_CHARS,
+        chars: MIN_CHARS,
       };
     }
     const sitemaps = sitemapsIn(text, url);
-    if (!isObeyed) return { allows: () => true, delayMs: 0, sitemaps, place, fetchedMs, chars: LEAST_CHARS };
+    if (!isObeyed) return { allows: () => true, delayMs: 0, sitemaps, finalUrl, fetchedMs, chars: MIN_CHARS };
     const robots = robotsParser(url, withoutOthers(text, name));
     return {
       allows: (page) => robots.isAllowed(plain(page), name) !== false,
       delayMs: Math.min(MAX_DELAY_MS, Math.max(0, robots.getCrawlDelay(name) ?? 0) * 1_000),
       sitemaps,
-      place,
+      finalUrl,
       fetchedMs,
-      chars: LEAST_CHARS + 2 * text.length,
+      chars: MIN_CHARS + 2 * text.length,
     };
   }
 }

@@ -7,8 +7,8 @@ import type { Networks } from "../../platform/outgoing/web-client.ts";
 import { LiveSites } from "../quality/live-sites.ts";
 import type { Target } from "./frontier.ts";
 import { hasMoved } from "./moved-site.ts";
-import { type Found, linksOf } from "./page-links.ts";
-import { Reach } from "./scope.ts";
+import { linksOf, type PageAnalysis } from "./page-links.ts";
+import { Scope } from "./scope.ts";
 import { VolumeRoom } from "./volume-room.ts";
 
 /** `resources` are fetched regardless of scope. */
@@ -20,7 +20,7 @@ export interface SeedPreview {
   readonly url: string;
   /** Why it was not read. */
   readonly failure?: string;
-  readonly problem?: Found["problem"];
+  readonly problem?: PageAnalysis["problem"];
   /** Groups without links are left out. */
   readonly groups: readonly {
     readonly group: LinkGroup;
@@ -37,12 +37,12 @@ export interface PreviewInput {
 }
 
 const GROUPS: readonly LinkGroup[] = ["followed", "resources", "outside", "pattern", "robots"];
-const MOST = { seeds: 3, examples: 15, redirects: 10, bytes: 16 * 1024 ** 2, ms: 20_000 } as const;
+const LIMITS = { seeds: 3, examples: 15, redirects: 10, bytes: 16 * 1024 ** 2, ms: 20_000 } as const;
 /** Finds all links, so that those outside the scope can be shown. */
 const EVERYTHING = { isInScope: () => true, maxDepth: Number.POSITIVE_INFINITY };
 
 export function previewScope(input: PreviewInput): Promise<readonly SeedPreview[]> {
-  return Promise.all(input.settings.seeds.slice(0, MOST.seeds).map((seed) => previewSeed(seed, input)));
+  return Promise.all(input.settings.seeds.slice(0, LIMITS.seeds).map((seed) => previewSeed(seed, input)));
 }
 
 async function previewSeed(seed: string, { settings, folder, reserveBytes }: PreviewInput): Promise<SeedPreview> {
@@ -53,16 +53,16 @@ async function previewSeed(seed: string, { settings, folder, reserveBytes }: Pre
     folder,
     room: new VolumeRoom(folder, reserveBytes),
     nowMs: () => Date.now(),
-    leftBytes: () => MOST.bytes,
+    leftBytes: () => LIMITS.bytes,
     networks: settings.networks,
   });
   try {
     const { url, found } = await followRedirects(sites, seed);
     if (typeof found === "string") return { seed, url, failure: found, groups: [] };
-    const reach = new Reach(settings.scope, settings.seeds);
-    if (hasMoved({ from: seed, to: url, robots: sites.robotsPlace(seed) })) reach.add(url);
+    const scope = new Scope(settings.scope, settings.seeds);
+    if (hasMoved({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(url);
     const groupOf = ({ url: link, level, origin }: Target): LinkGroup => {
-      const isFollowed = origin === "entry" || (settings.depth !== 0 && reach.includes(link));
+      const isFollowed = origin === "entry" || (settings.depth !== 0 && scope.includes(link));
       if (level === 0 && !isFollowed) return "outside";
       if (isExcluded(link)) return "pattern";
       if (sites.isDisallowed(link)) return "robots";
@@ -71,7 +71,7 @@ async function previewSeed(seed: string, { settings, folder, reserveBytes }: Pre
     const byGroup = Map.groupBy(found.links, groupOf);
     const groups = GROUPS.flatMap((group) => {
       const links = byGroup.get(group)?.map((link) => link.url) ?? [];
-      return links.length === 0 ? [] : [{ group, count: links.length, examples: links.slice(0, MOST.examples) }];
+      return links.length === 0 ? [] : [{ group, count: links.length, examples: links.slice(0, LIMITS.examples) }];
     });
     return { seed, url, problem: found.problem, groups };
   } finally {
@@ -80,20 +80,20 @@ async function previewSeed(seed: string, { settings, folder, reserveBytes }: Pre
 }
 
 /** @returns the last page, or why it could not be read */
-async function followRedirects(sites: LiveSites, seed: string): Promise<{ url: string; found: Found | string }> {
-  const signal = AbortSignal.timeout(MOST.ms);
+async function followRedirects(sites: LiveSites, seed: string): Promise<{ url: string; found: PageAnalysis | string }> {
+  const signal = AbortSignal.timeout(LIMITS.ms);
   let target: Target = { url: seed, depth: 0, level: 0, hops: 0 };
-  while (target.hops <= MOST.redirects) {
+  while (target.hops <= LIMITS.redirects) {
     const found = await read(sites, target, signal);
     if (typeof found === "string" || found.redirect?.target === undefined) return { url: target.url, found };
     for (const cookie of found.redirect.cookies) sites.cookies.set(target.url, cookie);
     target = found.redirect.target;
   }
-  return { url: target.url, found: `more than ${MOST.redirects} redirects` };
+  return { url: target.url, found: `more than ${LIMITS.redirects} redirects` };
 }
 
-async function read(sites: LiveSites, target: Target, signal: AbortSignal): Promise<Found | string> {
-  let found: Found | string = `no response within ${MOST.ms / 1_000} s`;
+async function read(sites: LiveSites, target: Target, signal: AbortSignal): Promise<PageAnalysis | string> {
+  let found: PageAnalysis | string = `no response within ${LIMITS.ms / 1_000} s`;
   const fetched = sites.fetchAll(
     [target.url],
     async (_url, page) => {

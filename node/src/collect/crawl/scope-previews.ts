@@ -8,7 +8,7 @@ export type PreviewCalls = {
   readonly preview: (input: PreviewInput) => Promise<readonly SeedPreview[]>;
 };
 
-const MOST_RUNNING = 2;
+const MAX_RUNNING = 2;
 const HEAP_MB = 512;
 
 export class ScopePreviews {
@@ -21,7 +21,7 @@ export class ScopePreviews {
 
   /** @throws {CrawlError} `PREVIEWS_BUSY`; the signal's reason */
   async of(settings: PreviewInput["settings"], signal: AbortSignal): Promise<readonly SeedPreview[]> {
-    if (this.#running.size >= MOST_RUNNING) throw new CrawlError("PREVIEWS_BUSY", { running: this.#running.size });
+    if (this.#running.size >= MAX_RUNNING) throw new CrawlError("PREVIEWS_BUSY", { running: this.#running.size });
     const thread = new WorkerCalls<PreviewCalls>({
       url: new URL("scope-preview.worker.ts", import.meta.url),
       name: "scope preview",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { crawlableUrl, Reach } from "./scope.ts";
+import { crawlableUrl, Scope } from "./scope.ts";
 
 const SEED = "https://www.example.org/docs/index.html";
 
@@ -17,7 +17,7 @@ test.each([
   ["Host", ["below", "beside"]],
   ["Domain", ["below", "beside", "otherHost", "otherPort"]],
 ] as const)("%s", (scope, expected) => {
-  const isInScope = new Reach(scope, [SEED]).includes;
+  const isInScope = new Scope(scope, [SEED]).includes;
   expect(Object.entries(LINKS).flatMap(([name, url]) => (isInScope(url) ? [name] : []))).toEqual(expected);
 });
 

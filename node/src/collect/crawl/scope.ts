@@ -38,7 +38,7 @@ function isEndless(path: string): boolean {
 }
 
 /** Which links a crawl follows: those near its seeds, of which there may be hundreds of thousands. */
-export class Reach {
+export class Scope {
   readonly #scope: CrawlScope;
   /** Domains, sites or folders of the seeds. */
   readonly #places = new Set<string>();

@@ -4,7 +4,7 @@
  */
 
 // NOTE: these patterns run on untrusted input. Adjacent parts must not overlap, so that matching takes linear time.
-const JUMP =
+const NAVIGATION =
   /(?<![\w$])location(?:\s*\.\s*href)?\s*=(?!=)\s*|(?<![\w$])location\s*\.\s*(?:replace|assign)\s*\(\s*|(?<![\w$])(location\s*\.\s*reload\s*\(|history\s*\.\s*go\s*\(\s*0\s*\))/g;
 const COOKIE = /(?<![\w$])document\s*\.\s*cookie\s*=(?!=)\s*/g;
 const TEXT = /"((?:[^"\\\n]|\\.)*)"|'((?:[^'\\\n]|\\.)*)'|`((?:[^`\\$]|\\.)*)`/y;
@@ -12,7 +12,7 @@ const OWN_ADDRESS = /(?:(?:window|document|self|top|parent)\s*\.\s*)*location(?:
 const VARIABLE = /[A-Za-z_$][\w$]{0,63}(?![\w$.([])/y;
 const PLUS = /\s*\+\s*/y;
 const MAX_PARTS = 20;
-const MAX_JUMPS = 20;
+const MAX_MATCHES = 20;
 /** Limit for the rest of a cookie assignment after its first computed part. */
 const MAX_REST_CHARS = 200;
 /** Redirects are short; longer scripts do something else. */
@@ -27,16 +27,16 @@ export interface ScriptRedirect {
 /** @param url - of the page */
 export function scriptRedirect(script: string, url: string): ScriptRedirect | undefined {
   if (script.length > MAX_SCRIPT_CHARS || !/location|history/.test(script)) return undefined;
-  const cookies = valuesBehind(COOKIE, script, url);
-  const [target] = valuesBehind(JUMP, script, url);
+  const cookies = valuesAfter(COOKIE, script, url);
+  const [target] = valuesAfter(NAVIGATION, script, url);
   return target === undefined ? undefined : { url: target, cookies };
 }
 
-function valuesBehind(start: RegExp, script: string, url: string): readonly string[] {
+function valuesAfter(start: RegExp, script: string, url: string): readonly string[] {
   const values: string[] = [];
-  let looked = 0;
+  let matches = 0;
   for (const { 0: found, 1: reload, index } of script.matchAll(start)) {
-    if (++looked > MAX_JUMPS) break;
+    if (++matches > MAX_MATCHES) break;
     const value = reload === undefined ? valueAt(script, index + found.length, url, start === COOKIE) : url;
     if (value !== undefined) values.push(value);
   }

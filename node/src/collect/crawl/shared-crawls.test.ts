@@ -16,7 +16,7 @@ const crawl: CrawlConfig = {
   perHost: 1,
   share: "Federation",
 };
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 const signal = new AbortController().signal;
 
 class Federation {
@@ -43,13 +43,13 @@ class Federation {
   }
 
   async pass(ms: number): Promise<void> {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += LOOK_MS) {
-      for (const node of this.#nodes.values()) await node.look();
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += POLL_MS) {
+      for (const node of this.#nodes.values()) await node.poll();
     }
   }
 }
 
-/** Crawls one of its sites at each look. */
+/** Crawls one of its sites at each poll. */
 class Node {
   readonly sharing: SharedCrawls;
   readonly #federation: Federation;
@@ -83,8 +83,8 @@ class Node {
     });
   }
 
-  async look(): Promise<void> {
-    await this.sharing.ask(signal);
+  async poll(): Promise<void> {
+    await this.sharing.pollPeers(signal);
     this.open = [...this.open, ...(this.sharing.shares().get("all") ?? [])];
     const [next, ...rest] = this.open;
     if (next !== undefined) {
@@ -95,7 +95,7 @@ class Node {
     const sites = { done: this.#done, open: this.open, takes_more: true };
     const report = { captured: 0, excluded: 0, failed: 0, problems: [], traps: [] };
     const counts = { begunMs: 1, pages: 0, bytes: 0, excluded: 0, failed: 0, report };
-    this.sharing.learn([{ name: "all", state: "running", ...counts, sites }]);
+    this.sharing.applyProgress([{ name: "all", state: "running", ...counts, sites }]);
   }
 }
 
@@ -114,7 +114,7 @@ test("nodes with the same crawl crawl each site once, even if one of them joins 
 test("the unfinished sites of a lost node are crawled by the others", async () => {
   const federation = new Federation();
   for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
-  await federation.pass(4 * LOOK_MS);
+  await federation.pass(4 * POLL_MS);
   const unfinished = federation.remove("a");
   expect(unfinished.length).toBeGreaterThan(0);
   await federation.pass(300_000);

@@ -20,14 +20,14 @@ export interface SharedCrawlsParts {
 }
 
 /** How long nodes wait for each other at the beginning: their clocks differ, and not all start at once. */
-const PATIENCE_MS = 120_000;
+const START_GRACE_MS = 120_000;
 /** A node that does not respond for this long loses the sites that it had started. */
 const LEASE_MS = 600_000;
 /** Poll interval, and the interval while waiting for other nodes at the start. */
-const ASK_MS = { usual: 30_000, first: 2_000 };
+const POLL_MS = { usual: 30_000, first: 2_000 };
 
-interface Heard {
-  readonly answer: SharedCrawl;
+interface PeerProgress {
+  readonly progress: SharedCrawl;
   readonly atMs: number;
 }
 
@@ -38,18 +38,18 @@ interface Shared {
   own: SharedCrawl;
   /** When this node found out that the run has begun. */
   begunMs: number;
-  askedMs: number;
+  polledMs: number;
   /** By node id; `undefined` for a peer that does not take part. */
-  readonly heard: Map<string, Heard | undefined>;
+  readonly peerProgress: Map<string, PeerProgress | undefined>;
   /**
    * When each peer last polled this node, by node id. Such peers take part, and may start before this node has polled
    * them.
    */
-  readonly asking: Map<string, number>;
+  readonly polledByMs: Map<string, number>;
   readonly doneElsewhere: Set<string>;
 }
 
-const NOT_BEGUN: SharedCrawl = { round: "", done: [], open: [], takes_more: true };
+const NOT_STARTED: SharedCrawl = { round: "", done: [], open: [], takes_more: true };
 
 export class SharedCrawls {
   readonly #parts: SharedCrawlsParts;
@@ -62,13 +62,13 @@ export class SharedCrawls {
       .map((config) => ({
         config,
         campaign: campaignOf(config),
-        own: NOT_BEGUN,
-        heard: new Map(),
-        asking: new Map(),
+        own: NOT_STARTED,
+        peerProgress: new Map(),
+        polledByMs: new Map(),
         doneElsewhere: new Set(),
         sites: [...new Set(config.seeds.flatMap((seed) => crawlableUrl(seed) ?? []).map(siteOf))],
         begunMs: 0,
-        askedMs: Number.NEGATIVE_INFINITY,
+        polledMs: Number.NEGATIVE_INFINITY,
       }));
   }
 
@@ -80,19 +80,19 @@ export class SharedCrawls {
    */
   progress(campaign: string, peer: string | undefined): SharedCrawl | undefined {
     const shared = this.#shared.find((one) => one.campaign === campaign);
-    if (peer !== undefined) shared?.asking.set(peer, this.#parts.monotonicMs());
+    if (peer !== undefined) shared?.polledByMs.set(peer, this.#parts.monotonicMs());
     return shared?.own;
   }
 
   /** Applies the crawl thread's progress report. */
-  learn(crawls: readonly CrawlProgress[]): void {
+  applyProgress(crawls: readonly CrawlProgress[]): void {
     for (const shared of this.#shared) {
       const progress = crawls.find(({ name }) => name === shared.config.name);
-      const own = progress === undefined ? NOT_BEGUN : ownOf(shared.config, progress);
+      const own = progress === undefined ? NOT_STARTED : ownOf(shared.config, progress);
       if (own.round !== shared.own.round) {
         shared.begunMs = this.#parts.monotonicMs();
-        shared.askedMs = Number.NEGATIVE_INFINITY;
-        shared.heard.clear();
+        shared.polledMs = Number.NEGATIVE_INFINITY;
+        shared.peerProgress.clear();
         shared.doneElsewhere.clear();
       }
       shared.own = own;
@@ -103,16 +103,17 @@ export class SharedCrawls {
    * Polls the peers unless they were polled recently. Those that do not respond are retried later. @throws the signal's
    * reason
    */
-  async ask(signal: AbortSignal): Promise<void> {
+  async pollPeers(signal: AbortSignal): Promise<void> {
     const nowMs = this.#parts.monotonicMs();
     const due = this.#shared.filter(
-      (one) => this.#shareOf(one).isOpen && nowMs - one.askedMs >= (this.#isEarly(one) ? ASK_MS.first : ASK_MS.usual),
+      (one) =>
+        this.#shareOf(one).isOpen && nowMs - one.polledMs >= (this.#isEarly(one) ? POLL_MS.first : POLL_MS.usual),
     );
-    const peers = this.#peers().filter(isThere);
+    const peers = this.#peers().filter(isAvailable);
     await Promise.all(
       due.flatMap((one) => {
-        one.askedMs = nowMs;
-        return peers.map(({ nodeId }) => this.#askPeer(one, nodeId, signal));
+        one.polledMs = nowMs;
+        return peers.map(({ nodeId }) => this.#pollPeer(one, nodeId, signal));
       }),
     );
     signal.throwIfAborted();
@@ -132,13 +133,13 @@ export class SharedCrawls {
   get pauseMs(): number | undefined {
     const open = this.#shared.filter((one) => this.#shareOf(one).isOpen);
     if (open.length === 0) return undefined;
-    return open.some((one) => this.#isEarly(one)) ? ASK_MS.first : ASK_MS.usual;
+    return open.some((one) => this.#isEarly(one)) ? POLL_MS.first : POLL_MS.usual;
   }
 
   /** A peer that may take part has not responded yet and may be about to start. */
-  #isEarly({ begunMs, heard }: Shared): boolean {
-    const isNew = this.#parts.monotonicMs() - begunMs < PATIENCE_MS;
-    return isNew && this.#peers().some((peer) => isThere(peer) && !heard.has(peer.nodeId));
+  #isEarly({ begunMs, peerProgress }: Shared): boolean {
+    const isNew = this.#parts.monotonicMs() - begunMs < START_GRACE_MS;
+    return isNew && this.#peers().some((peer) => isAvailable(peer) && !peerProgress.has(peer.nodeId));
   }
 
   #peers(): readonly KnownPeer[] {
@@ -153,29 +154,29 @@ export class SharedCrawls {
   }
 
   /** @returns nothing if the peer does not take part, or no longer does */
-  #partner({ own, heard, asking, begunMs }: Shared, nodeId: string): readonly Partner[] {
+  #partner({ own, peerProgress, polledByMs, begunMs }: Shared, nodeId: string): readonly Partner[] {
     const nowMs = this.#parts.monotonicMs();
-    const last = heard.get(nodeId);
-    const askedMs = asking.get(nodeId) ?? Number.NEGATIVE_INFINITY;
-    if (last?.answer.round === own.round && nowMs - last.atMs <= LEASE_MS) return [{ nodeId, ...last.answer }];
+    const last = peerProgress.get(nodeId);
+    const polledMs = polledByMs.get(nodeId) ?? Number.NEGATIVE_INFINITY;
+    if (last?.progress.round === own.round && nowMs - last.atMs <= LEASE_MS) return [{ nodeId, ...last.progress }];
     // Its run is about to start, as this node's just did, or this node has not polled it yet.
-    const isComing = last === undefined ? nowMs - askedMs <= LEASE_MS : nowMs - begunMs < PATIENCE_MS;
-    return isComing ? [{ nodeId, open: [], takes_more: true }] : [];
+    const isJoining = last === undefined ? nowMs - polledMs <= LEASE_MS : nowMs - begunMs < START_GRACE_MS;
+    return isJoining ? [{ nodeId, open: [], takes_more: true }] : [];
   }
 
-  async #askPeer(shared: Shared, nodeId: string, signal: AbortSignal): Promise<void> {
+  async #pollPeer(shared: Shared, nodeId: string, signal: AbortSignal): Promise<void> {
     const { calls, monotonicMs } = this.#parts;
     const call = { method: "GET", path: `${SHARED_CRAWL.path}/${shared.campaign}` } as const;
     const waiting = AbortSignal.any([signal, AbortSignal.timeout(SHARED_CRAWL.answerMs)]);
-    const answer = await calls
+    const response = await calls
       .json(nodeId, call, { maxBytes: SHARED_CRAWL.answerBytes, signal: waiting })
       .catch(() => undefined);
-    if (answer === undefined) return;
-    if (answer.status >= 400 && answer.status < 500) shared.heard.set(nodeId, undefined);
-    if (answer.status !== 200 || !Value.Check(SharedCrawlSchema, answer.body)) return;
-    shared.heard.set(nodeId, { answer: answer.body, atMs: monotonicMs() });
-    if (answer.body.round !== shared.own.round) return;
-    for (const site of answer.body.done) shared.doneElsewhere.add(site);
+    if (response === undefined) return;
+    if (response.status >= 400 && response.status < 500) shared.peerProgress.set(nodeId, undefined);
+    if (response.status !== 200 || !Value.Check(SharedCrawlSchema, response.body)) return;
+    shared.peerProgress.set(nodeId, { progress: response.body, atMs: monotonicMs() });
+    if (response.body.round !== shared.own.round) return;
+    for (const site of response.body.done) shared.doneElsewhere.add(site);
   }
 }
 
@@ -191,10 +192,10 @@ function mayCrawl({ isTrusted, capabilities, roles }: KnownPeer): boolean {
 }
 
 /** A briefly unavailable peer keeps the sites that it started, but its response is not awaited. */
-const isThere = ({ state }: KnownPeer): boolean => state !== "dead";
+const isAvailable = ({ state }: KnownPeer): boolean => state !== "dead";
 
 function ownOf({ schedule }: CrawlConfig, { state, begunMs, sites }: CrawlProgress): SharedCrawl {
-  if (sites === undefined || state === "waiting") return NOT_BEGUN;
+  if (sites === undefined || state === "waiting") return NOT_STARTED;
   const isPlanned = schedule !== undefined && scheduleTrouble(schedule) === undefined;
   return { round: isPlanned ? String(nextTimeMs(schedule, begunMs) ?? "last") : "once", ...sites };
 }

@@ -32,7 +32,7 @@ export interface Share {
 }
 
 /** Otherwise the first node to start would take everything and leave no work for later ones. */
-const MOST_OPEN = 8;
+const MAX_OPEN = 8;
 
 export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing): Share {
   if (!own.takes_more) return { take: [], isOpen: false };
@@ -41,7 +41,7 @@ export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing):
   const left = sites.filter((site) => !settled.has(site));
   const nodes = [self, ...partners.flatMap(({ nodeId, takes_more }) => (takes_more ? nodeId : []))];
   const mine = left.filter((site) => !begun.has(site) && ownerOf(site, nodes) === self);
-  return { take: mine.slice(0, Math.max(0, MOST_OPEN - own.open.length)), isOpen: left.length > 0 };
+  return { take: mine.slice(0, Math.max(0, MAX_OPEN - own.open.length)), isOpen: left.length > 0 };
 }
 
 function ownerOf(site: string, nodes: readonly string[]): string | undefined {

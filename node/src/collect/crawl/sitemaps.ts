@@ -3,7 +3,7 @@
 /** Unlinked pages are more likely if the first page has almost no links, as with script-built sites. */
 const FEW_LINKS = 5;
 
-export interface SitemapQuestion {
+export interface SitemapHints {
   /** The site's first fetched page. */
   readonly page: string;
   /** Links from it that the crawl follows. */
@@ -17,7 +17,7 @@ export interface SitemapQuestion {
  * The default location is tried if robots.txt lists no sitemap. Sites without a robots.txt rarely have a sitemap, so
  * there it is tried only when it is most needed.
  */
-export function sitemapsOf({ page, links, named, isInScope }: SitemapQuestion): readonly string[] {
+export function sitemapsOf({ page, links, named, isInScope }: SitemapHints): readonly string[] {
   if (named !== undefined && named.length > 0) return named;
   const isLikely = named !== undefined || links < FEW_LINKS;
   // A sitemap lists what is below its folder.

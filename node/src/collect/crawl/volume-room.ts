@@ -2,7 +2,7 @@
 import { statfs } from "node:fs/promises";
 
 /** For small pages, and for the databases of crawls. */
-export const ROOM_BYTES = 256 * 1024 ** 2;
+export const HEADROOM_BYTES = 256 * 1024 ** 2;
 
 export class VolumeRoom {
   readonly #folder: string;
@@ -24,8 +24,8 @@ export class VolumeRoom {
     this.#unwritten += bytes;
   }
 
-  async isLeft(): Promise<boolean> {
+  async isEnough(): Promise<boolean> {
     const { bavail, bsize } = await statfs(this.#folder);
-    return bavail * bsize > this.#reserveBytes + ROOM_BYTES + this.#unwritten;
+    return bavail * bsize > this.#reserveBytes + HEADROOM_BYTES + this.#unwritten;
   }
 }

@@ -14,7 +14,7 @@ import { toBase32 } from "../../archive/warc/digest.ts";
 const OPEN = ".open";
 /** Extension of temporary body files, which an earlier process may have left. */
 export const BODY = ".body";
-const ENDING = ".warc.gz";
+const EXTENSION = ".warc.gz";
 const END_OF_RECORD = Buffer.from("\r\n\r\n");
 
 /** The block of a record: bytes in memory, then those of a file. */
@@ -74,7 +74,7 @@ export class WarcWriter {
     records: readonly NewRecord[],
     begin: () => { readonly name: string; readonly first: NewRecord },
   ): Promise<void> {
-    return this.#alone(async () => {
+    return this.#exclusively(async () => {
       if (this.#open === undefined) {
         const { name, first } = begin();
         this.#open = { name, size: 0 };
@@ -86,7 +86,7 @@ export class WarcWriter {
 
   /** Finishes the open file, if there is one. */
   finish(): Promise<void> {
-    return this.#alone(async () => {
+    return this.#exclusively(async () => {
       const open = this.#open;
       if (open === undefined) return;
       const path = this.#pathOf(open);
@@ -95,7 +95,7 @@ export class WarcWriter {
         await rm(path, { force: true });
       } else {
         await truncate(path, open.size);
-        await rename(path, join(this.#folder, `${open.name}${ENDING}`));
+        await rename(path, join(this.#folder, `${open.name}${EXTENSION}`));
       }
       this.#open = undefined;
     });
@@ -111,10 +111,10 @@ export class WarcWriter {
   }
 
   #pathOf({ name }: { readonly name: string }): string {
-    return join(this.#folder, `${name}${ENDING}${OPEN}`);
+    return join(this.#folder, `${name}${EXTENSION}${OPEN}`);
   }
 
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(work);
     this.#last = done.catch(() => undefined);
     return done;
@@ -125,7 +125,7 @@ export class WarcWriter {
 export async function finishedFiles(folder: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch(() => []);
   return names
-    .filter((name) => name.endsWith(ENDING))
+    .filter((name) => name.endsWith(EXTENSION))
     .sort()
     .map((name) => join(folder, name));
 }
@@ -135,11 +135,11 @@ export async function finishedFiles(folder: string): Promise<readonly string[]> 
  *
  * @param noted - the open file as last recorded
  */
-export async function finishLeftFiles(folder: string, noted: OpenFile | undefined): Promise<void> {
+export async function recoverOpenFiles(folder: string, noted: OpenFile | undefined): Promise<void> {
   for (const name of await readdir(folder).catch(() => [])) {
     if (!name.endsWith(OPEN) && !name.endsWith(BODY)) continue;
     const path = join(folder, name);
-    if (noted === undefined || name !== `${noted.name}${ENDING}${OPEN}`) {
+    if (noted === undefined || name !== `${noted.name}${EXTENSION}${OPEN}`) {
       await rm(path, { force: true });
       continue;
     }

@@ -8,7 +8,7 @@ import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { answerCalls } from "../../platform/threads/worker-calls.ts";
 import type { Answer } from "../browser/recording-proxy.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
-import { pictureDifference, textDifference } from "./page-difference.ts";
+import { screenshotDifference, textDifference } from "./page-difference.ts";
 import { ReplayBrowser } from "./replayed-page.ts";
 
 /** Timeout for one page, including its resources. */
@@ -17,29 +17,29 @@ const PAGE_MS = 90_000;
 const { source, folder } = workerData as { readonly source: ReplaySource; readonly folder: string };
 
 /** Forwards every page request to the archive, with the host name that the browser used. */
-const answer: Answer = async ({ method, url, headers, body }, response) => {
+const handler: Answer = async ({ method, url, headers, body }, response) => {
   const { host, pathname, search } = new URL(url);
-  const asked = request({
+  const upstream = request({
     host: "127.0.0.1",
     port: source.port,
     method,
     path: `${pathname}${search}`,
     headers: { ...headers, host, ...source.headers },
   });
-  const answered = Promise.withResolvers<void>();
-  asked.on("error", answered.reject);
-  asked.on("response", (found) => {
+  const finished = Promise.withResolvers<void>();
+  upstream.on("error", finished.reject);
+  upstream.on("response", (found) => {
     response.writeHead(found.statusCode ?? 502, found.headers);
-    pipeline(found, response).then(answered.resolve, answered.reject);
+    pipeline(found, response).then(finished.resolve, finished.reject);
   });
-  asked.end(body);
-  await answered.promise;
+  upstream.end(body);
+  await finished.promise;
 };
 
 // On Linux this affects only this thread. The browser that it starts inherits the priority.
 setPriority(constants.priority.PRIORITY_LOW);
 useTemporaryFolder(folder);
-const browser = new ReplayBrowser(answer);
+const browser = new ReplayBrowser(handler);
 
 const calls: CompareCalls = {
   compare: async ({ shownAt, picture, text }) => {
@@ -55,7 +55,7 @@ const calls: CompareCalls = {
     try {
       const replayed = await Promise.race([browser.show(shownAt), tooLate]);
       return {
-        picture: pictureDifference(picture, replayed.picture),
+        picture: screenshotDifference(picture, replayed.picture),
         text: textDifference(text, replayed.text),
         preview: replayed.preview,
       };

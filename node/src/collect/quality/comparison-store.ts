@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
-import { type PageOfCollection, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-of-collection.ts";
 
-export interface CheckedPage extends PageOfCollection {
+export interface CheckedPage extends PageRef {
   /** Name of the crawl that captured it. */
   readonly crawl?: string | undefined;
 }
@@ -22,7 +22,7 @@ export interface Comparison extends CheckedPage {
 }
 
 /** Only the newest are kept. */
-const MOST_KEPT = 5_000;
+const MAX_KEPT = 5_000;
 
 export class ComparisonStore {
   readonly #folder: string;
@@ -36,12 +36,12 @@ export class ComparisonStore {
     return [...(await this.#entries()).values()];
   }
 
-  async of(page: PageOfCollection): Promise<Comparison | undefined> {
+  async of(page: PageRef): Promise<Comparison | undefined> {
     return (await this.#entries()).get(pageKey(page));
   }
 
   /** JPEG of the replayed page. */
-  async preview(page: PageOfCollection): Promise<Buffer | undefined> {
+  async preview(page: PageRef): Promise<Buffer | undefined> {
     return readFile(this.#previewFile(pageKey(page))).catch(() => undefined);
   }
 
@@ -54,11 +54,11 @@ export class ComparisonStore {
     entries.set(key, comparison);
     await appendFile(this.#list, `${JSON.stringify(comparison)}\n`);
     const [oldest] = entries.keys();
-    if (entries.size > MOST_KEPT && oldest !== undefined) await this.#remove(entries, oldest);
+    if (entries.size > MAX_KEPT && oldest !== undefined) await this.#remove(entries, oldest);
   }
 
   /** Removes the result for a page that is no longer in the archive. */
-  async remove(page: PageOfCollection): Promise<void> {
+  async remove(page: PageRef): Promise<void> {
     const entries = await this.#entries();
     if (!entries.has(pageKey(page))) return;
     await this.#remove(entries, pageKey(page));
@@ -108,7 +108,7 @@ export class ComparisonStore {
       entries.delete(key);
       entries.set(key, comparison);
     }
-    for (const key of [...entries.keys()].slice(0, -MOST_KEPT)) await this.#remove(entries, key);
+    for (const key of [...entries.keys()].slice(0, -MAX_KEPT)) await this.#remove(entries, key);
     // Drops superseded lines.
     if (lines.length > entries.size + 1) await this.#rewrite(entries);
     return entries;

@@ -25,21 +25,21 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore } from "./comparison-store.ts";
-import { type PageOfCollection, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-of-collection.ts";
 
 export type { Comparison };
 
 export interface ComparisonService {
   /** Those that differ most first. @param crawl - absent: of all crawls */
   list(collections: readonly string[], crawl?: string): Promise<readonly Comparison[]>;
-  of(page: PageOfCollection): Promise<Comparison | undefined>;
+  of(page: PageRef): Promise<Comparison | undefined>;
   /** Returns the pages that the archive still shows, and removes the results of the others. */
-  held<P extends { readonly page: PageOfCollection }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]>;
+  held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]>;
   /** The crawl's screenshot (PNG) and the replayed page (JPEG). */
-  pictures(page: PageOfCollection, signal: AbortSignal): Promise<Partial<Record<"recorded" | "replayed", Buffer>>>;
+  pictures(page: PageRef, signal: AbortSignal): Promise<Partial<Record<"recorded" | "replayed", Buffer>>>;
   /** Moves a page to the front of the queue. */
-  compare(page: PageOfCollection): Promise<void>;
-  isWaiting(page: PageOfCollection): boolean;
+  compare(page: PageRef): Promise<void>;
+  isWaiting(page: PageRef): boolean;
 }
 
 /** Serves only the archived sites of one collection to the comparison browser. */
@@ -62,22 +62,22 @@ export interface ComparisonsParts {
 }
 
 /** Crawl files are named after the crawl and their start time. */
-const OF_CRAWL = /^(.+)-\d{17}\.warc\.gz$/;
+const CRAWL_FILE_NAME = /^(.+)-\d{17}\.warc\.gz$/;
 /** Yields to other work. */
 const PAUSE_MS = 20;
-const MOST_WAITING = 10_000;
+const MAX_WAITING = 10_000;
 const BUSY_MS = 5_000;
 /** Maximum time between a page and its screenshot. Other screenshots of the page belong to other crawls. */
-const MOST_APART_SECONDS = 10 * 60;
+const MAX_SCREENSHOT_DELAY_SECONDS = 10 * 60;
 /** Includes starting the browser. The thread has its own shorter limits. */
 const PAGE_MS = 300_000;
-const MAX_PICTURE_BYTES = 32 * 1024 ** 2;
+const MAX_SCREENSHOT_BYTES = 32 * 1024 ** 2;
 const HEAP_MB = 512;
 
 /** Type of a capture whose payload is that of an earlier one. */
 const REVISIT = "warc/revisit";
 /** Prefix of a screenshot's URL, followed by the page's URL. */
-const PICTURE = "urn:view:";
+const SCREENSHOT_PREFIX = "urn:view:";
 
 interface CrawledFile {
   readonly collection: string;
@@ -119,7 +119,7 @@ export class Comparisons implements ComparisonService, Component {
       ...intake,
       take: async (file, request) => {
         const receipt = await intake.take(file, request);
-        this.#noticeFile({ ...request, hash: receipt.hash }).catch((error: unknown) => {
+        this.#queuePagesOf({ ...request, hash: receipt.hash }).catch((error: unknown) => {
           if (!this.#lifetime.signal.aborted)
             this.#parts.logger.warn({ err: error }, "could not queue the pages of a crawl for comparison");
         });
@@ -135,14 +135,11 @@ export class Comparisons implements ComparisonService, Component {
       .sort((a, b) => rankOf(b) - rankOf(a) || b.missing - a.missing);
   }
 
-  of(page: PageOfCollection): Promise<Comparison | undefined> {
+  of(page: PageRef): Promise<Comparison | undefined> {
     return this.#store.of(page);
   }
 
-  async held<P extends { readonly page: PageOfCollection }>(
-    pages: readonly P[],
-    signal: AbortSignal,
-  ): Promise<readonly P[]> {
+  async held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]> {
     const held: P[] = [];
     for (const one of pages) {
       const { collection, url, timestamp } = one.page;
@@ -153,25 +150,25 @@ export class Comparisons implements ComparisonService, Component {
     return held;
   }
 
-  async pictures(page: PageOfCollection, signal: AbortSignal) {
+  async pictures(page: PageRef, signal: AbortSignal) {
     const [recorded, replayed] = await Promise.all([this.#recorded(page, "view", signal), this.#store.preview(page)]);
     return { ...(recorded && { recorded }), ...(replayed && { replayed }) };
   }
 
-  async compare(page: PageOfCollection): Promise<void> {
+  async compare(page: PageRef): Promise<void> {
     const before = await this.#store.of(page);
     this.#waiting = new Map([[pageKey(page), { ...page, crawl: before?.crawl }], ...this.#waiting]);
     this.#workSoon(0);
   }
 
-  isWaiting(page: PageOfCollection): boolean {
+  isWaiting(page: PageRef): boolean {
     return this.#waiting.has(pageKey(page));
   }
 
-  async #noticeFile({ collection, filename = "", hash }: CrawledFile): Promise<void> {
-    const crawl = OF_CRAWL.exec(filename)?.[1];
+  async #queuePagesOf({ collection, filename = "", hash }: CrawledFile): Promise<void> {
+    const crawl = CRAWL_FILE_NAME.exec(filename)?.[1];
     for await (const page of pagesIn(this.#parts.services.fileCaptures.of(collection, hash, this.#lifetime.signal))) {
-      if (this.#waiting.size >= MOST_WAITING) break;
+      if (this.#waiting.size >= MAX_WAITING) break;
       const checked = { collection, crawl, ...page };
       this.#waiting.set(pageKey(checked), checked);
     }
@@ -259,7 +256,7 @@ export class Comparisons implements ComparisonService, Component {
 
   /** What a crawl with a browser recorded of a page. */
   async #recorded(
-    { collection, url, timestamp }: PageOfCollection,
+    { collection, url, timestamp }: PageRef,
     what: "view" | "text",
     signal: AbortSignal,
   ): Promise<Buffer | undefined> {
@@ -267,27 +264,27 @@ export class Comparisons implements ComparisonService, Component {
     const found = await captures.nearest(viewOf(collection), timestamp, `urn:${what}:${url}`, signal);
     if (found === undefined) return undefined;
     await using held = found;
-    const isOther = Math.abs(epochSecondsOf(held.timestamp) - epochSecondsOf(timestamp)) > MOST_APART_SECONDS;
-    return isOther || (held.length ?? 0) > MAX_PICTURE_BYTES ? undefined : await buffer(held.body);
+    const isOther = Math.abs(epochSecondsOf(held.timestamp) - epochSecondsOf(timestamp)) > MAX_SCREENSHOT_DELAY_SECONDS;
+    return isOther || (held.length ?? 0) > MAX_SCREENSHOT_BYTES ? undefined : await buffer(held.body);
   }
 }
 
 /** The pages among the captures of a crawl's file. */
 async function* pagesIn(
   captures: AsyncIterable<ListedCapture>,
-): AsyncGenerator<Pick<PageOfCollection, "url" | "timestamp">, void> {
+): AsyncGenerator<Pick<PageRef, "url" | "timestamp">, void> {
   /** Capture times of revisits, by URL. Only a screenshot shows whether they are pages. */
   const repeated = new Map<string, string>();
   for await (const { url, timestamp, mime, status } of captures) {
     if (mime === REVISIT) repeated.set(url, timestamp);
     else if (/^https?:/.test(url) && status === 200 && /html/i.test(mime)) yield { url, timestamp };
-    const shown = url.startsWith(PICTURE) ? url.slice(PICTURE.length) : "";
+    const shown = url.startsWith(SCREENSHOT_PREFIX) ? url.slice(SCREENSHOT_PREFIX.length) : "";
     const capturedAt = repeated.get(shown);
     if (capturedAt !== undefined) yield { url: shown, timestamp: capturedAt };
   }
 }
 
-function addressOf({ collection, timestamp, url }: PageOfCollection, port: number): string | undefined {
+function addressOf({ collection, timestamp, url }: PageRef, port: number): string | undefined {
   const { origin, pathname, search } = new URL(url);
   const domain = `localhost:${port}`;
   const space = { scheme: "http:", domain, archive: `http://${domain}` } as const;

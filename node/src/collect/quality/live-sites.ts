@@ -10,7 +10,7 @@ import { type FetcherParts, PageFetcher } from "../crawl/page-fetcher.ts";
 import { decodedBody, isHtml, redirection } from "../crawl/page-links.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../crawl/robots.ts";
 
-const MOST_HOSTS = 8;
+const MAX_HOSTS = 8;
 const MAX_RESOURCE_BYTES = 256 * 1024 ** 2;
 /** RFC 9309, 2.3.1.2. */
 const MAX_ROBOTS_REDIRECTS = 5;
@@ -22,9 +22,9 @@ export interface LiveSitesParts extends Pick<FetcherParts, "folder" | "room" | "
 }
 
 /** Receives the result for one URL: its response, or a human-readable reason why there is none. */
-export type Settle = (url: string, answer: FetchedPage | string) => Promise<void>;
+export type Settle = (url: string, response: FetchedPage | string) => Promise<void>;
 
-interface AskedHost {
+interface HostState {
   /** Before the next request. */
   pauseMs: number;
   /** Why no more requests are sent to the host. */
@@ -55,7 +55,7 @@ export class LiveSites {
         await this.#fetchFromHost(next, settle, signal);
       }
     };
-    await Promise.all(Array.from({ length: MOST_HOSTS }, takeHosts));
+    await Promise.all(Array.from({ length: MAX_HOSTS }, takeHosts));
   }
 
   /** Whether the robots.txt of a site that was requested before excludes a URL. */
@@ -64,8 +64,8 @@ export class LiveSites {
   }
 
   /** Where the robots.txt of a site that was requested before was found. */
-  robotsPlace(url: string): string | undefined {
-    return this.#rules.known(url)?.place;
+  robotsUrl(url: string): string | undefined {
+    return this.#rules.known(url)?.finalUrl;
   }
 
   get cookies(): PageFetcher["cookies"] {
@@ -78,7 +78,7 @@ export class LiveSites {
   }
 
   async #fetchFromHost(urls: readonly string[], settle: Settle, signal: AbortSignal): Promise<void> {
-    const host: AskedHost = { pauseMs: 0, refusal: undefined };
+    const host: HostState = { pauseMs: 0, refusal: undefined };
     for (const url of urls) {
       signal.throwIfAborted();
       if (host.refusal === undefined) await this.#fetch(url, host, settle, signal);
@@ -86,7 +86,7 @@ export class LiveSites {
     }
   }
 
-  async #fetch(url: string, host: AskedHost, settle: Settle, signal: AbortSignal): Promise<void> {
+  async #fetch(url: string, host: HostState, settle: Settle, signal: AbortSignal): Promise<void> {
     try {
       const rules = this.#rules.known(url) ?? (await this.#rules.fetch(url));
       if (!rules.allows(url)) {
@@ -95,11 +95,11 @@ export class LiveSites {
       }
       await delay(host.pauseMs, undefined, { signal });
       host.pauseMs = rules.delayMs;
-      await using answer = await this.#fetcher.get(url, MAX_RESOURCE_BYTES, signal);
-      if (answer.status === 429 || answer.status === 503) {
-        host.refusal = `the site is overloaded (status ${answer.status}): try again later`;
+      await using response = await this.#fetcher.get(url, MAX_RESOURCE_BYTES, signal);
+      if (response.status === 429 || response.status === 503) {
+        host.refusal = `the site is overloaded (status ${response.status}): try again later`;
       }
-      await settle(url, host.refusal ?? unusable(answer) ?? answer);
+      await settle(url, host.refusal ?? unusable(response) ?? response);
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof PeerError)) throw storageErrorOf(error, this.#folder) ?? error;
@@ -111,14 +111,14 @@ export class LiveSites {
   async #robots(url: string, signal: AbortSignal): Promise<RobotsText> {
     let at = url;
     for (let redirects = 0; redirects <= MAX_ROBOTS_REDIRECTS; redirects += 1) {
-      await using answer = await this.#fetcher.get(at, MAX_ROBOTS_BYTES, signal);
-      const { status } = answer;
+      await using response = await this.#fetcher.get(at, MAX_ROBOTS_BYTES, signal);
+      const { status } = response;
       if (status >= 500 || status === 429) {
         throw new PeerError("UNREACHABLE", { endpoint: at, reason: `its robots.txt returned status ${status}` });
       }
-      const moved = redirection(answer);
+      const moved = redirection(response);
       if (moved === undefined) {
-        return { url: at, status, text: (await decodedBody(answer, MAX_ROBOTS_BYTES)).toString() };
+        return { url: at, status, text: (await decodedBody(response, MAX_ROBOTS_BYTES)).toString() };
       }
       at = moved;
     }
@@ -132,11 +132,11 @@ function refusalOf(error: PeerError): string {
 }
 
 /** Why a response is not kept. In the archive it would pass for what the site had when the page was captured. */
-function unusable(answer: FetchedPage): string | undefined {
-  const { status, headers, isCut, url } = answer;
+function unusable(response: FetchedPage): string | undefined {
+  const { status, headers, isCut, url } = response;
   if (status === 404 || status === 410) return "the site no longer has it";
   if (status < 200 || status >= 400) return `the site responded with status ${status}`;
   if (isCut) return "it is too large";
-  const isPage = status === 200 && isHtml(answer) && NEVER_A_PAGE.test(new URL(url).pathname);
+  const isPage = status === 200 && isHtml(response) && NEVER_A_PAGE.test(new URL(url).pathname);
   return isPage ? `the site sent an HTML page instead (${fieldOf(headers, "content-type")})` : undefined;
 }

@@ -17,14 +17,14 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
-import { take } from "../crawl/crawls.ts";
+import { ingestCrawlFile } from "../crawl/crawls.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { crawlInfo, recordsOf } from "../crawl/records.ts";
 import { VolumeRoom } from "../crawl/volume-room.ts";
 import { type NewRecord, WarcWriter } from "../crawl/warc-writer.ts";
 import { copyCapture } from "./copied-capture.ts";
 import { LiveSites } from "./live-sites.ts";
-import { type PageOfCollection, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-of-collection.ts";
 
 export type FetchOutcome =
   | { readonly kind: "waiting" }
@@ -41,7 +41,7 @@ export interface MissingFetch {
   readonly isOver: boolean;
   readonly resources: readonly FetchedResource[];
   /** Why it ended early; human-readable. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
 }
 
 export interface MissingFetchService {
@@ -51,9 +51,9 @@ export interface MissingFetchService {
    * @param networks - networks that the page's site may be in
    * @throws {CrawlError} `FETCHES_BUSY`, `COLLECTION_UNKNOWN`
    */
-  fetch(page: PageOfCollection, networks: Networks): void;
+  fetch(page: PageRef, networks: Networks): void;
   /** The page's last fetch; `undefined` if there was none recently. */
-  of(page: PageOfCollection): MissingFetch | undefined;
+  of(page: PageRef): MissingFetch | undefined;
 }
 
 export interface MissingFetchesParts {
@@ -69,23 +69,23 @@ export interface MissingFetchesParts {
   ) => Promise<RawCapture | undefined>;
   readonly intake: IntakeService;
   /** Called when a page's missing resources may have been added. */
-  readonly fetched: (page: PageOfCollection) => Promise<void>;
+  readonly fetched: (page: PageRef) => Promise<void>;
   readonly logger: Pick<Logger, "warn">;
   readonly nowMs: () => number;
 }
 
-const MOST_RUNNING = 4;
+const MAX_RUNNING = 4;
 /** Pages whose results are remembered. */
-const MOST_KEPT = 200;
+const MAX_KEPT = 200;
 const LONGEST_MS = 15 * 60_000;
 const MAX_BYTES = 1024 ** 3;
 /** Fetched resources can reference more, such as fonts in style sheets. */
 const MAX_ROUNDS = 4;
-const ASKED_OF_PEERS = 8;
+const CONCURRENT_PEER_REQUESTS = 8;
 
 interface Running {
   isOver: boolean;
-  trouble: string | undefined;
+  error: string | undefined;
   readonly resources: Map<string, FetchedResource>;
 }
 
@@ -107,24 +107,24 @@ export class MissingFetches implements MissingFetchService, Component {
     await Promise.all(this.#work);
   }
 
-  fetch(page: PageOfCollection, networks: Networks): void {
+  fetch(page: PageRef, networks: Networks): void {
     const key = pageKey(page);
     if (this.#fetches.get(key)?.isOver === false) return;
     const collection = this.#parts.collections().find(({ name }) => name === page.collection);
     if (collection === undefined) throw new CrawlError("COLLECTION_UNKNOWN", { collection: page.collection });
-    if (this.#work.size >= MOST_RUNNING) throw new CrawlError("FETCHES_BUSY", { running: this.#work.size });
-    const running: Running = { isOver: false, trouble: undefined, resources: new Map() };
+    if (this.#work.size >= MAX_RUNNING) throw new CrawlError("FETCHES_BUSY", { running: this.#work.size });
+    const running: Running = { isOver: false, error: undefined, resources: new Map() };
     this.#fetches.delete(key);
     this.#fetches.set(key, running);
     for (const [oldest, { isOver }] of this.#fetches) {
-      if (this.#fetches.size <= MOST_KEPT) break;
+      if (this.#fetches.size <= MAX_KEPT) break;
       if (isOver) this.#fetches.delete(oldest);
     }
     const work = this.#run({ running, page, collection, networks }).finally(() => this.#work.delete(work));
     this.#work.add(work);
   }
 
-  of(page: PageOfCollection): MissingFetch | undefined {
+  of(page: PageRef): MissingFetch | undefined {
     const found = this.#fetches.get(pageKey(page));
     return found && { ...found, resources: [...found.resources.values()] };
   }
@@ -137,7 +137,7 @@ export class MissingFetches implements MissingFetchService, Component {
       await new Fetching(this.#parts, task).run(AbortSignal.any([this.#lifetime.signal, limit]));
       await this.#parts.fetched(page);
     } catch (error) {
-      running.trouble = limit.aborted
+      running.error = limit.aborted
         ? `it took longer than ${LONGEST_MS / 60_000} minutes`
         : error instanceof Error
           ? error.message
@@ -153,7 +153,7 @@ export class MissingFetches implements MissingFetchService, Component {
 
 interface Task {
   readonly running: Running;
-  readonly page: PageOfCollection;
+  readonly page: PageRef;
   readonly collection: CollectionConfig;
   readonly networks: Networks;
 }
@@ -176,7 +176,7 @@ class Fetching {
   async run(signal: AbortSignal): Promise<void> {
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const { resources } = this.#task.running;
-      const lacking = (await this.#look(signal))?.missing ?? [];
+      const lacking = (await this.#findMissing(signal))?.missing ?? [];
       const wanted = lacking.filter(({ url }) => !resources.has(url));
       if (wanted.length === 0) return;
       for (const resource of wanted) resources.set(resource.url, { ...resource, outcome: { kind: "waiting" } });
@@ -184,7 +184,7 @@ class Fetching {
     }
   }
 
-  #look(signal: AbortSignal): Promise<PageResources | undefined> {
+  #findMissing(signal: AbortSignal): Promise<PageResources | undefined> {
     const { page, collection } = this.#task;
     const view = { name: collection.name, collections: [collection.name], audience: undefined };
     return this.#parts.missingResources.of(view, page, signal);
@@ -199,16 +199,16 @@ class Fetching {
         return reason === undefined;
       });
       const left = shown.map(({ url }) => url);
-      const ofNobody: string[] = [];
+      const notAtPeers: string[] = [];
       const askPeers = async () => {
         for (let url = left.shift(); url !== undefined; url = left.shift()) {
-          if (!(await this.#copy(url, signal))) ofNobody.push(url);
+          if (!(await this.#copy(url, signal))) notAtPeers.push(url);
         }
       };
-      await Promise.all(Array.from({ length: ASKED_OF_PEERS }, askPeers));
-      await this.#fetchLive(ofNobody, signal);
+      await Promise.all(Array.from({ length: CONCURRENT_PEER_REQUESTS }, askPeers));
+      await this.#fetchLive(notAtPeers, signal);
     } finally {
-      await this.#takeIn();
+      await this.#ingest();
     }
   }
 
@@ -264,14 +264,14 @@ class Fetching {
     try {
       await sites.fetchAll(
         urls,
-        async (url, answer) => {
-          if (typeof answer === "string") {
-            this.#settle(url, { kind: "not-found", reason: answer });
+        async (url, response) => {
+          if (typeof response === "string") {
+            this.#settle(url, { kind: "not-found", reason: response });
             return;
           }
-          this.#receivedBytes += answer.body.size;
-          await this.#write(recordsOf(answer, undefined));
-          this.#settle(url, { kind: "found", heldBy: undefined, timestamp: timestampOf(answer.date) });
+          this.#receivedBytes += response.body.size;
+          await this.#write(recordsOf(response, undefined));
+          this.#settle(url, { kind: "found", heldBy: undefined, timestamp: timestampOf(response.date) });
         },
         signal,
       );
@@ -280,8 +280,8 @@ class Fetching {
     }
   }
 
-  readonly #allow = async (pieceBytes: number): Promise<number> => {
-    const allowed = Math.max(0, Math.min(pieceBytes, MAX_BYTES - this.#receivedBytes));
+  readonly #allow = async (chunkBytes: number): Promise<number> => {
+    const allowed = Math.max(0, Math.min(chunkBytes, MAX_BYTES - this.#receivedBytes));
     this.#receivedBytes += allowed;
     return allowed;
   };
@@ -300,10 +300,10 @@ class Fetching {
     });
   }
 
-  async #takeIn(): Promise<void> {
+  async #ingest(): Promise<void> {
     const { open } = this.#writer;
     if (open === undefined) return;
     await this.#writer.finish();
-    await take(join(this.#folder, `${open.name}.warc.gz`), this.#task.page.collection, this.#parts.intake);
+    await ingestCrawlFile(join(this.#folder, `${open.name}.warc.gz`), this.#task.page.collection, this.#parts.intake);
   }
 }

@@ -1,6 +1,6 @@
 import { PNG } from "pngjs";
 import { expect, test } from "vitest";
-import { pictureDifference, textDifference } from "./page-difference.ts";
+import { screenshotDifference, textDifference } from "./page-difference.ts";
 
 const WIDTH = 640;
 const HEIGHT = 480;
@@ -26,13 +26,13 @@ const PAGE: readonly Box[] = [
 
 test("a page that moved differs less than one that lacks a part", () => {
   const recorded = picture(PAGE);
-  expect(pictureDifference(recorded, recorded)).toBe(0);
-  const moved = pictureDifference(recorded, picture(PAGE.map(([top, height]) => [top + 24, height]))) ?? 1;
-  const lacking = pictureDifference(recorded, picture(PAGE.slice(0, 1))) ?? 0;
+  expect(screenshotDifference(recorded, recorded)).toBe(0);
+  const moved = screenshotDifference(recorded, picture(PAGE.map(([top, height]) => [top + 24, height]))) ?? 1;
+  const lacking = screenshotDifference(recorded, picture(PAGE.slice(0, 1))) ?? 0;
   expect(moved).toBeGreaterThan(0);
   expect(moved).toBeLessThan(0.05);
   expect(lacking).toBeGreaterThan(0.1);
-  expect(pictureDifference(recorded, Buffer.from("no picture, though it is long enough"))).toBeUndefined();
+  expect(screenshotDifference(recorded, Buffer.from("no picture, though it is long enough"))).toBeUndefined();
 });
 
 test("texts differ by the words that only one of them has", () => {

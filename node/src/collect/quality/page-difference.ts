@@ -3,15 +3,15 @@ import pixelmatch from "pixelmatch";
 import { PNG } from "pngjs";
 
 /** Limits for recorded screenshots: bytes, and decoded pixels. */
-const MOST_BYTES = 32 * 1024 ** 2;
-const MOST_POINTS = 32 * 1024 ** 2;
+const MAX_BYTES = 32 * 1024 ** 2;
+const MAX_PIXELS = 32 * 1024 ** 2;
 /** Screenshots are compared in cells of about 8 pixels, to tolerate small differences in font rendering. */
 const COLUMNS = 160;
-const MOST_ROWS = 2_000;
+const MAX_ROWS = 2_000;
 /**
  * Content may shift vertically when something above it, such as a banner, is missing. It then still counts as the same.
  */
-const MOST_SHIFT = 24;
+const MAX_SHIFT = 24;
 /** Smaller differences are not noticeable, so the search for a better shift stops. */
 const ALIKE = 0.01;
 /** The colour threshold of pixelmatch. */
@@ -24,13 +24,13 @@ interface Cells {
 }
 
 /** @param recorded - PNG, as is `replayed`. @returns `undefined` when one of them cannot be read */
-export function pictureDifference(recorded: Uint8Array, replayed: Uint8Array): number | undefined {
+export function screenshotDifference(recorded: Uint8Array, replayed: Uint8Array): number | undefined {
   const a = cellsOf(recorded);
   const b = cellsOf(replayed);
   if (a === undefined || b === undefined) return undefined;
   const rows = Math.min(a.rows, b.rows);
   let least = differenceAt(a, b, rows, 0);
-  for (let shift = 1; shift <= Math.min(MOST_SHIFT, rows / 2) && least > ALIKE; shift += 1) {
+  for (let shift = 1; shift <= Math.min(MAX_SHIFT, rows / 2) && least > ALIKE; shift += 1) {
     least = Math.min(least, differenceAt(a, b, rows, shift), differenceAt(a, b, rows, -shift));
   }
   return least;
@@ -76,8 +76,8 @@ function part({ colours }: Cells, firstRow: number, rows: number): Uint8Array {
 function cellsOf(picture: Uint8Array): Cells | undefined {
   const bytes = Buffer.from(picture.buffer, picture.byteOffset, picture.byteLength);
   // The header gives the dimensions before anything is decoded.
-  if (bytes.length > MOST_BYTES || bytes.length < 24) return undefined;
-  if (bytes.readUInt32BE(16) * bytes.readUInt32BE(20) > MOST_POINTS) return undefined;
+  if (bytes.length > MAX_BYTES || bytes.length < 24) return undefined;
+  if (bytes.readUInt32BE(16) * bytes.readUInt32BE(20) > MAX_PIXELS) return undefined;
   try {
     return scaledDown(PNG.sync.read(bytes));
   } catch {
@@ -86,9 +86,9 @@ function cellsOf(picture: Uint8Array): Cells | undefined {
 }
 
 /** Each cell has the mean colour of its pixels. */
-function scaledDown(picture: Points): Cells {
+function scaledDown(picture: Pixels): Cells {
   const { width, height } = picture;
-  const rows = Math.min(MOST_ROWS, Math.max(1, Math.round((height * COLUMNS) / width)));
+  const rows = Math.min(MAX_ROWS, Math.max(1, Math.round((height * COLUMNS) / width)));
   const colours = new Uint8Array(rows * COLUMNS * 4);
   for (let row = 0; row < rows; row += 1) {
     const lines = span(row, rows, height);
@@ -100,10 +100,10 @@ function scaledDown(picture: Points): Cells {
   return { rows, colours };
 }
 
-type Points = Pick<PNG, "width" | "height" | "data">;
+type Pixels = Pick<PNG, "width" | "height" | "data">;
 type Span = readonly [from: number, to: number];
 
-function meanColour({ width, data }: Points, [top, bottom]: Span, [left, right]: Span): readonly number[] {
+function meanColour({ width, data }: Pixels, [top, bottom]: Span, [left, right]: Span): readonly number[] {
   let red = 0;
   let green = 0;
   let blue = 0;
@@ -114,12 +114,12 @@ function meanColour({ width, data }: Points, [top, bottom]: Span, [left, right]:
       blue += data.readUInt8(at + 2);
     }
   }
-  const points = (bottom - top) * (right - left);
-  return [red / points, green / points, blue / points].map(Math.round);
+  const pixels = (bottom - top) * (right - left);
+  return [red / pixels, green / pixels, blue / pixels].map(Math.round);
 }
 
 /** Which pixels belong to a cell: at least one. */
-function span(cell: number, cells: number, points: number): Span {
-  const from = Math.min(points - 1, Math.floor((cell * points) / cells));
-  return [from, Math.max(from + 1, Math.floor(((cell + 1) * points) / cells))];
+function span(cell: number, cells: number, pixels: number): Span {
+  const from = Math.min(pixels - 1, Math.floor((cell * pixels) / cells));
+  return [from, Math.max(from + 1, Math.floor(((cell + 1) * pixels) / cells))];
 }

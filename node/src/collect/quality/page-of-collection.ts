@@ -1,5 +1,5 @@
 /** A capture of a page in one collection. */
-export interface PageOfCollection {
+export interface PageRef {
   readonly collection: string;
   readonly url: string;
   /** 14 digits. */
@@ -7,6 +7,6 @@ export interface PageOfCollection {
 }
 
 /** Equal for two pages only if they are the same capture in the same collection. */
-export function pageKey({ collection, timestamp, url }: PageOfCollection): string {
+export function pageKey({ collection, timestamp, url }: PageRef): string {
   return `${collection} ${timestamp} ${url}`;
 }

@@ -13,20 +13,20 @@ export interface ReplayedPage {
 }
 
 const TIMES_MS = { start: 20_000, load: 15_000, quiet: 8_000, reading: 20_000, picture: 10_000 };
-const MOST_TEXT_CHARS = 1024 ** 2;
-const TEXT = `(document.body?.innerText ?? "").slice(0, ${MOST_TEXT_CHARS})`;
+const MAX_TEXT_CHARS = 1024 ** 2;
+const TEXT = `(document.body?.innerText ?? "").slice(0, ${MAX_TEXT_CHARS})`;
 const PREVIEW_QUALITY = 55;
 /** It is not part of the page. */
 const TOOLBAR = "archive-toolbar";
 
 export class ReplayBrowser {
-  readonly #answer: Answer;
+  readonly #handler: Answer;
   #open: Promise<OpenContext> | undefined;
   #lifetime = new AbortController();
 
-  /** @param answer - handles the browser's requests and refuses those that are not for an archived site */
-  constructor(answer: Answer) {
-    this.#answer = answer;
+  /** @param handler - handles the browser's requests and refuses those that are not for an archived site */
+  constructor(handler: Answer) {
+    this.#handler = handler;
   }
 
   /**
@@ -36,7 +36,7 @@ export class ReplayBrowser {
     // Archived sites are shown by service workers.
     const options = { serviceWorkers: "allow" } as const;
     const { signal } = this.#lifetime;
-    this.#open ??= openContext({ answer: this.#answer, nowMs: () => Date.now(), options, signal });
+    this.#open ??= openContext({ handler: this.#handler, nowMs: () => Date.now(), options, signal });
     return (await this.#open).context;
   }
 
@@ -64,13 +64,13 @@ async function read(page: Page, url: string): Promise<ReplayedPage> {
   // The first page of a host starts its service worker, and loads itself again.
   await page.goto(url, { waitUntil: "commit", timeout: TIMES_MS.start });
   await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
-  const patiently = (state: "load" | "networkidle", timeout: number) =>
+  const waitForState = (state: "load" | "networkidle", timeout: number) =>
     page.waitForLoadState(state, { timeout }).catch(() => undefined);
-  await patiently("load", TIMES_MS.load);
-  await patiently("networkidle", TIMES_MS.quiet);
+  await waitForState("load", TIMES_MS.load);
+  await waitForState("networkidle", TIMES_MS.quiet);
   // As the crawl did before it took its screenshot.
-  await behaveLikeReader(page, { mostMs: TIMES_MS.reading, idle: () => patiently("networkidle", TIMES_MS.quiet) });
-  await patiently("networkidle", TIMES_MS.quiet);
+  await behaveLikeReader(page, { maxMs: TIMES_MS.reading, idle: () => waitForState("networkidle", TIMES_MS.quiet) });
+  await waitForState("networkidle", TIMES_MS.quiet);
   await page.evaluate(`document.querySelector("${TOOLBAR}")?.remove()`);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import Type from "typebox";
 import Value from "typebox/value";
 import type { Edit, EditService, KeptEdits } from "../../archive/edits.ts";
-import { type PageOfCollection, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-of-collection.ts";
 
 const KIND = "capture-review";
 
@@ -17,7 +17,7 @@ const Stored = Type.Object({
   note: Type.String(),
 });
 
-export interface Review extends PageOfCollection {
+export interface Review extends PageRef {
   readonly verdict: "good" | "bad";
   readonly note: string;
   /** The name given at login; empty for callers that used only the access token. */
@@ -27,11 +27,11 @@ export interface Review extends PageOfCollection {
 }
 
 export interface ReviewService {
-  of(page: PageOfCollection): Review | undefined;
+  of(page: PageRef): Review | undefined;
   /** The newest first. */
   list(collections: readonly string[]): readonly Review[];
   /** @param review - absent: the capture counts as not reviewed. Durable when it resolves. */
-  set(page: PageOfCollection, review: Pick<Review, "verdict" | "note"> | undefined, author: string): Promise<void>;
+  set(page: PageRef, review: Pick<Review, "verdict" | "note"> | undefined, author: string): Promise<void>;
 }
 
 export class Reviews implements ReviewService {
@@ -44,7 +44,7 @@ export class Reviews implements ReviewService {
     this.#kept = edits.kept(KIND);
   }
 
-  of(page: PageOfCollection): Review | undefined {
+  of(page: PageRef): Review | undefined {
     const edit = this.#kept.get(keyOf(page));
     return edit && reviewIn(edit)[0];
   }
@@ -57,11 +57,7 @@ export class Reviews implements ReviewService {
       .sort((a, b) => (a.reviewedAt < b.reviewedAt ? 1 : -1));
   }
 
-  async set(
-    page: PageOfCollection,
-    review: Pick<Review, "verdict" | "note"> | undefined,
-    author: string,
-  ): Promise<void> {
+  async set(page: PageRef, review: Pick<Review, "verdict" | "note"> | undefined, author: string): Promise<void> {
     const { collection, url, timestamp } = page;
     const value = review === undefined ? null : { url, timestamp, ...review };
     await this.#edits.write({ kind: KIND, key: keyOf(page), value, collection, author });
@@ -69,7 +65,7 @@ export class Reviews implements ReviewService {
 }
 
 /** Addresses can be longer than keys. */
-function keyOf(page: PageOfCollection): string {
+function keyOf(page: PageRef): string {
   return createHash("sha256").update(pageKey(page)).digest("hex");
 }
 

@@ -9,7 +9,7 @@ import { fieldOf } from "../../archive/warc/headers.ts";
 import { decodeContent } from "../../archive/warc/payload.ts";
 import type { FetchedPage } from "../crawl/fetched-page.ts";
 import { BODY } from "../crawl/warc-writer.ts";
-import type { SecretWords } from "./secret-words.ts";
+import type { SecretMasker } from "./secret-words.ts";
 
 /** Images, videos and fonts hold no tokens. */
 const TEXT = /^\s*(?:text\/|application\/(?:[\w.-]*\+)?(?:json|xml|(?:x-)?javascript|ecmascript))/i;
@@ -17,7 +17,7 @@ const TEXT = /^\s*(?:text\/|application\/(?:[\w.-]*\+)?(?:json|xml|(?:x-)?javasc
 const TOKEN =
   /"(?:\w*token|access|refresh|jwt|bearer|session_?id|sid|api_?key|\w*secret)"\s*:\s*"([^"]{16,})"|\b(eyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+)/gi;
 /** A higher compression ratio indicates a decompression bomb. */
-const MOST_TIMES_LONGER = 100;
+const MAX_COMPRESSION_RATIO = 100;
 /** The body is stored without them. */
 const CODINGS = /^content-(?:encoding|length):.*\r\n/gim;
 
@@ -26,45 +26,45 @@ const CODINGS = /^content-(?:encoding|length):.*\r\n/gim;
  * @returns disposing of it leaves the given page as it is
  * @throws file system errors
  */
-export async function anonymousPage(page: FetchedPage, secrets: SecretWords, folder: string): Promise<FetchedPage> {
+export async function redactPage(page: FetchedPage, secrets: SecretMasker, folder: string): Promise<FetchedPage> {
   const cookies = page.headers.filter(([name]) => name.toLowerCase() === "set-cookie");
   for (const [, cookie] of cookies) {
     secrets.learnCookie(cookie.replace(/^[^=]*=|;.*$/g, ""), /;\s*httponly\b/i.test(cookie));
   }
   const anonymous = { ...page, request: secrets.hide(page.request), [Symbol.asyncDispose]: async () => {} };
   const isText = TEXT.test(fieldOf(page.headers, "content-type") ?? "text/html");
-  const hasSecrets = secrets.hide(page.head) !== page.head || (isText && (await isTelling(page, secrets)));
+  const hasSecrets = secrets.hide(page.head) !== page.head || (isText && (await bodyHasSecrets(page, secrets)));
   return hasSecrets ? withoutSecrets(anonymous, secrets, folder) : anonymous;
 }
 
-async function isTelling(page: FetchedPage, secrets: SecretWords): Promise<boolean> {
+async function bodyHasSecrets(page: FetchedPage, secrets: SecretMasker): Promise<boolean> {
   let isSecret = false;
-  const pieces = secrets.hideIn(learning(decoded(page), secrets), () => {
+  const chunks = secrets.hideIn(learning(decoded(page), secrets), () => {
     isSecret = true;
   });
-  for await (const _piece of pieces) if (isSecret) return true;
+  for await (const _chunk of chunks) if (isSecret) return true;
   return isSecret;
 }
 
-async function* learning(pieces: AsyncIterable<Buffer>, secrets: SecretWords): AsyncGenerator<Buffer, void> {
-  for await (const piece of pieces) {
-    for (const [, named, signed] of piece.toString("latin1").matchAll(TOKEN)) secrets.learn(named ?? signed ?? "");
-    yield piece;
+async function* learning(chunks: AsyncIterable<Buffer>, secrets: SecretMasker): AsyncGenerator<Buffer, void> {
+  for await (const chunk of chunks) {
+    for (const [, named, signed] of chunk.toString("latin1").matchAll(TOKEN)) secrets.learn(named ?? signed ?? "");
+    yield chunk;
   }
 }
 
-async function withoutSecrets(page: FetchedPage, secrets: SecretWords, folder: string): Promise<FetchedPage> {
+async function withoutSecrets(page: FetchedPage, secrets: SecretMasker, folder: string): Promise<FetchedPage> {
   const path = join(folder, `${randomUUID()}${BODY}`);
   const head = Buffer.from(secrets.hide(page.head).toString("latin1").replace(CODINGS, ""), "latin1");
   const payload = createHash("sha1");
   const block = createHash("sha1").update(head);
   let size = 0;
   await using file = await open(path, "wx");
-  for await (const piece of secrets.hideIn(decoded(page), () => {})) {
-    payload.update(piece);
-    block.update(piece);
-    size += piece.length;
-    await file.appendFile(piece);
+  for await (const chunk of secrets.hideIn(decoded(page), () => {})) {
+    payload.update(chunk);
+    block.update(chunk);
+    size += chunk.length;
+    await file.appendFile(chunk);
   }
   return {
     ...page,
@@ -81,8 +81,8 @@ async function* decoded({ status, headers, body }: FetchedPage): AsyncGenerator<
   const http = { startLine: "", status, method: undefined, headers, length: 0 };
   const stream = createReadStream(body.path);
   try {
-    const pieces = decodeContent({ http, body: stream, length: undefined }, body.size * MOST_TIMES_LONGER);
-    for await (const piece of pieces) yield Buffer.from(piece.buffer, piece.byteOffset, piece.length);
+    const chunks = decodeContent({ http, body: stream, length: undefined }, body.size * MAX_COMPRESSION_RATIO);
+    for await (const chunk of chunks) yield Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
   } catch {
     // A damaged remainder cannot reveal anything.
   } finally {

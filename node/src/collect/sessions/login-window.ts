@@ -6,7 +6,7 @@ import { CrawlError } from "../crawl/errors.ts";
 import type { SessionState } from "./session-state.ts";
 
 const ROOT = 0;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 const STORED = "[location.origin, Object.entries(localStorage)]";
 
 /**
@@ -56,7 +56,7 @@ async function stateAtEnd(context: BrowserContext, signal: AbortSignal): Promise
         entries.map(([name, value]) => ({ name, value })),
       );
     }
-    await delay(LOOK_MS, undefined, { signal }).catch(() => undefined);
+    await delay(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
   const origins = [...stored].map(([origin, localStorage]) => ({ origin, localStorage }));
   return { cookies, origins: origins.filter(({ localStorage }) => localStorage.length > 0) };

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { SecretWords } from "./secret-words.ts";
+import { SecretMasker } from "./secret-words.ts";
 
 const TOKEN = "k3J9x0Qm2Zp7";
 
-function secretsIn(...texts: readonly string[]): SecretWords {
-  const secrets = new SecretWords();
+function secretsIn(...texts: readonly string[]): SecretMasker {
+  const secrets = new SecretMasker();
   for (const text of texts) secrets.learn(text);
   return secrets;
 }

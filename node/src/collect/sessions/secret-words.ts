@@ -12,7 +12,7 @@ const HIDDEN = "x".charCodeAt(0);
 const SWITCHES = /\d(?=[a-z])|[a-z](?=\d)/gi;
 
 /** Whether a word looks random. Cookies also hold ordinary words, such as `bootstrap5` or a date, which pages need. */
-function isByChance(word: string): boolean {
+function looksRandom(word: string): boolean {
   const switches = word.replace(/[~_-]/g, "").match(SWITCHES)?.length ?? 0;
   return switches >= 3 || /^\d{16,}$/.test(word);
 }
@@ -20,14 +20,14 @@ function isByChance(word: string): boolean {
 /** Pages use such ids to request a user's resources. */
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-export class SecretWords {
+export class SecretMasker {
   /** The newest one is the last. */
   readonly #words = new Map<string, Buffer>();
 
   /** @param text - value of a cookie or header, or what a page keeps in the browser */
   learn(text: string): void {
     for (const word of `${text} ${unescaped(text)}`.match(WORD) ?? []) {
-      if (!isByChance(word)) continue;
+      if (!looksRandom(word)) continue;
       this.#words.delete(word);
       this.#words.set(word, Buffer.from(word));
     }
@@ -59,10 +59,10 @@ export class SecretWords {
   }
 
   /** The same for a stream of chunks. @param found - called when there was something to hide */
-  async *hideIn(pieces: AsyncIterable<Uint8Array>, found: () => void): AsyncGenerator<Buffer, void> {
+  async *hideIn(chunks: AsyncIterable<Uint8Array>, found: () => void): AsyncGenerator<Buffer, void> {
     let rest: Buffer = Buffer.alloc(0);
-    for await (const piece of pieces) {
-      const whole = Buffer.concat([rest, piece]);
+    for await (const chunk of chunks) {
+      const whole = Buffer.concat([rest, chunk]);
       const hidden = this.hide(whole);
       if (hidden !== whole) found();
       // A word may continue in the next chunk.
@@ -74,8 +74,8 @@ export class SecretWords {
   }
 }
 
-export function secretsOf({ cookies, origins }: SessionState): SecretWords {
-  const secrets = new SecretWords();
+export function secretsOf({ cookies, origins }: SessionState): SecretMasker {
+  const secrets = new SecretMasker();
   for (const { localStorage } of origins) for (const { value } of localStorage) secrets.learn(value);
   for (const { value, httpOnly } of cookies) secrets.learnCookie(value, httpOnly);
   return secrets;

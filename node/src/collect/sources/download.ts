@@ -7,7 +7,7 @@ import { SourceError } from "./errors.ts";
 import type { OpenedFile } from "./offered-file.ts";
 
 const MAX_REDIRECTS = 5;
-const NO_SUCH_RANGE = 416;
+const RANGE_NOT_SATISFIABLE = 416;
 
 export interface Downloaded {
   /** Names in their original case. */
@@ -47,12 +47,12 @@ export class Downloads implements AsyncDisposable {
     if (from === 0) return { stream: (await this.request("GET", url, signal)).body, from };
     const headers = { range: `bytes=${from}-`, ...(etag === undefined ? {} : { "if-range": etag }) };
     try {
-      const answer = await this.request("GET", url, signal, headers);
-      const isRest = fieldOf(answer.headers, "content-range")?.startsWith(`bytes ${from}-`) === true;
-      return { stream: answer.body, from: isRest ? from : 0 };
+      const response = await this.request("GET", url, signal, headers);
+      const isRest = fieldOf(response.headers, "content-range")?.startsWith(`bytes ${from}-`) === true;
+      return { stream: response.body, from: isRest ? from : 0 };
     } catch (error) {
       // Either nothing is left or the file has shrunk; only downloading all of it shows which.
-      if (error instanceof SourceError && error.code === "REFUSED" && error.details.status === NO_SUCH_RANGE)
+      if (error instanceof SourceError && error.code === "REFUSED" && error.details.status === RANGE_NOT_SATISFIABLE)
         return this.open(url, { from: 0 }, signal);
       throw error;
     }
@@ -67,12 +67,13 @@ export class Downloads implements AsyncDisposable {
   ): Promise<Downloaded> {
     let at = url;
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-      const answer = await this.#client.request(method, at, { ...(await this.#headers(at)), ...fields }, signal);
-      const headers = headersOf(answer);
-      if (answer.status < 300) return { headers, body: answer.body };
-      await answer.body.dump();
+      const response = await this.#client.request(method, at, { ...(await this.#headers(at)), ...fields }, signal);
+      const headers = headersOf(response);
+      if (response.status < 300) return { headers, body: response.body };
+      await response.body.dump();
       const location = URL.parse(asciiLocation(fieldOf(headers, "location") ?? ""), at);
-      if (answer.status >= 400 || location === null) throw new SourceError("REFUSED", { url, status: answer.status });
+      if (response.status >= 400 || location === null)
+        throw new SourceError("REFUSED", { url, status: response.status });
       at = location.href;
     }
     throw new SourceError("TOO_MANY_REDIRECTS", { url });
@@ -84,8 +85,8 @@ export class Downloads implements AsyncDisposable {
 
   async #headers(url: string): Promise<Record<string, string>> {
     const target = new URL(url);
-    const isTheirs = target.protocol === "https:" && this.#domains.has(domainOf(target));
-    const authorization = isTheirs ? await this.#authorization() : undefined;
+    const isPermitted = target.protocol === "https:" && this.#domains.has(domainOf(target));
+    const authorization = isPermitted ? await this.#authorization() : undefined;
     return { "accept-encoding": "identity", ...(authorization === undefined ? {} : { authorization }) };
   }
 }

@@ -22,12 +22,12 @@ const RECEIPT: UploadReceipt = {
 const unasked = () => Promise.reject(new Error("not asked for here"));
 
 /** An empty archive, and a source that is polled until the callback ends the test. */
-function partsOf(dataDir: string, intake: object, looked: (source: string, isRead: boolean) => void) {
+function partsOf(dataDir: string, intake: object, polled: (source: string, isRead: boolean) => void) {
   const outcomes: string[] = [];
   const parts = {
     config: { dataDir } as NodeConfig,
     intake: { checkRoom: async () => undefined, take: unasked, takeSmall: unasked, takeWacz: unasked, ...intake },
-    metrics: { took: (_source: string, outcome: string) => void outcomes.push(outcome), looked },
+    metrics: { countFile: (_source: string, outcome: string) => void outcomes.push(outcome), polled },
     state: new NodeState(),
     note: () => undefined,
     pause: async () => undefined,

@@ -14,9 +14,9 @@ import { bucketSource } from "./bucket-source.ts";
 import { Downloads } from "./download.ts";
 import { folderSource } from "./folder-source.ts";
 import type { SourceMetrics } from "./metrics.ts";
-import type { FileSource, OfferedFile } from "./offered-file.ts";
+import type { FileSource, SourceFile } from "./offered-file.ts";
 import { PartFiles } from "./part-files.ts";
-import { TakenFiles } from "./taken-files.ts";
+import { ImportedFiles } from "./taken-files.ts";
 import { urlSource } from "./url-source.ts";
 import { wasapiAuthorization, wasapiSource } from "./wasapi-source.ts";
 
@@ -35,7 +35,7 @@ const EVERY_MS = 5 * 60_000;
  */
 const MAX_FAILURES = 100;
 /** Permanent errors of the file itself. */
-const LEFT_OUT: ReadonlySet<string> = new Set([
+const PERMANENT_ERRORS: ReadonlySet<string> = new Set([
   "IngestError.NOT_AN_ARCHIVE",
   "IngestError.NOT_A_WACZ",
   "IngestError.WITHDRAWN",
@@ -50,18 +50,18 @@ interface Following extends SourcesParts {
 /** Polls until the signal aborts. Never rejects. */
 export async function followSource(config: SourceConfig, parts: Following, signal: AbortSignal): Promise<void> {
   const { name, schedule } = config;
-  const trouble = scheduleTrouble(schedule);
+  const problem = scheduleTrouble(schedule);
   const failed = new Set<string>();
   while (!signal.aborted) {
     try {
-      await look(config, { ...parts, failed }, signal);
-      parts.note(trouble === undefined ? undefined : `source ${name}: ${trouble}`);
-      parts.metrics.looked(name, true);
+      await poll(config, { ...parts, failed }, signal);
+      parts.note(problem === undefined ? undefined : `source ${name}: ${problem}`);
+      parts.metrics.polled(name, true);
     } catch (error) {
       if (signal.aborted) return;
       parts.logger.warn({ source: name, err: error }, "could not read a source completely; will retry");
       parts.note(`source ${name}: ${error instanceof Error ? error.message : String(error)}`);
-      parts.metrics.looked(name, false);
+      parts.metrics.polled(name, false);
     }
     await parts.pause(pauseMs(schedule, Date.now()), signal);
   }
@@ -78,21 +78,21 @@ function pauseMs(schedule: string | undefined, nowMs: number): number {
  * @param failed - keys of files that failed in earlier polls; updated by this one
  * @throws the error of the first file that failed, or of the listing
  */
-async function look(
+async function poll(
   config: SourceConfig,
   { failed, ...parts }: Following & { readonly failed: Set<string> },
   signal: AbortSignal,
 ): Promise<void> {
   const { sources, sourceParts } = dataFiles(parts.config.dataDir);
-  const taken = await TakenFiles.open(join(sources, config.name));
+  const imported = await ImportedFiles.open(join(sources, config.name));
   const fetched = await PartFiles.open(join(sourceParts, config.name), (bytes) => parts.intake.checkRoom(bytes));
   await using source = await openSource(config);
   let failures = 0;
   let firstError: unknown;
-  for await (const file of newFiles(source.list(signal), taken, failed)) {
+  for await (const file of newFiles(source.list(signal), imported, failed)) {
     signal.throwIfAborted();
     try {
-      await take(file, config, { ...parts, taken, fetched }, signal);
+      await importFile(file, config, { ...parts, imported, fetched }, signal);
       failed.delete(file.key);
       failures = 0;
     } catch (error) {
@@ -104,14 +104,14 @@ async function look(
   }
   // A URL that is unreachable now has a different key than its partial download.
   if (firstError !== undefined) throw firstError as Error;
-  await fetched.removeLeft();
+  await fetched.removeStale();
 }
 
 /** Files that failed before come last, so that they never block the others. */
-async function* newFiles(files: AsyncIterable<OfferedFile>, taken: TakenFiles, failed: ReadonlySet<string>) {
-  const last: OfferedFile[] = [];
+async function* newFiles(files: AsyncIterable<SourceFile>, imported: ImportedFiles, failed: ReadonlySet<string>) {
+  const last: SourceFile[] = [];
   for await (const file of files) {
-    if (taken.has(file.key)) continue;
+    if (imported.has(file.key)) continue;
     if (failed.has(file.key)) last.push(file);
     else yield file;
   }
@@ -119,32 +119,38 @@ async function* newFiles(files: AsyncIterable<OfferedFile>, taken: TakenFiles, f
 }
 
 /** A file that is not an archive is not fetched again until it changes. @throws any other error */
-async function take(
-  file: OfferedFile,
+async function importFile(
+  file: SourceFile,
   { name, collection }: SourceConfig,
-  { intake, metrics, logger, taken, fetched }: Following & { readonly taken: TakenFiles; readonly fetched: PartFiles },
+  {
+    intake,
+    metrics,
+    logger,
+    imported,
+    fetched,
+  }: Following & { readonly imported: ImportedFiles; readonly fetched: PartFiles },
   signal: AbortSignal,
 ): Promise<void> {
   const { filename, sizeBytes, sha256 } = file;
   try {
     const whole = await fetched.fetch(file, signal);
-    const promises = { collection, filename, sizeBytes, sha256, again: false };
+    const declared = { collection, filename, sizeBytes, sha256, again: false };
     const { files, refused } = (await isZipFile(whole.path))
-      ? await intake.takeWacz(whole, promises, signal)
-      : { files: [await intake.take(whole, promises)], refused: [] };
-    for (const { created } of files) metrics.took(name, created ? "stored" : "held");
+      ? await intake.takeWacz(whole, declared, signal)
+      : { files: [await intake.take(whole, declared)], refused: [] };
+    for (const { created } of files) metrics.countFile(name, created ? "stored" : "held");
     for (const { filename: packed, error } of refused) {
       logger.warn({ source: name, filename, packed, err: error }, "skipped a file in a WACZ file of a source");
-      metrics.took(name, "refused");
+      metrics.countFile(name, "refused");
     }
   } catch (error) {
     // A new download may match what was announced.
     if (error instanceof CodedError && error.name === "IngestError") await fetched.remove(file);
-    if (!(error instanceof CodedError) || !LEFT_OUT.has(`${error.name}.${error.code}`)) throw error;
+    if (!(error instanceof CodedError) || !PERMANENT_ERRORS.has(`${error.name}.${error.code}`)) throw error;
     logger.warn({ source: name, filename, err: error }, "skipped a file of a source");
-    metrics.took(name, "refused");
+    metrics.countFile(name, "refused");
   }
-  await taken.add(file.key);
+  await imported.add(file.key);
   await fetched.remove(file);
 }
 

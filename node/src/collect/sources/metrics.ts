@@ -2,8 +2,8 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 
 export interface SourceMetrics {
-  readonly took: (source: string, outcome: "stored" | "held" | "refused") => void;
-  readonly looked: (source: string, isWell: boolean) => void;
+  readonly countFile: (source: string, outcome: "stored" | "held" | "refused") => void;
+  readonly polled: (source: string, isUp: boolean) => void;
 }
 
 export function createSourceMetrics(registry: Registry): SourceMetrics {
@@ -21,7 +21,7 @@ export function createSourceMetrics(registry: Registry): SourceMetrics {
     registers,
   });
   return {
-    took: (source, outcome) => files.inc({ source, outcome }),
-    looked: (source, isWell) => up.set({ source }, isWell ? 1 : 0),
+    countFile: (source, outcome) => files.inc({ source, outcome }),
+    polled: (source, isUp) => up.set({ source }, isUp ? 1 : 0),
   };
 }

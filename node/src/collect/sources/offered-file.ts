@@ -2,7 +2,7 @@
 
 import type { Readable } from "node:stream";
 
-export interface OfferedFile {
+export interface SourceFile {
   /** Stays the same until the content changes. */
   readonly key: string;
   readonly filename: string;
@@ -24,7 +24,7 @@ export interface OpenedFile {
 
 export interface FileSource {
   /** @throws why the source cannot be listed now */
-  list(signal: AbortSignal): AsyncIterable<OfferedFile>;
+  list(signal: AbortSignal): AsyncIterable<SourceFile>;
 }
 
 const ARCHIVE_FILE = /\.(?:w?arc(?:\.gz|\.zst)?|wacz)$/i;

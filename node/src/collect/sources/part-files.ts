@@ -3,8 +3,8 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import { PartFile } from "../../archive/storage/part-file.ts";
-import type { OfferedFile } from "./offered-file.ts";
-import { shortened } from "./taken-files.ts";
+import type { SourceFile } from "./offered-file.ts";
+import { keyDigest } from "./taken-files.ts";
 
 export interface FetchedFile {
   readonly path: string;
@@ -16,12 +16,12 @@ export class PartFiles {
   readonly #folder: string;
   readonly #checkRoom: (bytes: number) => Promise<void>;
   /** Names of partial files that this poll has not reached. */
-  readonly #left: Set<string>;
+  readonly #stale: Set<string>;
 
   private constructor(folder: string, checkRoom: (bytes: number) => Promise<void>, left: Set<string>) {
     this.#folder = folder;
     this.#checkRoom = checkRoom;
-    this.#left = left;
+    this.#stale = left;
   }
 
   /** @param checkRoom - throws when fewer bytes are free on the volume */
@@ -35,9 +35,9 @@ export class PartFiles {
    *
    * @throws {StorageError} after removing the partial file; what the source throws; the signal's reason
    */
-  async fetch({ key, sizeBytes, open }: OfferedFile, signal: AbortSignal): Promise<FetchedFile> {
-    const name = shortened(key);
-    this.#left.delete(name);
+  async fetch({ key, sizeBytes, open }: SourceFile, signal: AbortSignal): Promise<FetchedFile> {
+    const name = keyDigest(key);
+    this.#stale.delete(name);
     const path = join(this.#folder, name);
     try {
       await using part = await PartFile.open(path, { checkRoom: () => this.#checkRoom(0) }, signal);
@@ -53,13 +53,13 @@ export class PartFiles {
   }
 
   /** Call for a file that was imported or should not be retried. */
-  async remove({ key }: Pick<OfferedFile, "key">): Promise<void> {
-    await rm(join(this.#folder, shortened(key)), { force: true });
+  async remove({ key }: Pick<SourceFile, "key">): Promise<void> {
+    await rm(join(this.#folder, keyDigest(key)), { force: true });
   }
 
   /** Removes the parts of files that the source no longer offers. Call it when the source was read to its end. */
-  async removeLeft(): Promise<void> {
-    for (const name of this.#left) await rm(join(this.#folder, name), { force: true });
+  async removeStale(): Promise<void> {
+    for (const name of this.#stale) await rm(join(this.#folder, name), { force: true });
   }
 }
 
@@ -70,7 +70,7 @@ export async function removeOtherParts(folder: string, names: ReadonlySet<string
   }
 }
 
-async function fill(part: PartFile, open: OfferedFile["open"], signal: AbortSignal): Promise<void> {
+async function fill(part: PartFile, open: SourceFile["open"], signal: AbortSignal): Promise<void> {
   const { stream, from } = await open(part.size, signal);
   try {
     if (from !== part.size) await part.clear();

@@ -6,33 +6,33 @@ import { readIfThere } from "../../platform/files/durable-file.ts";
 
 const LINE = /^[\w-]{22}$/;
 
-export class TakenFiles {
+export class ImportedFiles {
   readonly #path: string;
-  readonly #taken: Set<string>;
+  readonly #imported: Set<string>;
 
   private constructor(path: string, taken: Set<string>) {
     this.#path = path;
-    this.#taken = taken;
+    this.#imported = taken;
   }
 
-  static async open(path: string): Promise<TakenFiles> {
+  static async open(path: string): Promise<ImportedFiles> {
     await mkdir(dirname(path), { recursive: true });
     const text = (await readIfThere(path)) ?? "";
     // A line truncated by a crash is ignored: its file is offered again, and the archive recognises it.
-    return new TakenFiles(path, new Set(text.split("\n").filter((line) => LINE.test(line))));
+    return new ImportedFiles(path, new Set(text.split("\n").filter((line) => LINE.test(line))));
   }
 
   has(key: string): boolean {
-    return this.#taken.has(shortened(key));
+    return this.#imported.has(keyDigest(key));
   }
 
   async add(key: string): Promise<void> {
-    const line = shortened(key);
+    const line = keyDigest(key);
     await appendFile(this.#path, `${line}\n`);
-    this.#taken.add(line);
+    this.#imported.add(line);
   }
 }
 
 /** Sources have millions of files, and their names are long. */
-export const shortened = (key: string): string =>
+export const keyDigest = (key: string): string =>
   createHash("sha256").update(key).digest().subarray(0, 16).toString("base64url");

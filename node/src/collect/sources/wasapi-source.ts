@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { SourceConfig } from "../../contract/config-schema.ts";
 import type { Downloads } from "./download.ts";
 import { SourceError } from "./errors.ts";
-import { type FileSource, isArchiveFile, type OfferedFile } from "./offered-file.ts";
+import { type FileSource, isArchiveFile, type SourceFile } from "./offered-file.ts";
 
 export type WasapiConfig = Extract<SourceConfig["from"], { readonly wasapi: string }>;
 
@@ -30,9 +30,9 @@ export function wasapiSource({ wasapi, sourceCollection }: WasapiConfig, downloa
       if (sourceCollection !== undefined) first.searchParams.set("collection", sourceCollection);
       let next: string | undefined = first.href;
       for (let page = 0; next !== undefined && page < MAX_PAGES; page += 1) {
-        const answer: Page = await readPage(next, downloads, signal);
-        for (const file of answer.files) yield* offered(file, downloads);
-        next = answer.next === undefined ? undefined : new URL(answer.next, next).href;
+        const response: Page = await readPage(next, downloads, signal);
+        for (const file of response.files) yield* sourceFileOf(file, downloads);
+        next = response.next === undefined ? undefined : new URL(response.next, next).href;
       }
     },
   };
@@ -85,7 +85,7 @@ function parsed(text: string): { readonly files?: unknown; readonly next?: unkno
   }
 }
 
-function* offered({ filename, size, checksums, locations }: Listed, downloads: Downloads): Iterable<OfferedFile> {
+function* sourceFileOf({ filename, size, checksums, locations }: Listed, downloads: Downloads): Iterable<SourceFile> {
   const location: unknown = Array.isArray(locations) ? locations[0] : undefined;
   if (typeof filename !== "string" || typeof location !== "string" || !isArchiveFile(filename)) return;
   const digest = [checksums?.sha256, checksums?.sha1, checksums?.md5].find((one) => typeof one === "string") ?? "";

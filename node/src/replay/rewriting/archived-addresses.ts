@@ -4,7 +4,7 @@
  */
 import { archivedPath, type Purpose } from "../../contract/replay-path.ts";
 
-export interface PagePlace {
+export interface PageLocation {
   readonly collection: string;
   /** 14 digits: the time for which the page's resources are looked up. */
   readonly timestamp: string;
@@ -27,13 +27,13 @@ export interface PageAddresses {
 }
 
 export class ArchivedAddresses implements PageAddresses {
-  readonly #place: PagePlace;
+  readonly #place: PageLocation;
   readonly #encode: ((text: string) => Uint8Array) | undefined;
   #base: string;
   #hasOwnBase = false;
 
   /** @param encode - encodes into the page's character set, which browsers use for query strings; absent: UTF-8 */
-  constructor(place: PagePlace, encode?: (text: string) => Uint8Array) {
+  constructor(place: PageLocation, encode?: (text: string) => Uint8Array) {
     this.#place = place;
     this.#encode = encode;
     this.#base = place.url;

@@ -1,7 +1,7 @@
 /** Builds the elements that run the archive's own scripts before anything else in an archived page. */
 import { readFileSync } from "node:fs";
 import type { Purpose } from "../../contract/replay-path.ts";
-import type { PagePlace } from "./archived-addresses.ts";
+import type { PageLocation } from "./archived-addresses.ts";
 import { quoted } from "./markup.ts";
 
 /** Comments are stripped before the scripts are sent. */
@@ -21,6 +21,6 @@ export function inPageScript(files: readonly URL[]): (settings: object) => strin
   return (settings) => `<script data-page=${quoted(JSON.stringify(settings))}>${body}</script>`;
 }
 
-export function firstMarkup({ place, purpose }: { readonly place: PagePlace; readonly purpose: Purpose }): string {
+export function firstMarkup({ place, purpose }: { readonly place: PageLocation; readonly purpose: Purpose }): string {
   return pageScript({ ...place, isOutermost: purpose === "mp" });
 }

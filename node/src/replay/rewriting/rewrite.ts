@@ -8,7 +8,7 @@ import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
 import { SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
-import { ArchivedAddresses, type PagePlace } from "./archived-addresses.ts";
+import { ArchivedAddresses, type PageLocation } from "./archived-addresses.ts";
 import { firstMarkup } from "./first-markup.ts";
 import { type MarkupRules, rewriteMarkup } from "./markup.ts";
 import { rewriteScript } from "./script.ts";
@@ -22,7 +22,7 @@ export interface BodyToRewrite {
   readonly bytes: Uint8Array;
   /** As recorded. */
   readonly contentType: string | undefined;
-  readonly place: PagePlace;
+  readonly place: PageLocation;
   readonly purpose: Purpose;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;

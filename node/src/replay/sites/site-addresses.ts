@@ -4,7 +4,7 @@
  */
 import type { Purpose } from "../../contract/replay-path.ts";
 import { type SiteSpace, siteAddress, siteOrigin } from "../../contract/site-host.ts";
-import type { PageAddresses, PagePlace } from "../rewriting/archived-addresses.ts";
+import type { PageAddresses, PageLocation } from "../rewriting/archived-addresses.ts";
 
 /** Browsers strip these characters from URLs. */
 const STRIPPED = /[\t\n\r]/g;
@@ -23,9 +23,9 @@ const BYPASSING_WORKER: ReadonlySet<string> = new Set([
 
 export class SiteAddresses implements PageAddresses {
   readonly #space: SiteSpace;
-  readonly #place: PagePlace;
+  readonly #place: PageLocation;
 
-  constructor(space: SiteSpace, place: PagePlace) {
+  constructor(space: SiteSpace, place: PageLocation) {
     this.#space = space;
     this.#place = place;
   }

@@ -1,6 +1,6 @@
 /** Builds the elements that are inserted at the start of a page that is shown on its own host. */
 import { type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
-import type { PagePlace } from "../rewriting/archived-addresses.ts";
+import type { PageLocation } from "../rewriting/archived-addresses.ts";
 import { inPageScript } from "../rewriting/first-markup.ts";
 import { de } from "./toolbar.de.ts";
 import { en } from "./toolbar.en.ts";
@@ -12,7 +12,7 @@ const siteScript = inPageScript(
 );
 
 export function siteMarkup(
-  { collection, timestamp: capturedAt, url }: PagePlace,
+  { collection, timestamp: capturedAt, url }: PageLocation,
   { space, timestamp, origin }: SiteView,
   cookies: readonly string[],
 ): string {

@@ -12,11 +12,11 @@ import { dataFolderOf } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";
 import { tableOf } from "./table.ts";
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 
 export async function backup(args: readonly string[], { stdout, stderr, signal }: CommandIo): Promise<number> {
   const { values } = parseCommandArgs(args, { values: ["data"] });
-  const { result, begun, message } = await backedUp(dataFolderOf(values.data), signal);
+  const { result, begun, message } = await runBackup(dataFolderOf(values.data), signal);
   if (message !== undefined) await print(stderr, `archive-node: ${message}\n`);
   if (result !== "Succeeded") return EXIT_CODES.damaged;
   await print(stdout, `backed up at ${begun}\n`);
@@ -24,18 +24,18 @@ export async function backup(args: readonly string[], { stdout, stderr, signal }
 }
 
 /** Starts a backup and waits for it to finish. */
-async function backedUp(dataDir: string, signal: AbortSignal): Promise<AdminBackup> {
-  const begun = running(await askRunningNode(dataDir, "backup-start", {}));
+async function runBackup(dataDir: string, signal: AbortSignal): Promise<AdminBackup> {
+  const begun = requireRunning(await askRunningNode(dataDir, "backup-start", {}));
   for (;;) {
-    const { ended, last } = running(await askRunningNode(dataDir, "backup-status", {}));
+    const { ended, last } = requireRunning(await askRunningNode(dataDir, "backup-status", {}));
     if (ended >= begun) return last;
-    await delay(LOOK_MS, undefined, { signal });
+    await delay(POLL_MS, undefined, { signal });
   }
 }
 
 export async function backups(args: readonly string[], { stdout }: CommandIo): Promise<number> {
   const { values, flags } = parseCommandArgs(args, { values: ["data"], flags: ["json"] });
-  const listed = running(await askRunningNode(dataFolderOf(values.data), "backup-list", {}));
+  const listed = requireRunning(await askRunningNode(dataFolderOf(values.data), "backup-list", {}));
   const rows = listed.map(({ at, archive }) => ({ backup: at, archive }));
   const table = tableOf(rows, { BACKUP: (row) => row.backup, ARCHIVE: (row) => row.archive });
   await print(stdout, flags.json ? `${JSON.stringify(rows)}\n` : table);
@@ -53,8 +53,8 @@ export async function restore(args: readonly string[], io: CommandIo): Promise<n
   }
   const dataDir = dataFolderOf(data);
   const source = from === undefined ? {} : { from: resolve(from) };
-  running(await askRunningNode(dataDir, "restore-start", { ...selection, ...source }));
-  const { state, backup: name, added, withdrawn, failed, message } = await restored(dataDir, io);
+  requireRunning(await askRunningNode(dataDir, "restore-start", { ...selection, ...source }));
+  const { state, backup: name, added, withdrawn, failed, message } = await waitForRestore(dataDir, io);
   if (message !== undefined) await print(io.stderr, `archive-node: ${message}\n`);
   if (state === "Failed") return EXIT_CODES.damaged;
   await print(io.stdout, `restored ${name}: ${added} files added, ${withdrawn} withdrawn, ${failed} failed\n`);
@@ -62,9 +62,9 @@ export async function restore(args: readonly string[], io: CommandIo): Promise<n
 }
 
 /** Waits until the restore has ended, and prints its progress in steps of a tenth. */
-async function restored(dataDir: string, { stdout, signal }: CommandIo): Promise<RestoreReport> {
-  for (let printed = 0; ; await delay(LOOK_MS, undefined, { signal })) {
-    const report = running(await askRunningNode(dataDir, "restore-status", {}));
+async function waitForRestore(dataDir: string, { stdout, signal }: CommandIo): Promise<RestoreReport> {
+  for (let printed = 0; ; await delay(POLL_MS, undefined, { signal })) {
+    const report = requireRunning(await askRunningNode(dataDir, "restore-status", {}));
     if (report === null) throw new StartError("BAD_USAGE", { reason: "the node restarted; run the command again" });
     if (report.state !== "Running") return report;
     const tenths = Math.floor((10 * report.added) / Math.max(1, report.missing));
@@ -73,8 +73,8 @@ async function restored(dataDir: string, { stdout, signal }: CommandIo): Promise
   }
 }
 
-function running<T>(answer: { readonly result: T } | undefined): T {
-  if (answer !== undefined) return answer.result;
+function requireRunning<T>(response: { readonly result: T } | undefined): T {
+  if (response !== undefined) return response.result;
   throw new StartError("BAD_USAGE", {
     reason: "backups and restores need a running node, and none runs on this folder",
   });

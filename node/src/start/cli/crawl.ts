@@ -9,9 +9,9 @@ import { StartError } from "../../platform/config/errors.ts";
 import type { CommandParams } from "../control/commands.ts";
 import { askRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
-import { dataFolderOf, withNodeOrAlone } from "./data-folder.ts";
+import { dataFolderOf, onNodeOrLocally } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";
-import type { BegunCrawl } from "./stopped-crawls.ts";
+import type { StartedCrawl } from "./stopped-crawls.ts";
 
 const SCOPES: Readonly<Record<string, CrawlScope>> = {
   page: "Page",
@@ -19,18 +19,18 @@ const SCOPES: Readonly<Record<string, CrawlScope>> = {
   host: "Host",
   domain: "Domain",
 };
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export async function crawl(args: readonly string[], io: CommandIo): Promise<number> {
   const { dataDir, request } = requestOf(args);
-  await using begun = await withNodeOrAlone(
-    () => beginOnNode(dataDir, request),
+  await using started = await onNodeOrLocally(
+    () => startOnNode(dataDir, request),
     async () => {
-      const { beginAlone } = await import("./stopped-crawls.ts");
-      return beginAlone(dataDir, request);
+      const { startLocally } = await import("./stopped-crawls.ts");
+      return startLocally(dataDir, request);
     },
   );
-  const status = await followed(begun, io);
+  const status = await followCrawl(started, io);
   const { collection, seed, timestamp } = status;
   await print(io.stderr, `${summaryOf(status)}\n`);
   for (const { text, example, detail } of status.report === undefined ? [] : reportLines(status.report)) {
@@ -41,7 +41,7 @@ export async function crawl(args: readonly string[], io: CommandIo): Promise<num
   }
   if (timestamp === undefined) return EXIT_CODES.damaged;
   const path = archivedPath(collection, timestamp, seed);
-  const webUrl = begun.webUrl();
+  const webUrl = started.webUrl();
   await print(io.stdout, `${webUrl ?? ""}${path}\n`);
   if (webUrl === undefined) await print(io.stderr, `to read it: archive-node serve --data ${dataDir}\n`);
   return io.signal.aborted ? EXIT_CODES.interrupted : EXIT_CODES.ok;
@@ -65,17 +65,17 @@ function requestOf(args: readonly string[]) {
 }
 
 /** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */
-async function followed(begun: BegunCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
+async function followCrawl(started: StartedCrawl, { stderr, signal }: CommandIo): Promise<CrawlStatus> {
   const show = async (text: string) => {
     if (stderr.isTTY === true) await print(stderr, `\r\u001b[K${text}`);
   };
-  let status = await begun.status();
+  let status = await started.status();
   while (!status.isOver) {
     await show(summaryOf(status));
     const isInterrupted = signal.aborted;
-    if (isInterrupted) await begun.stop();
-    await delay(LOOK_MS, undefined, isInterrupted ? {} : { signal }).catch(() => undefined);
-    status = await begun.status();
+    if (isInterrupted) await started.stop();
+    await delay(POLL_MS, undefined, isInterrupted ? {} : { signal }).catch(() => undefined);
+    status = await started.status();
   }
   await show("");
   return status;
@@ -96,13 +96,13 @@ function scopeOf(text: string): CrawlScope {
   throw new StartError("BAD_USAGE", { reason: `--scope: expected one of ${Object.keys(SCOPES).join(", ")}` });
 }
 
-async function beginOnNode(
+async function startOnNode(
   dataDir: string,
   request: CommandParams<"crawl-start">,
-): Promise<{ readonly result: BegunCrawl } | undefined> {
-  const answer = await askRunningNode(dataDir, "crawl-start", request);
-  if (answer === undefined) return undefined;
-  const id = answer.result;
+): Promise<{ readonly result: StartedCrawl } | undefined> {
+  const response = await askRunningNode(dataDir, "crawl-start", request);
+  if (response === undefined) return undefined;
+  const id = response.result;
   let webUrl: string | undefined;
   const gone = () =>
     new StartError("BAD_USAGE", { reason: "the node has stopped; it resumes the crawl at its next start" });

@@ -22,7 +22,7 @@ export function commandOn<C extends CommandName>(
   name: C,
   params: CommandParams<C>,
 ): Promise<CommandResults[C]> {
-  return withNodeOrAlone(
+  return onNodeOrLocally(
     () => askRunningNode(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
@@ -36,18 +36,18 @@ export function commandOn<C extends CommandName>(
  * Sends a request to the node that runs on a folder, or does the work directly if none is running.
  *
  * @param ask - returns `undefined` when no node responds
- * @param alone - takes the folder's lock
+ * @param locally - takes the folder's lock
  */
-export async function withNodeOrAlone<T>(
+export async function onNodeOrLocally<T>(
   ask: () => Promise<{ readonly result: T } | undefined>,
-  alone: () => Promise<T>,
+  locally: () => Promise<T>,
 ): Promise<T> {
   const deadline = Date.now() + BUSY_MS;
   for (;;) {
     const response = await ask();
     if (response !== undefined) return response.result;
     try {
-      return await alone();
+      return await locally();
     } catch (error) {
       if (!isHeldByAnother(error) || Date.now() > deadline) throw error;
     }

@@ -20,14 +20,14 @@ import { readRevocations, writeRevocations } from "../../federation/peers/revoca
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { writeDurably } from "../../platform/files/durable-file.ts";
-import { localFilesOf, madeNodeId } from "./stopped-node.ts";
+import { ensureNodeId, localFilesOf } from "./stopped-node.ts";
 
 /** Moves the node to a new identity. @throws {StartError} `DATA_UNUSABLE` */
 export async function rotateIdentityIn(dataDir: string): Promise<Moved> {
   using _lock = lockDataFolder(dataDir);
-  await madeNodeId(dataDir);
+  await ensureNodeId(dataDir);
   const moved = await rotateIdentityKey(localFilesOf(dataDir).keys, new Date());
-  await madeNodeId(dataDir);
+  await ensureNodeId(dataDir);
   return moved;
 }
 
@@ -40,7 +40,7 @@ export async function rotateIdentityIn(dataDir: string): Promise<Moved> {
  */
 export async function protectIdentityIn(dataDir: string, keyFile: string): Promise<string> {
   using _lock = lockDataFolder(dataDir);
-  const announced = await announcedRecoveryKey(dataDir, await madeNodeId(dataDir));
+  const announced = await announcedRecoveryKey(dataDir, await ensureNodeId(dataDir));
   const existing = await readKey(keyFile);
   if (announced?.hash !== undefined && (existing === undefined || announced.hash !== hashOf(existing))) {
     const reason =
@@ -50,7 +50,7 @@ export async function protectIdentityIn(dataDir: string, keyFile: string): Promi
   }
   const key = existing ?? (await createKey(keyFile));
   await protectIdentity(localFilesOf(dataDir).keys, createPublicKey(key));
-  return await madeNodeId(dataDir);
+  return await ensureNodeId(dataDir);
 }
 
 /**
@@ -77,7 +77,7 @@ export async function recoverIdentityIn(dataDir: string, keyFile: string, lost: 
   }
   await mkdir(keys, { recursive: true, mode: 0o700 });
   const moved = await recoverIdentityKey(keys, old, key, new Date());
-  await madeNodeId(dataDir);
+  await ensureNodeId(dataDir);
   return moved;
 }
 

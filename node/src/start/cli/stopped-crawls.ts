@@ -11,7 +11,7 @@ import { openArchive } from "../archive/open-archive.ts";
 import { stoppedSealing } from "../session-sealing.ts";
 
 /** A started crawl, on a running node or in this process. */
-export interface BegunCrawl extends AsyncDisposable {
+export interface StartedCrawl extends AsyncDisposable {
   status(): Promise<CrawlStatus>;
   stop(): Promise<void>;
   /** Base URL of the web pages; `undefined` if they are not being served. */
@@ -19,10 +19,15 @@ export interface BegunCrawl extends AsyncDisposable {
 }
 
 /** A stopped node has no peers to share crawls with. */
-const ALONE = { ask: async () => {}, shares: () => new Map<string, never>(), learn: () => {}, pauseMs: undefined };
+const NO_SHARING = {
+  pollPeers: async () => {},
+  shares: () => new Map<string, never>(),
+  applyProgress: () => {},
+  pauseMs: undefined,
+};
 
 /** @throws {CrawlError} @throws {StartError} `DATA_UNUSABLE` */
-export async function beginAlone(dataDir: string, request: CrawlRequest): Promise<BegunCrawl> {
+export async function startLocally(dataDir: string, request: CrawlRequest): Promise<StartedCrawl> {
   await using started = new AsyncDisposableStack();
   started.use(lockDataFolder(dataDir));
   const config = embeddedConfig(dataDir);
@@ -40,7 +45,7 @@ export async function beginAlone(dataDir: string, request: CrawlRequest): Promis
     config,
     intake,
     edits,
-    sharing: ALONE,
+    sharing: NO_SHARING,
     metrics,
     state,
     logger,

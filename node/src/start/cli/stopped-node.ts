@@ -39,11 +39,11 @@ export async function nodeIdIn(dataDir: string): Promise<string> {
   const held = await localNodeId(localFilesOf(dataDir).keys);
   if (held !== undefined) return held;
   using _lock = lockDataFolder(dataDir);
-  return await madeNodeId(dataDir);
+  return await ensureNodeId(dataDir);
 }
 
 /** The same, for a caller that holds the folder's lock. */
-export async function madeNodeId(dataDir: string): Promise<string> {
+export async function ensureNodeId(dataDir: string): Promise<string> {
   const files = localFilesOf(dataDir);
   await ensureLocalIdentity(files, new Date());
   return (await localNodeId(files.keys)) ?? "";
@@ -57,7 +57,7 @@ export function localFilesOf(dataDir: string) {
 
 async function stoppedNode(dataDir: string): Promise<CommandContext> {
   const isManaged = await hasOthersDocuments(dataDir);
-  const nodeId = isManaged ? "" : await madeNodeId(dataDir);
+  const nodeId = isManaged ? "" : await ensureNodeId(dataDir);
   let kept = (await readKeptPeers(dataDir, Date.now())).filter(({ nodeId: id }) => id !== nodeId).map(keptAsSeen);
   return {
     nodeId: () => nodeId,

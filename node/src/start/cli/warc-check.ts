@@ -44,7 +44,7 @@ function argumentsOf(argv: readonly string[]): { readonly files: string[]; reado
 }
 
 /** Unsupported digests do not count against a file. */
-function isDoubtful({ digests, remarks }: ArchiveReport): boolean {
+function hasWarnings({ digests, remarks }: ArchiveReport): boolean {
   return digests.mismatched > 0 || remarks.length > digests.unsupported;
 }
 
@@ -52,7 +52,7 @@ async function checkFile(file: string, json: boolean, io: CommandIo): Promise<nu
   try {
     const { report, advice } = await reportOf(file, io);
     await print(io.stdout, json ? `${jsonLine(file, report, advice)}\n` : textOf(file, report, advice));
-    return Math.max(exitCodeOfReport(report), isDoubtful(report) ? DAMAGED : CLEAN);
+    return Math.max(exitCodeOfReport(report), hasWarnings(report) ? DAMAGED : CLEAN);
   } catch (error) {
     io.signal.throwIfAborted();
     const reason = error instanceof Error ? error.message : String(error);
@@ -96,7 +96,7 @@ function damageLine({ offset, length, reason, uri }: DamagedRange): string {
   return `  damaged: ${length} bytes at ${offset}: ${reason}${lost}`;
 }
 
-function whatToDo({ damaged, digests, remarks }: ArchiveReport): readonly string[] {
+function adviceLines({ damaged, digests, remarks }: ArchiveReport): readonly string[] {
   const isUndated = remarks.some(({ text }) => text.startsWith("date cannot be read"));
   return [
     ...(damaged.length + digests.mismatched === 0
@@ -120,7 +120,7 @@ function textOf(file: string, report: ArchiveReport, advice: string | undefined)
     ...(advice === undefined ? [] : [`  ${advice}`]),
     ...report.remarks.map(({ offset, type, uri, text }) => `  ${type} at ${offset} (${uri ?? "no URL"}): ${text}`),
     ...report.damaged.map(damageLine),
-    ...(advice === undefined ? whatToDo(report) : []),
+    ...(advice === undefined ? adviceLines(report) : []),
   ];
   return `${lines.join("\n")}\n`;
 }

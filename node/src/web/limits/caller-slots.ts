@@ -4,7 +4,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { type Caller, isKnown } from "../../archive/caller.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import type { StrangerSlots } from "./stranger-slots.ts";
+import type { UntrustedSlots } from "./stranger-slots.ts";
 
 export class CallerSlots {
   readonly #limit: number;
@@ -30,7 +30,7 @@ export class CallerSlots {
 export interface Slots {
   /** Slots per trusted peer; absent: unlimited. */
   readonly peers?: CallerSlots;
-  readonly strangers: StrangerSlots;
+  readonly strangers: UntrustedSlots;
 }
 
 /**
@@ -38,7 +38,9 @@ export interface Slots {
  */
 export function takeSlot(request: FastifyRequest, reply: FastifyReply, caller: Caller, slots: Slots): void {
   if (caller.kind === "token" || request.method === "HEAD") return;
-  const release = isKnown(caller) ? ofPeer(caller, slots) : slots.strangers.tryTake(request.ip, request.raw.socket);
+  const release = isKnown(caller)
+    ? takePeerSlot(caller, slots)
+    : slots.strangers.tryTake(request.ip, request.raw.socket);
   if (release === undefined) {
     const detail = "too many files are being read at once without the token: wait for one to end, or send the token";
     throw new HttpProblem("overloaded", detail);
@@ -48,6 +50,6 @@ export function takeSlot(request: FastifyRequest, reply: FastifyReply, caller: C
   else reply.raw.once("close", release);
 }
 
-function ofPeer(caller: Caller, { peers }: Slots): (() => void) | undefined {
+function takePeerSlot(caller: Caller, { peers }: Slots): (() => void) | undefined {
   return caller.kind === "peer" && peers !== undefined ? peers.tryTake(caller.nodeId) : () => {};
 }

@@ -5,8 +5,8 @@ import { FairShare } from "./fair-share.ts";
 const forever = new AbortController().signal;
 
 /** Records in `begun` whose requests have started; `end` finishes them. */
-function shared({ inAll = 4, perGroup = 3, waiting = 100 } = {}) {
-  const share = new FairShare({ inAll, perGroup, waiting });
+function shared({ total = 4, perGroup = 3, waiting = 100 } = {}) {
+  const share = new FairShare({ total, perGroup, waiting });
   const begun: string[] = [];
   const ends: (() => void)[] = [];
   const ask = async (address: string, signal = forever): Promise<boolean> => {
@@ -35,7 +35,7 @@ test("a free slot goes to the network with the fewest, however many requests ano
 });
 
 test("a slot is released once, and every queued request eventually gets one", async () => {
-  const { begun, ask, end } = shared({ inAll: 1, perGroup: 1 });
+  const { begun, ask, end } = shared({ total: 1, perGroup: 1 });
   for (let sent = 0; sent < 5; sent += 1) void ask("10.1.0.1");
   for (let ended = 0; ended < 5; ended += 1) {
     await setImmediate();
@@ -47,7 +47,7 @@ test("a slot is released once, and every queued request eventually gets one", as
 });
 
 test("an aborted request leaves the queue, and a network with a full queue is rejected", async () => {
-  const { begun, ask, end } = shared({ inAll: 1, perGroup: 1, waiting: 1 });
+  const { begun, ask, end } = shared({ total: 1, perGroup: 1, waiting: 1 });
   await ask("10.1.0.1");
   const client = new AbortController();
   const gone = ask("10.1.0.2", client.signal);
@@ -61,7 +61,7 @@ test("an aborted request leaves the queue, and a network with a full queue is re
 });
 
 test("a network whose only request was aborted keeps no priority", async () => {
-  const { begun, ask, end } = shared({ inAll: 1, perGroup: 1 });
+  const { begun, ask, end } = shared({ total: 1, perGroup: 1 });
   await ask("10.1.0.1");
   const client = new AbortController();
   const gone = ask("10.2.0.1", client.signal);

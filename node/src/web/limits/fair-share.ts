@@ -7,7 +7,7 @@ import { addressGroup } from "../../protocol/address-group.ts";
 
 export interface ShareLimits {
   /** Maximum concurrent requests. */
-  readonly inAll: number;
+  readonly total: number;
   /** Less than the total, so that others get a slot while one network has only slow requests. */
   readonly perGroup: number;
   /** Maximum queued requests per network. */
@@ -40,12 +40,12 @@ export class FairShare {
     signal.throwIfAborted();
     const name = addressGroup(address);
     const group = this.#groups.get(name) ?? { running: 0, waiting: new Set() };
-    if (this.#hasRoomFor(group)) return this.#begin(name, group);
+    if (this.#hasRoomFor(group)) return this.#start(name, group);
     if (group.waiting.size >= this.#limits.waiting) return undefined;
     const { promise, resolve, reject } = Promise.withResolvers<() => void>();
     const leave = (): void => {
       group.waiting.delete(resolve);
-      this.#forgetIfIdle(name, group);
+      this.#removeIfIdle(name, group);
       reject(signal.reason);
     };
     group.waiting.add(resolve);
@@ -59,10 +59,10 @@ export class FairShare {
   }
 
   #hasRoomFor(group: Group): boolean {
-    return this.#running < this.#limits.inAll && group.running < this.#limits.perGroup;
+    return this.#running < this.#limits.total && group.running < this.#limits.perGroup;
   }
 
-  #begin(name: string, group: Group): () => void {
+  #start(name: string, group: Group): () => void {
     this.#running += 1;
     group.running += 1;
     this.#groups.delete(name);
@@ -73,16 +73,16 @@ export class FairShare {
       isOver = true;
       this.#running -= 1;
       group.running -= 1;
-      this.#beginNext();
-      this.#forgetIfIdle(name, group);
+      this.#startNext();
+      this.#removeIfIdle(name, group);
     };
   }
 
-  #forgetIfIdle(name: string, group: Group): void {
+  #removeIfIdle(name: string, group: Group): void {
     if (group.running === 0 && group.waiting.size === 0) this.#groups.delete(name);
   }
 
-  #beginNext(): void {
+  #startNext(): void {
     let next: [string, Group] | undefined;
     for (const [name, group] of this.#groups) {
       if (group.waiting.size === 0 || !this.#hasRoomFor(group)) continue;
@@ -93,6 +93,6 @@ export class FairShare {
     const [begin] = group.waiting;
     if (begin === undefined) return;
     group.waiting.delete(begin);
-    begin(this.#begin(name, group));
+    begin(this.#start(name, group));
   }
 }

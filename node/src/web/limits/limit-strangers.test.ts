@@ -12,7 +12,7 @@ test.each([5_000, 600_000])(
     await using app = fastify();
     app.setErrorHandler((_error, _request, reply) => reply.code(429).send());
     await limitStrangers(app, () => ANONYMOUS, {
-      share: new FairShare({ inAll: 1, perGroup: 1, waiting: 1 }),
+      share: new FairShare({ total: 1, perGroup: 1, waiting: 1 }),
       costly: new RequestCounts(() => nowMs),
     });
     app.get("/", { config: { isCostly: () => true, rateLimit: { max: 1, timeWindow } } }, () => "served");

@@ -28,7 +28,7 @@ export const COSTLY = { isCostly: () => true } as const;
 const COSTLY_PER_MINUTE = 3_000;
 const WINDOW_MS = 60_000;
 
-const ends = new WeakMap<ServerResponse, () => void>();
+const releases = new WeakMap<ServerResponse, () => void>();
 
 /** Applies to all routes that are registered after it in the same scope. */
 export async function limitStrangers(
@@ -48,22 +48,22 @@ export async function limitStrangers(
   });
   app.addHook("onRequest", async (request, reply) => {
     if (isCostly(request) || isKnown(callerOf(request))) return;
-    const end = await share.take(request.ip, requestSignal(request));
-    if (end === undefined)
+    const release = await share.take(request.ip, requestSignal(request));
+    if (release === undefined)
       throw new HttpProblem("overloaded", "too many requests from this network are already waiting");
-    ends.set(reply.raw, end);
-    if (reply.raw.destroyed) end();
-    else reply.raw.once("close", end);
+    releases.set(reply.raw, release);
+    if (reply.raw.destroyed) release();
+    else reply.raw.once("close", release);
   });
-  app.addHook("onSend", async (_request, reply) => answerBegins(reply.raw));
+  app.addHook("onSend", async (_request, reply) => releaseShare(reply.raw));
 }
 
 /**
  * Releases the slot as soon as the response starts, so that others do not wait for a slow download. Handlers that use
  * `reply.hijack()` must call it themselves.
  */
-export function answerBegins(response: ServerResponse): void {
-  ends.get(response)?.();
+export function releaseShare(response: ServerResponse): void {
+  releases.get(response)?.();
 }
 
 /** The plugin takes its store as a class. */

@@ -31,7 +31,7 @@ export class OpenConnections<C> {
    *
    * @param isBusy - a busy connection is chosen only if its whole group is busy
    */
-  giveUpOne(isBusy: (connection: C) => boolean): C | undefined {
+  evictOne(isBusy: (connection: C) => boolean): C | undefined {
     let largest = { name: "", size: 0 };
     for (const [name, { size }] of this.#groups) {
       if (size > largest.size) largest = { name, size };

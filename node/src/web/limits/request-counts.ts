@@ -19,7 +19,7 @@ const SHARED_MS = 50;
 /** Addresses are hashed to 65,536 shared counters, differently in each window, so that callers with many addresses cannot fill Redis. */
 const NAME_DIGITS = 4;
 /** Maximum number of addresses tracked in this process. */
-const MOST_ADDRESSES = 5_000;
+const MAX_ADDRESSES = 5_000;
 
 export class RequestCounts {
   readonly #nowMs: () => number;
@@ -51,7 +51,7 @@ export class RequestCounts {
     this.#own.delete(address);
     this.#own.set(address, { current: current + 1, endMs });
     const [oldest = ""] = this.#own.keys();
-    if (this.#own.size > MOST_ADDRESSES) this.#own.delete(oldest);
+    if (this.#own.size > MAX_ADDRESSES) this.#own.delete(oldest);
     return { current: current + 1, ttl: endMs - nowMs };
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Line, StrangerSlots } from "./stranger-slots.ts";
+import { type SlotConnection, UntrustedSlots } from "./stranger-slots.ts";
 
-class FakeLine implements Line {
+class FakeLine implements SlotConnection {
   bytesWritten = 0;
   isCut = false;
   destroy(): void {
@@ -9,10 +9,10 @@ class FakeLine implements Line {
   }
 }
 
-function slots({ perGroup = 2, inAll = 3 } = {}) {
+function slots({ perGroup = 2, total = 3 } = {}) {
   const clock = { nowMs: 0 };
-  const places = new StrangerSlots({ perGroup, inAll }, () => clock.nowMs);
-  return { clock, take: (address: string, line: Line = new FakeLine()) => places.tryTake(address, line) };
+  const places = new UntrustedSlots({ perGroup, total }, () => clock.nowMs);
+  return { clock, take: (address: string, line: SlotConnection = new FakeLine()) => places.tryTake(address, line) };
 }
 
 test("slots are limited per address group and in total", () => {
@@ -27,7 +27,7 @@ test("slots are limited per address group and in total", () => {
 });
 
 test("a slow reader loses its slot only when another caller needs it", () => {
-  const { clock, take } = slots({ perGroup: 2, inAll: 2 });
+  const { clock, take } = slots({ perGroup: 2, total: 2 });
   const quick = new FakeLine();
   const slow = new FakeLine();
   take("10.1.0.1", quick);
@@ -43,7 +43,7 @@ test("a slow reader loses its slot only when another caller needs it", () => {
 });
 
 test("a stalled download loses its slot even if it started fast", () => {
-  const { clock, take } = slots({ perGroup: 1, inAll: 1 });
+  const { clock, take } = slots({ perGroup: 1, total: 1 });
   const line = new FakeLine();
   take("10.1.0.1", line);
   clock.nowMs = 60_000;

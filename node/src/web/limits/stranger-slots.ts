@@ -6,21 +6,21 @@ import { addressGroup } from "../../protocol/address-group.ts";
 import { FairShare, type ShareLimits } from "./fair-share.ts";
 import { RequestCounts, type SharedCounter } from "./request-counts.ts";
 
-export interface StrangerLimits {
+export interface SlotLimits {
   readonly perGroup: number;
-  readonly inAll: number;
+  readonly total: number;
 }
 
 /** The connection that files are sent over. */
-export interface Line {
+export interface SlotConnection {
   /** Total since it was opened, including buffered bytes. */
   readonly bytesWritten: number;
   destroy(): unknown;
 }
 
-interface Place {
+interface Slot {
   readonly group: string;
-  readonly line: Line;
+  readonly connection: SlotConnection;
   /** When its transfer rate was last checked. */
   since: { readonly atMs: number; readonly bytes: number };
 }
@@ -31,76 +31,76 @@ export interface StrangerReads {
   readonly share: FairShare;
   /** Expensive requests, by address. */
   readonly costly: RequestCounts;
-  readonly files: StrangerSlots;
+  readonly files: UntrustedSlots;
   /** Exports of whole collections: each takes about 2 KB of memory per file until it is sent. */
-  readonly packages: StrangerSlots;
+  readonly packages: UntrustedSlots;
   /** Captures being relayed from peers. */
-  readonly peerCaptures: StrangerSlots;
+  readonly peerCaptures: UntrustedSlots;
   /** Captures that are in memory until they are sent. */
-  readonly longPages: StrangerSlots;
+  readonly longPages: UntrustedSlots;
   /** Look-ups of missing resources. The scripts of archived pages can trigger them from readers' browsers. */
   readonly lookUps: FairShare;
 }
 
 /** Enough to use the disk while some wait for peers. A browser with an old HTTP version requests six files at once. */
-const SHARE: ShareLimits = { inAll: 64, perGroup: 48, waiting: 1_000 };
-const FILES: StrangerLimits = { perGroup: 16, inAll: 64 };
-const PACKAGES: StrangerLimits = { perGroup: 2, inAll: 8 };
+const SHARE: ShareLimits = { total: 64, perGroup: 48, waiting: 1_000 };
+const FILES: SlotLimits = { perGroup: 16, total: 64 };
+const PACKAGES: SlotLimits = { perGroup: 2, total: 8 };
 /** Fewer than `peer-capture.ts` relays at once, so that the next one can be opened and displace a slow reader. */
-const PEER_CAPTURES: StrangerLimits = { perGroup: 32, inAll: 48 };
+const PEER_CAPTURES: SlotLimits = { perGroup: 32, total: 48 };
 /** Each slot covers 16 MB. A browser requests six files at once. */
-const LONG_PAGES: StrangerLimits = { perGroup: 8, inAll: 24 };
+const LONG_PAGES: SlotLimits = { perGroup: 8, total: 24 };
 /** Each reads up to 4 MB of text on the main thread. */
-const LOOK_UPS: ShareLimits = { inAll: 2, perGroup: 1, waiting: 16 };
+const LOOK_UPS: ShareLimits = { total: 2, perGroup: 1, waiting: 16 };
 
 /** The transfer rate is evaluated only after this long, because the first bytes just fill buffers. */
-const JUDGED_AFTER_MS = 60_000;
-const LEAST_BYTES_PER_SECOND = 32 * 1024;
+const RATE_WINDOW_MS = 60_000;
+const MIN_BYTES_PER_SECOND = 32 * 1024;
 
-export class StrangerSlots {
-  readonly #limits: StrangerLimits;
+export class UntrustedSlots {
+  readonly #limits: SlotLimits;
   readonly #monotonicMs: () => number;
-  readonly #places = new Set<Place>();
+  readonly #slots = new Set<Slot>();
 
-  constructor(limits: StrangerLimits, monotonicMs: () => number) {
+  constructor(limits: SlotLimits, monotonicMs: () => number) {
     this.#limits = limits;
     this.#monotonicMs = monotonicMs;
   }
 
   /** @returns a function to call when the response ends; `undefined` if all slots are taken */
-  tryTake(address: string, line: Line): (() => void) | undefined {
+  tryTake(address: string, connection: SlotConnection): (() => void) | undefined {
     const group = addressGroup(address);
-    const crowd = this.#crowdFor(group);
-    if (crowd.length > 0 && !this.#cutSlow(crowd)) return undefined;
-    const place: Place = { group, line, since: { atMs: this.#monotonicMs(), bytes: line.bytesWritten } };
-    this.#places.add(place);
-    return () => void this.#places.delete(place);
+    const competing = this.#competingSlots(group);
+    if (competing.length > 0 && !this.#evictSlow(competing)) return undefined;
+    const slot: Slot = { group, connection, since: { atMs: this.#monotonicMs(), bytes: connection.bytesWritten } };
+    this.#slots.add(slot);
+    return () => void this.#slots.delete(slot);
   }
 
   /** The slots of which one must be freed first; empty if there is room. */
-  #crowdFor(group: string): readonly Place[] {
-    const all = [...this.#places];
-    const ofGroup = all.filter((place) => place.group === group);
+  #competingSlots(group: string): readonly Slot[] {
+    const all = [...this.#slots];
+    const ofGroup = all.filter((slot) => slot.group === group);
     if (ofGroup.length >= this.#limits.perGroup) return ofGroup;
-    return all.length >= this.#limits.inAll ? all : [];
+    return all.length >= this.#limits.total ? all : [];
   }
 
   /** @returns whether a slot is free now */
-  #cutSlow(crowd: readonly Place[]): boolean {
-    const slow = crowd.find((place) => this.#isSlow(place));
+  #evictSlow(competing: readonly Slot[]): boolean {
+    const slow = competing.find((slot) => this.#isSlow(slot));
     if (slow === undefined) return false;
-    this.#places.delete(slow);
-    slow.line.destroy();
+    this.#slots.delete(slow);
+    slow.connection.destroy();
     return true;
   }
 
-  #isSlow(place: Place): boolean {
-    const now = { atMs: this.#monotonicMs(), bytes: place.line.bytesWritten };
-    const passedMs = now.atMs - place.since.atMs;
-    if (passedMs < JUDGED_AFTER_MS) return false;
-    const perSecond = (1000 * (now.bytes - place.since.bytes)) / passedMs;
-    place.since = now;
-    return perSecond < LEAST_BYTES_PER_SECOND;
+  #isSlow(slot: Slot): boolean {
+    const now = { atMs: this.#monotonicMs(), bytes: slot.connection.bytesWritten };
+    const passedMs = now.atMs - slot.since.atMs;
+    if (passedMs < RATE_WINDOW_MS) return false;
+    const perSecond = (1000 * (now.bytes - slot.since.bytes)) / passedMs;
+    slot.since = now;
+    return perSecond < MIN_BYTES_PER_SECOND;
   }
 }
 
@@ -109,10 +109,10 @@ export function strangerReads(monotonicMs: () => number, counter?: SharedCounter
   return {
     costly: new RequestCounts(() => Date.now(), counter),
     share: new FairShare(SHARE),
-    files: new StrangerSlots(FILES, monotonicMs),
-    packages: new StrangerSlots(PACKAGES, monotonicMs),
-    peerCaptures: new StrangerSlots(PEER_CAPTURES, monotonicMs),
-    longPages: new StrangerSlots(LONG_PAGES, monotonicMs),
+    files: new UntrustedSlots(FILES, monotonicMs),
+    packages: new UntrustedSlots(PACKAGES, monotonicMs),
+    peerCaptures: new UntrustedSlots(PEER_CAPTURES, monotonicMs),
+    longPages: new UntrustedSlots(LONG_PAGES, monotonicMs),
     lookUps: new FairShare(LOOK_UPS),
   };
 }

@@ -6,10 +6,10 @@ import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "
 import type { TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits.ts";
 import { EndedLogins } from "./ended-logins.ts";
-import type { BegunLogin, Login, Person } from "./person.ts";
+import type { Login, PendingLogin, Person } from "./person.ts";
 import { type PersonalToken, PersonalTokens } from "./personal-tokens.ts";
 import { seal, unseal } from "./sealed-text.ts";
-import { type Connection, endingCookies, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
+import { type Connection, deletionCookies, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
 import { SiteAccess } from "./site-access.ts";
 
 export interface LoginParts {
@@ -96,7 +96,7 @@ export class Logins {
   async end(connection: Connection): Promise<string[]> {
     const session = this.sessionOf(connection);
     if (session !== undefined) await this.ended.end(idOf(session), session.name);
-    return endingCookies(connection, "session");
+    return deletionCookies(connection, "session");
   }
 
   sessionOf(connection: Connection): Session | undefined {
@@ -130,9 +130,9 @@ export class Logins {
   /**
    * @returns a cookie for a login that continues at another site; `undefined` while the archive accepts no access token
    */
-  remember(connection: Connection, begun: BegunLogin): string | undefined {
+  savePending(connection: Connection, pending: PendingLogin): string | undefined {
     const key = this.#key("begun logins");
-    const text = JSON.stringify({ ...begun, endsAtMs: this.#parts.now() + CODE_MS });
+    const text = JSON.stringify({ ...pending, endsAtMs: this.#parts.now() + CODE_MS });
     return key && sealedCookie(connection, "login", seal(key, text), CODE_MS / 1000);
   }
 
@@ -140,20 +140,21 @@ export class Logins {
    * @param state - as returned by the other site. @returns `undefined` if this browser began no such login, or it
    * expired
    */
-  begunLogin(connection: Connection, state: string): BegunLogin | undefined {
+  pendingLogin(connection: Connection, state: string): PendingLogin | undefined {
     const key = this.#key("begun logins");
     if (key === undefined) return undefined;
     for (const cookie of sealedCookiesOf(connection, "login")) {
       const text = unseal(key, cookie);
-      const begun = text === undefined ? undefined : (JSON.parse(text) as BegunLogin & { readonly endsAtMs: number });
-      if (begun?.state === state && begun.endsAtMs > this.#parts.now()) return begun;
+      const pending =
+        text === undefined ? undefined : (JSON.parse(text) as PendingLogin & { readonly endsAtMs: number });
+      if (pending?.state === state && pending.endsAtMs > this.#parts.now()) return pending;
     }
     return undefined;
   }
 
   /** @returns cookies that delete the state of a login at another site */
-  forgetBegun(connection: Connection): string[] {
-    return endingCookies(connection, "login");
+  clearPending(connection: Connection): string[] {
+    return deletionCookies(connection, "login");
   }
 
   /**

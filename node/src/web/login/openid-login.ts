@@ -9,7 +9,7 @@ import { type Grants, ROLES, type Role } from "../../archive/caller.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { headersOf, namedSites, WebClient } from "../../platform/outgoing/web-client.ts";
-import type { BegunLogin, Person } from "./person.ts";
+import type { PendingLogin, Person } from "./person.ts";
 
 export type OpenIdConfig = NonNullable<NodeConfig["login"]>;
 
@@ -46,9 +46,9 @@ export class OpenIdLogin implements Component {
    * @returns the URL to redirect the browser to
    * @throws {Error} the provider is unreachable, or is not an OpenID provider
    */
-  async begin(origin: string, next: string): Promise<{ readonly url: string; readonly begun: BegunLogin }> {
+  async begin(origin: string, next: string): Promise<{ readonly url: string; readonly pending: PendingLogin }> {
     const provider = await this.#configuration();
-    const begun = {
+    const pending = {
       state: client.randomState(),
       nonce: client.randomNonce(),
       verifier: client.randomPKCECodeVerifier(),
@@ -57,12 +57,12 @@ export class OpenIdLogin implements Component {
     const url = client.buildAuthorizationUrl(provider, {
       redirect_uri: `${origin}${CALLBACK_PATH}`,
       scope: this.#config.scope ?? DEFAULT_SCOPE,
-      state: begun.state,
-      nonce: begun.nonce,
-      code_challenge: await client.calculatePKCECodeChallenge(begun.verifier),
+      state: pending.state,
+      nonce: pending.nonce,
+      code_challenge: await client.calculatePKCECodeChallenge(pending.verifier),
       code_challenge_method: "S256",
     });
-    return { url: url.href, begun };
+    return { url: url.href, pending };
   }
 
   /**
@@ -70,7 +70,7 @@ export class OpenIdLogin implements Component {
    * @returns `undefined` when none of the person's groups has a role here
    * @throws {Error} the provider refused, or the response is not for this login
    */
-  async finish(url: URL, { state, nonce, verifier }: BegunLogin): Promise<Person | undefined> {
+  async finish(url: URL, { state, nonce, verifier }: PendingLogin): Promise<Person | undefined> {
     const provider = await this.#configuration();
     const tokens = await client.authorizationCodeGrant(provider, url, {
       pkceCodeVerifier: verifier,

@@ -21,7 +21,7 @@ export interface Login extends Pick<Person, "name" | "identity" | "tokenId"> {
 }
 
 /** The state that is needed when the user returns from the provider. */
-export interface BegunLogin {
+export interface PendingLogin {
   readonly state: string;
   readonly nonce: string;
   readonly verifier: string;

@@ -40,7 +40,7 @@ export function sealedCookie(connection: Connection, purpose: Purpose, value: st
 }
 
 /** Cookies that delete both the secure and the plain variant. */
-export function endingCookies(connection: Connection, purpose: Purpose): string[] {
+export function deletionCookies(connection: Connection, purpose: Purpose): string[] {
   return [true, false].map((isSecure) => cookieText(connection, { purpose, isSecure }, "", 0));
 }
 

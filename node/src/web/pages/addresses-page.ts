@@ -5,7 +5,7 @@ import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
-import { calendarPath, pagePath, placeLink } from "./paths.ts";
+import { calendarPath, pagePath, viewLink } from "./paths.ts";
 import { de } from "./texts/addresses.de.ts";
 import { en } from "./texts/addresses.en.ts";
 
@@ -40,10 +40,10 @@ export function addressesPage(page: AddressesPage, language: Language): string {
     ? html`<a href="${path}?show=all">${t.showAll}</a>`
     : html`<a href="${path}">${t.showPages}</a>`;
   const main = html`<h1>${t.heading(urlText(prefix.replace(/\*$/, "")))}</h1>
-<p class="actions">${placeLink(collection, language)}${toggle}</p>
+<p class="actions">${viewLink(collection, language)}${toggle}</p>
 ${addresses.length === 0 ? html`<p class="empty">${t.empty}</p>` : addressTable(page, language)}
 ${paging(page, path, language)}`;
-  return pageOf({ language, title: prefix, main, question: "" });
+  return pageOf({ language, title: prefix, main, query: "" });
 }
 
 function addressTable({ collection, addresses }: AddressesPage, language: Language): Html {

@@ -5,7 +5,7 @@ import { clockOf, FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
-import { calendarPath, pagePath, placeLink } from "./paths.ts";
+import { calendarPath, pagePath, viewLink } from "./paths.ts";
 import { tagList, tagsPath } from "./tags-page.ts";
 import { de } from "./texts/calendar.de.ts";
 import { en } from "./texts/calendar.en.ts";
@@ -61,7 +61,7 @@ ${tagList(collection, page.tags, language)}
 ${years(page, year, language)}
 <div class="months">${months}</div>
 ${list(page, language)}`;
-  return pageOf({ language, title: t.title(url), main, question: url });
+  return pageOf({ language, title: t.title(url), main, query: url });
 }
 
 function summary({ collection, timestamps, isCut }: CalendarPage, language: Language): Html {
@@ -70,7 +70,7 @@ function summary({ collection, timestamps, isCut }: CalendarPage, language: Lang
   const first = timestamps[0] ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
-  const place = placeLink(collection, language);
+  const place = viewLink(collection, language);
   if (first.slice(0, 8) === last.slice(0, 8)) return t.onDay(captures, place, date(first));
   return t.between(captures, place, date(first), date(last));
 }

@@ -15,7 +15,7 @@ export function changesPage(changes: readonly Change[], language: Language): str
   const list = html`<p><a href="/changes.csv" download>${t.download}</a></p>
 <ul class="plain changes">${changes.map((change) => item(change, language))}</ul>`;
   const main = html`<h1>${t.title}</h1>${changes.length === 0 ? html`<p class="empty">${t.empty}</p>` : list}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function item({ at, action, author, subject, collection }: Change, language: Language): Html {

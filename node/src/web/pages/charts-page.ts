@@ -5,7 +5,7 @@ import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
-import { placeLink } from "./paths.ts";
+import { viewLink } from "./paths.ts";
 import { de } from "./texts/charts.de.ts";
 import { en } from "./texts/charts.en.ts";
 
@@ -38,9 +38,9 @@ export function chartsPage({ collection, years, types, hosts, growth }: ChartsPa
     { ...t.hosts, ...pages, values: hosts },
     ...(growth === undefined ? [] : [{ ...t.growth, unit: t.size, format: size, values: growth }]),
   ];
-  const main = html`<h1>${t.heading(placeLink(collection, language))}</h1>
+  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
 <div class="charts">${charts.map((each) => html`<section><h2>${each.title}</h2>${chart(each, language)}</section>`)}</div>`;
-  return pageOf({ language, title: t.title(collection), main, question: "", collections: [collection] });
+  return pageOf({ language, title: t.title(collection), main, query: "", collections: [collection] });
 }
 
 interface Chart {

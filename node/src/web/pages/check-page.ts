@@ -5,9 +5,9 @@
 import type { PageResources } from "../../archive/missing-resources.ts";
 import type { Comparison } from "../../collect/quality/comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "../../collect/quality/missing-fetches.ts";
-import type { PageOfCollection } from "../../collect/quality/page-of-collection.ts";
+import type { PageRef } from "../../collect/quality/page-of-collection.ts";
 import type { Review } from "../../collect/quality/reviews.ts";
-import { selectField, tickField } from "./crawl-fields.ts";
+import { checkboxField, selectField } from "./crawl-fields.ts";
 import { CRAWL_TEXTS } from "./crawls-page.ts";
 import { FORMATS } from "./formats.ts";
 import { Html, html } from "./html.ts";
@@ -49,7 +49,7 @@ ${comparisonSection(page, language)}${reviewSection(page, language)}
 <p role="status" id="status">${summaryOf(page, language)}</p>
 <div id="live">${page.fetch && fetchedList(page.fetch, language)}${missingList(page, language)}${fetchForm(page, language)}</div></section>
 ${element("script", LIVE_SCRIPT)}`;
-  return pageOf({ language, title: `${t.title} ${url}`, main, question: "" });
+  return pageOf({ language, title: `${t.title} ${url}`, main, query: "" });
 }
 
 /** Only pages of crawls with a browser have a screenshot. */
@@ -129,11 +129,11 @@ function missingList({ found, fetch }: CheckPage, language: Language): Html | un
   return html`<ul class="plain changes">${items}</ul>`;
 }
 
-function fetchedList({ resources, isOver, trouble }: MissingFetch, language: Language): Html {
+function fetchedList({ resources, isOver, error }: MissingFetch, language: Language): Html {
   const items = resources.map(
     ({ url, outcome }) => html`<li>${url}<span class="facts">${outcomeText(outcome, isOver, language)}</span></li>`,
   );
-  return html`${trouble === undefined ? undefined : html`<p class="notice">${TEXTS[language].fetchFailed(inEnglish(trouble))}</p>`}
+  return html`${error === undefined ? undefined : html`<p class="notice">${TEXTS[language].fetchFailed(inEnglish(error))}</p>`}
 <ul class="plain changes"${isOver ? undefined : new Html(" data-running")}>${items}</ul>`;
 }
 
@@ -155,12 +155,12 @@ function fetchForm(page: CheckPage, language: Language): Html | undefined {
   }
   return html`<p class="hint">${t.fetchHint}</p>
 <form class="fields" method="post" action="/check">${formTokenField(formToken)}${pageFields(page)}
-${isAdministrator ? tickField({ name: "private", label: CRAWL_TEXTS[language].form.private }, {}) : undefined}
+${isAdministrator ? checkboxField({ name: "private", label: CRAWL_TEXTS[language].form.private }, {}) : undefined}
 <button>${t.fetch}</button></form>`;
 }
 
 export interface CheckedPage {
-  readonly page: PageOfCollection;
+  readonly page: PageRef;
   readonly comparison?: Comparison | undefined;
   readonly review?: Review | undefined;
 }
@@ -194,7 +194,7 @@ ${others === 0 ? undefined : html`<p><a rel="next" href="${checksPath(show, craw
 ${crawl === undefined ? undefined : html`<p>${t.ofOneCrawl}</p>`}
 <ul class="chosen">${filters}</ul>
 ${pages.length === 0 ? html`<p class="empty">${t.empty}</p>` : table}`;
-  return pageOf({ language, title: t.listTitle, main, question: "" });
+  return pageOf({ language, title: t.listTitle, main, query: "" });
 }
 
 function checkedRow({ page, comparison, review }: CheckedPage, language: Language): Html {

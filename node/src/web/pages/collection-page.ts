@@ -60,7 +60,7 @@ ${totals === undefined ? undefined : summary(totals, language)}
 <p class="actions">${links}</p>
 ${files === undefined ? undefined : fileList(page, files, language)}`;
   const title = description.title === "" ? name : description.title;
-  return pageOf({ language, title, main, question: "", collections: [name] });
+  return pageOf({ language, title, main, query: "", collections: [name] });
 }
 
 function descriptionOf(description: CollectionDescription, language: Language): Html {

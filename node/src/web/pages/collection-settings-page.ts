@@ -9,7 +9,7 @@ import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
-import { COLLECTION_IMAGE_PATH, collectionImagePath, placeLink } from "./paths.ts";
+import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "./paths.ts";
 import { de } from "./texts/collection-settings.de.ts";
 import { en } from "./texts/collection-settings.en.ts";
 import { hiddenCaptures } from "./withdrawn-pages-page.ts";
@@ -60,10 +60,10 @@ export function collectionSettingsPage(page: CollectionSettingsPage, language: L
     ? access
     : html`${descriptionForm(page, language)}${imageForm(page, language)}
 <section aria-labelledby="rules"><h2 id="rules">${t.access.heading}</h2>${access}</section>`;
-  const main = html`<h1>${isNew ? t.newCollection : t.heading(placeLink(name, language))}</h1>
+  const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
 ${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isSaved === true ? successNotice(t.saved) : undefined}
 ${settings}`;
-  return pageOf({ language, title: isNew ? t.newCollection : t.title, main, question: "" });
+  return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
 }
 
 function descriptionForm(

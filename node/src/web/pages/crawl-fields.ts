@@ -49,7 +49,7 @@ export function selectField(field: Field, options: readonly (readonly [string, s
   return labelled(field, (attributes) => html`<select ${attributes}>${options.map(option)}</select>`);
 }
 
-export function tickField({ name, label }: Field, values: FormValues): Html {
+export function checkboxField({ name, label }: Field, values: FormValues): Html {
   const checked = values[name] === undefined ? undefined : new Html(" checked");
   return html`<label class="tick"><input type="checkbox" name="${name}"${checked}> ${label}</label>`;
 }

@@ -12,7 +12,7 @@ import {
   crawlTitle,
   dotted,
   figures,
-  hasBegun,
+  hasStarted,
   runningMark,
   stateText,
   times,
@@ -50,7 +50,7 @@ export function crawlPage(page: CrawlPage, language: Language): string {
 <div>${isOneList ? undefined : summary(crawl, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>
 ${isOneList ? undefined : crawlSettings(page, language)}${element("script", LIVE_SCRIPT)}`;
-  return pageOf({ language, title: `${t.title} ${title}`, main, question: "" });
+  return pageOf({ language, title: `${t.title} ${title}`, main, query: "" });
 }
 
 /** Responses such as login forms do not count as pages. */
@@ -81,7 +81,7 @@ function controls({ crawl, mayRun, formToken }: CrawlPage, language: Language): 
     ["resume", t.resume, isPaused && mayRun],
     ["pause", isOver ? t.pauseSchedule : t.pause, !isPaused && (!isOver || settings.schedule !== undefined)],
     ["stop", t.stop, !isOver],
-    ["repeat", hasBegun(crawl) ? t.repeat : t.runNow, isOver && !isPaused && mayRun],
+    ["repeat", hasStarted(crawl) ? t.repeat : t.runNow, isOver && !isPaused && mayRun],
   ];
   const buttons = offered.map(([action, text, isOffered]) =>
     isOffered ? html`<button class="minor" name="action" value="${action}">${text}</button>` : undefined,
@@ -100,7 +100,7 @@ function links({ crawl, isOneList }: CrawlPage, language: Language): Html {
   const ofRun = [link(checks, t.missing), link(`/crawl.csv?${new URLSearchParams({ id: name }).toString()}`, t.csv)];
   const excluded = crawl.excluded > 0 && !isOneList ? crawlPath(name, { list: "excluded" }) : undefined;
   const back = isOneList ? link(crawlPath(name), t.overview) : link("/crawls", t.all);
-  return html`<p class="crawl-actions">${link(copy, t.open)}${hasBegun(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
+  return html`<p class="crawl-actions">${link(copy, t.open)}${hasStarted(crawl) ? ofRun : undefined}${link(excluded, t.excludedUrls)}${back}<noscript>${link("", t.refresh)}</noscript></p>`;
 }
 
 function summary({ report }: AnyCrawl, language: Language): Html | undefined {
@@ -118,7 +118,7 @@ function summary({ report }: AnyCrawl, language: Language): Html | undefined {
 
 function urlLists({ crawl, lists, isOneList }: CrawlPage, language: Language): readonly Html[] {
   const { crawl: t, none } = CRAWL_TEXTS[language];
-  if (!hasBegun(crawl)) return [];
+  if (!hasStarted(crawl)) return [];
   if (lists.length === 0) return [html`<p class="empty">${t.noLists}</p>`];
   return lists.map(({ list, urls, queued, hasMore }) => {
     const after = isOneList ? { after: String(urls.at(-1)?.id) } : {};

@@ -27,7 +27,7 @@ export function crawlsPage({ started, configured }: AllCrawls, language: Languag
 <p role="status" id="status">${t.list.running([...started, ...configured].filter(isActive).length)}</p>
 <div id="live">${section(t.list.started, started)}${section(t.list.configured, configured)}</div>
 ${element("script", LIVE_SCRIPT)}`;
-  return pageOf({ language, title: t.list.title, main, question: "" });
+  return pageOf({ language, title: t.list.title, main, query: "" });
 }
 
 function item(crawl: AnyCrawl, language: Language): Html {
@@ -62,14 +62,14 @@ export function stateText(crawl: AnyCrawl, language: Language): string {
 }
 
 /** A crawl of the configuration that waits for its first run has the time at which it began to wait. */
-export function hasBegun(crawl: AnyCrawl): boolean {
+export function hasStarted(crawl: AnyCrawl): boolean {
   return "id" in crawl ? crawl.begunMs !== undefined : crawl.state !== "waiting";
 }
 
 export function figures(crawl: AnyCrawl, language: Language): readonly string[] {
   const t = CRAWL_TEXTS[language];
   const { pages, bytes, failed, excluded } = crawl;
-  if (!hasBegun(crawl)) return [];
+  if (!hasStarted(crawl)) return [];
   return [
     t.pages(pages),
     FORMATS[language].size(bytes),
@@ -83,7 +83,7 @@ export function times(crawl: AnyCrawl, language: Language): readonly Html[] {
   const at = (ms: number | undefined, text: (time: Html) => Html) =>
     ms === undefined ? [] : [text(FORMATS[language].dateTime(new Date(ms).toISOString()))];
   return [
-    ...at(hasBegun(crawl) && crawl.endedMs === undefined ? crawl.begunMs : undefined, t.crawl.begun),
+    ...at(hasStarted(crawl) && crawl.endedMs === undefined ? crawl.begunMs : undefined, t.crawl.begun),
     ...at(crawl.endedMs, t.crawl.ended),
     ...at(crawl.nextMs, t.nextRun),
   ];

@@ -56,17 +56,17 @@ export interface Page {
   readonly title: string;
   readonly main: Html;
   /** The content of the header's search field. Absent if the page has its own search field. */
-  readonly question?: string | undefined;
+  readonly query?: string | undefined;
   /** Collections that a search from the header is restricted to. */
   readonly collections?: readonly string[] | undefined;
 }
 
-export function pageOf({ language = "en", title, main, question, collections = [] }: Page): string {
+export function pageOf({ language = "en", title, main, query, collections = [] }: Page): string {
   const t = LAYOUT_TEXTS[language];
   const search =
-    question === undefined
+    query === undefined
       ? undefined
-      : html`<a class="brand" href="/">${t.name}</a>${searchForm(question, collections, undefined, language)}`;
+      : html`<a class="brand" href="/">${t.name}</a>${searchForm(query, collections, undefined, language)}`;
   return documentOf(
     title === "" ? t.name : `${title} – ${t.name}`,
     html`<header class="top"><a class="skip" href="#main">${t.skip}</a>${search}<a class="manage" href="/manage">${t.manage}</a></header>
@@ -111,7 +111,7 @@ export function element(name: "style" | "script", text: string): Html {
 }
 
 export function searchForm(
-  question: string,
+  query: string,
   collections: readonly string[],
   more?: Part,
   language: Language = "en",
@@ -119,7 +119,7 @@ export function searchForm(
   const t = LAYOUT_TEXTS[language];
   return html`<form class="search" action="/search" role="search">
 <label for="q">${t.searchLabel}</label>
-<input id="q" name="q" type="search" value="${question}" placeholder="${t.searchLabel}" required maxlength="1024" autocapitalize="none" spellcheck="false">
+<input id="q" name="q" type="search" value="${query}" placeholder="${t.searchLabel}" required maxlength="1024" autocapitalize="none" spellcheck="false">
 ${collections.map((name) => html`<input type="hidden" name="collection" value="${name}">`)}
 <button>${t.search}</button>${more}
 </form>`;

@@ -27,7 +27,7 @@ export interface LoginPage {
 export function loginPage(page: LoginPage, language: Language): string {
   const t = TEXTS[language];
   const main = html`<h1>${t.title}</h1>${page.isExposed ? html`<p class="notice">${t.insecure}</p>` : form(page, language)}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function form({ next, refusal, provider }: LoginPage, language: Language): Html {
@@ -64,5 +64,5 @@ export function loggedOutPage({ isRevoked, provider }: LoggedOutPage, language: 
   const main = html`<h1>${t.loggedOut}</h1>
 ${isRevoked ? undefined : html`<p class="notice">${t.notRevoked}</p>`}
 ${provider === undefined ? undefined : html`<p>${t.stillLoggedIn(provider)} <a href="${ACCOUNT_LOGOUT_PATH}">${t.logOutThere}</a></p>`}`;
-  return pageOf({ language, title: t.loggedOut, main, question: "" });
+  return pageOf({ language, title: t.loggedOut, main, query: "" });
 }

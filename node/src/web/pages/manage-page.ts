@@ -43,7 +43,7 @@ ${attentionItems === 0 ? undefined : html`<p class="notice"><a href="/state">${t
 <form method="post" action="/logout">${formTokenField(formToken)}
 <p class="actions">${name === "" ? t.loggedIn : t.loggedInAs(name)} <button class="minor">${t.logOut}</button></p></form>
 ${isAdministrator || !page.hasToken ? endSessionsForm : undefined}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function card(path: string, { title, text }: { readonly title: string; readonly text: string }): Html {

@@ -3,6 +3,7 @@
 import type { SeedPreview } from "../../collect/crawl/scope-preview.ts";
 import { REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
 import {
+  checkboxField,
   exclusionsField,
   type FormValues,
   inputField,
@@ -10,7 +11,6 @@ import {
   refusalNotice,
   scheduleFields,
   selectField,
-  tickField,
 } from "./crawl-fields.ts";
 import { CRAWL_TEXTS } from "./crawls-page.ts";
 import { FORMATS } from "./formats.ts";
@@ -49,7 +49,7 @@ ${commonFields(form, language)}
 <p>${t.more}</p>
 <h2>${t.bookmarklet}</h2><p>${t.drag(bookmark)}</p>
 <div class="fields"><label for="bookmark">${t.address}</label><input id="bookmark" readonly value="${bookmark}"></div>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 export function newCrawlPage(form: CrawlForm, preview: ScopePreview | undefined, language: Language): string {
@@ -70,7 +70,7 @@ ${scheduleFields(values, language)}
 <p class="hint">${t.submitHint}</p></form>`;
   const main = html`<h1>${t.title}</h1>${refusalNotice(form.refusal, language)}
 <div class="crawl-columns">${preview && previewSection(preview, language)}${fields}</div>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function commonFields({ values, collections, sessions, isAdministrator }: CrawlForm, language: Language): Html {
@@ -80,8 +80,8 @@ function commonFields({ values, collections, sessions, isAdministrator }: CrawlF
   return html`${selectField({ name: "scope", label: t.scope }, Object.entries(scopes), values)}
 ${selectField({ name: "collection", label: t.collection }, named(collections), values)}
 ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}
-${tickField({ name: "browser", label: t.browser }, values)}
-${isAdministrator ? tickField({ name: "private", label: t.private }, values) : undefined}`;
+${checkboxField({ name: "browser", label: t.browser }, values)}
+${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;
 }
 
 function previewSection({ seeds, total }: ScopePreview, language: Language): Html {

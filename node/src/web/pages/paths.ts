@@ -36,7 +36,7 @@ export function collectionImagePath(collection: string, hash: string): string {
 }
 
 /** A link to a collection, or to the home page for all archives. */
-export function placeLink(collection: string, language: Language = "en"): Html {
+export function viewLink(collection: string, language: Language = "en"): Html {
   return collection === ALL_ARCHIVES
     ? html`<a href="/">${LAYOUT_TEXTS[language].allArchives}</a>`
     : html`<a href="${collectionPath(collection)}">${collection}</a>`;

@@ -5,7 +5,7 @@ import { FORMATS } from "./formats.ts";
 import { html } from "./html.ts";
 import { type Catalog, inEnglish, type Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
-import { calendarPath, placeLink } from "./paths.ts";
+import { calendarPath, viewLink } from "./paths.ts";
 import { de } from "./texts/problem.de.ts";
 import { en } from "./texts/problem.en.ts";
 
@@ -33,7 +33,7 @@ export function problemPage(problem: ProblemPage, language: Language): string {
 ${hasDetail ? html`<p>${t.details} ${inEnglish(problem.detail)}</p>` : undefined}
 <p class="actions">${kind === "login" ? login : undefined}<a href="/">${t.home}</a></p>
 <p class="facts">${t.requestId(problem.requestId)}</p>`;
-  return pageOf({ language, title, main, question: "" });
+  return pageOf({ language, title, main, query: "" });
 }
 
 function kindOf({ code, status }: ProblemPage): keyof typeof en.kinds {
@@ -69,20 +69,20 @@ export function notArchivedPage(
     /^https?:$/.test(protocol) ? html`<a href="${url}" rel="noreferrer nofollow">${t.live}</a>` : undefined,
   ];
   const main = html`<h1>${t.heading}</h1>
-<p>${t.text(urlText(url), placeLink(collection, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
+<p>${t.text(urlText(url), viewLink(collection, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
 <ul>${links.map((link) => link && html`<li>${link}</li>`)}</ul>`;
-  return pageOf({ language, title: t.title, main, question: url });
+  return pageOf({ language, title: t.title, main, query: url });
 }
 
 /** @param withdrawnAt - RFC 3339 */
 export function withdrawnNotice(url: string, withdrawnAt: string, language: Language): string {
   const t = PROBLEM_TEXTS[language].withdrawn;
   const main = html`<h1>${t.heading}</h1><p>${t.text(urlText(url), FORMATS[language].date(withdrawnAt))}</p>`;
-  return pageOf({ language, title: t.title, main, question: url });
+  return pageOf({ language, title: t.title, main, query: url });
 }
 
 export function excludedNotice(collection: string, url: string, language: Language): string {
   const t = PROBLEM_TEXTS[language].excluded;
-  const main = html`<h1>${t.heading}</h1><p>${t.text(urlText(url), placeLink(collection, language))}</p>`;
-  return pageOf({ language, title: t.title, main, question: url });
+  const main = html`<h1>${t.heading}</h1><p>${t.text(urlText(url), viewLink(collection, language))}</p>`;
+  return pageOf({ language, title: t.title, main, query: url });
 }

@@ -49,7 +49,7 @@ ${addresses.length > 0 ? addressBox(addresses, language) : undefined}
 ${files.length > 0 ? fileBox(files, language) : undefined}
 ${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${answer === undefined || (answer.hits.length === 0 && addresses.length + files.length > 0) ? undefined : results(page, answer, language)}`;
-  return pageOf({ language, title: link.q, main, question: link.q, collections: link.collection });
+  return pageOf({ language, title: link.q, main, query: link.q, collections: link.collection });
 }
 
 function addressBox(addresses: readonly AddressFound[], language: Language): Html {
@@ -113,15 +113,15 @@ ${answer.notice === undefined ? undefined : html`<p>${inEnglish(capital(answer.n
 <ul>${rows}</ul></details>`;
 }
 
-const ANSWERED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed"]);
+const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed"]);
 
 function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: FederatedAnswer, language: Language): string {
   const t = TEXTS[language];
   const { list } = FORMATS[language];
   if (scope === "local") return t.localOnly;
-  const failed = peers.filter(({ status }) => !ANSWERED.has(status)).length;
+  const failed = peers.filter(({ status }) => !RESPONDED.has(status)).length;
   const others = peers.length - failed;
-  const own = ANSWERED.has(coverage.local.status);
+  const own = RESPONDED.has(coverage.local.status);
   const searched = [own ? t.self : "", others > 0 ? t.otherArchives(others) : ""].filter(Boolean);
   const missing = [own ? "" : t.self, failed > 0 ? t.archives(failed) : ""].filter(Boolean);
   const covered = searched.length === 0 ? t.nothingSearched : t.searched(list(searched));
@@ -137,7 +137,7 @@ function archiveRow(
   const t = TEXTS[language];
   const size = documents === undefined ? undefined : t.indexed(t.pages(documents));
   const outcome = reason === undefined ? joined([t.resultsHere(used), size], ", ") : inEnglish(reason);
-  return html`<li class="${ANSWERED.has(status) ? "well" : "away"}">${isSelf ? t.selfLabel : archiveName(node_id, language)}: ${outcome}</li>`;
+  return html`<li class="${RESPONDED.has(status) ? "well" : "away"}">${isSelf ? t.selfLabel : archiveName(node_id, language)}: ${outcome}</li>`;
 }
 
 /** The first digits of a node id are enough to distinguish the archives of one search. */

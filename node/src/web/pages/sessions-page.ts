@@ -33,7 +33,7 @@ ${items.length === 0 ? undefined : html`<ul class="transfers">${items}</ul>`}
 <label for="login">${t.cookies}</label>
 <textarea id="login" name="login" required rows="8" autocomplete="off" spellcheck="false"></textarea>
 <button>${t.submit}</button></form>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function item({ name, savedAt, hosts, condition }: SavedSession, formToken: string, language: Language): Html {

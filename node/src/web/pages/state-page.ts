@@ -25,7 +25,7 @@ export function statePage(page: StatePage, language: Language): string {
 <section id="attention"><h2>${t.attention}</h2>
 ${attention.length === 0 ? html`<p class="notice success">${t.allWell}</p>` : html`<ul class="plain changes notice">${attention}</ul>`}</section>
 ${sectionsOf(page, language).map((each) => section(each, language))}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 export function attentionItems(page: StatePage, language: Language): readonly StateItem[] {

@@ -6,7 +6,7 @@ import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
-import { calendarPath, placeLink, searchPath } from "./paths.ts";
+import { calendarPath, searchPath, viewLink } from "./paths.ts";
 import { de } from "./texts/tags.de.ts";
 import { en } from "./texts/tags.en.ts";
 
@@ -49,7 +49,7 @@ ${outcome === "over-limit" ? errorNotice(t.overLimit(TAG_LIMITS.tags, TAG_LIMITS
 <p class="hint" id="tags-hint">${t.hint}</p>
 <button>${t.save}</button></form>
 <p><a href="${tagsPath(collection)}">${t.allOf(collection)}</a></p>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 export interface TaggedFile {
@@ -78,10 +78,10 @@ export function tagsPage({ collection, tagged, having }: TagsPage, language: Lan
     ([tag, count]) =>
       html`<li><a href="${tagsPath(collection, { tag })}">${tag}</a> <span class="facts">${FORMATS[language].number(count)}</span></li>`,
   );
-  const main = html`<h1>${t.heading(placeLink(collection, language))}</h1>
+  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
 ${having === undefined ? undefined : taggedList(collection, having, language)}
 ${all.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<h2>${t.all}</h2><ul class="tags">${all}</ul>`}`;
-  return pageOf({ language, title: t.title, main, question: "", collections: [collection] });
+  return pageOf({ language, title: t.title, main, query: "", collections: [collection] });
 }
 
 /** All tags with the number of pages and files that have them, by name. */

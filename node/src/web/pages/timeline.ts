@@ -17,7 +17,7 @@ export function spanOf(timestamps: readonly string[]): TimelineSpan {
 }
 
 /** Position in years; approximate months and days are precise enough at this width. */
-function placeOf(timestamp: string): number {
+function positionOf(timestamp: string): number {
   const year = Number(timestamp.slice(0, 4));
   const month = Number(timestamp.slice(4, 6));
   const day = Number(timestamp.slice(6, 8));
@@ -26,7 +26,7 @@ function placeOf(timestamp: string): number {
 
 export function timeline(timestamps: readonly string[], { from, to }: TimelineSpan): Html {
   const scale = (WIDTH - 2) / (to + 1 - from);
-  const places = new Set(timestamps.map((timestamp) => Math.round((placeOf(timestamp) - from) * scale) + 1));
+  const places = new Set(timestamps.map((timestamp) => Math.round((positionOf(timestamp) - from) * scale) + 1));
   const ticks = [...places].map((x) => `M${x} 1V${HEIGHT - 1}`).join("");
   return html`<svg class="timeline" viewBox="0 0 ${WIDTH} ${HEIGHT}" width="${WIDTH}" height="${HEIGHT}" aria-hidden="true"><path class="axis" d="M0 ${HEIGHT / 2}H${WIDTH}"/><path class="ticks" d="${ticks}"/></svg>`;
 }

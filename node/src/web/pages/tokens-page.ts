@@ -45,7 +45,7 @@ export function tokensPage(page: TokensPage, language: Language): string {
 ${made === undefined ? undefined : shownOnce(made, language)}
 ${items.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<ul class="plain changes">${items}</ul>`}
 <h2>${t.newToken}</h2>${form(page, language)}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function shownOnce({ token, link }: NonNullable<TokensPage["made"]>, language: Language): Html {

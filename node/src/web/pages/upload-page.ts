@@ -28,5 +28,5 @@ export function uploadPage({ collections, chosen, formToken }: UploadPage, langu
 <ul class="transfers" id="transfers"></ul>
 <template id="transfer"><li tabindex="-1"><b></b><button class="minor" type="button" data-do="pause"></button><button class="minor" type="button" data-do="cancel">${t.cancel}</button><progress max="1" value="0"></progress><p class="facts"></p></li></template>
 <script data-form-token="${formToken}" ${scriptTexts(t.script)}>${new Html(UPLOAD_SCRIPT)}</script>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }

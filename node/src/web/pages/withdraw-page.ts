@@ -6,7 +6,7 @@ import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
-import { placeLink } from "./paths.ts";
+import { viewLink } from "./paths.ts";
 import { de } from "./texts/withdraw.de.ts";
 import { en } from "./texts/withdraw.en.ts";
 
@@ -23,13 +23,13 @@ export function withdrawPage({ collection, file, mayAskPeers, formToken }: Withd
   const t = WITHDRAW_TEXTS[language];
   const { hash, filename = `${hash.slice(0, 16)}…`, captures, size } = file;
   const main = html`<h1>${t.file.heading(urlText(filename))}</h1>
-<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), placeLink(collection, language))}</p>
+<p>${t.file.effect(t.captures(captures), FORMATS[language].size(size), viewLink(collection, language))}</p>
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="hash" value="${hash}">
 ${reasonField(t.file.reasonHint, language)}
 ${mayAskPeers ? askPeersField(language) : undefined}
 <button>${t.submit}</button></form>`;
-  return pageOf({ language, title: t.file.title, main, question: "" });
+  return pageOf({ language, title: t.file.title, main, query: "" });
 }
 
 export function reasonField(hint: string, language: Language): Html {

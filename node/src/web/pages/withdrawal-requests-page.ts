@@ -36,7 +36,7 @@ export function withdrawalRequestsPage(page: WithdrawalRequestsPage, language: L
 ${received.length === 0 ? html`<p class="empty">${t.noneReceived}</p>` : html`<ul class="plain changes">${received}</ul>`}</section>
 <section aria-labelledby="sent"><h2 id="sent">${t.sent}</h2>
 ${sent.length === 0 ? html`<p class="empty">${t.noneSent}</p>` : sentList}</section>`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function receivedItem(

@@ -6,7 +6,7 @@ import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
-import { calendarPath, placeLink } from "./paths.ts";
+import { calendarPath, viewLink } from "./paths.ts";
 import { askPeersField, reasonField, WITHDRAW_TEXTS } from "./withdraw-page.ts";
 
 /** As typed. */
@@ -37,7 +37,7 @@ export function withdrawnPagesPath(collection: string, address = ""): string {
 export function withdrawnPagesPage(page: WithdrawnPagesPage, language: Language): string {
   const { pages: t, errors } = WITHDRAW_TEXTS[language];
   const { collection, typed, refusal, preview } = page;
-  const main = html`<h1>${t.heading(placeLink(collection, language))}</h1>
+  const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
 ${errorNotice(refusal && errors[refusal])}
 <form class="fields" action="${WITHDRAWN_PAGES_PATH}"><input type="hidden" name="collection" value="${collection}">
 <label for="address">${t.url}</label>
@@ -51,7 +51,7 @@ ${errorNotice(refusal && errors[refusal])}
 <button class="minor">${t.preview}</button></form>
 ${preview === undefined ? undefined : withdrawForm(page, preview, language)}
 ${withdrawnList(page, language)}`;
-  return pageOf({ language, title: t.title, main, question: "" });
+  return pageOf({ language, title: t.title, main, query: "" });
 }
 
 function withdrawForm(page: WithdrawnPagesPage, preview: HiddenPreview, language: Language): Html {

@@ -61,7 +61,7 @@ export function createAuthentication(credentials: Credentials, known: Recognised
  * @param what - start of the error message, naming what is restricted to trusted peers
  * @throws {HttpProblem} `auth-required`, `trust-too-low`
  */
-export function mustBeKnown(caller: Caller, what: string): void {
+export function requireKnownCaller(caller: Caller, what: string): void {
   if (isKnown(caller)) return;
   const detail = `${what} only for peers in this node's trust document`;
   if (caller.kind !== "peer") throw new HttpProblem("auth-required", `${detail}: handshake first`);

@@ -4,6 +4,6 @@
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
 
-export function continueIfAsked(request: FastifyRequest, reply: FastifyReply): void {
+export function sendContinueIfExpected(request: FastifyRequest, reply: FastifyReply): void {
   if (request.headers.expect?.toLowerCase() === "100-continue") reply.raw.writeContinue();
 }

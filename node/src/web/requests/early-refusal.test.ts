@@ -27,8 +27,8 @@ test("an upload that the primary refuses early gets the primary's reason", async
   const connection = new MemberConnection(await primary.listen({ host: "127.0.0.1", port: 0 }), () => ownKey);
   await using replica = createApp({ logger, metrics: metrics(), listener: "web" });
   addPrimaryForwarding(replica, {
-    isAway: () => false,
-    questionMs: () => 10_000,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10_000,
     send: (...sent) => connection.request(...sent),
   });
   const url = await replica.listen({ host: "127.0.0.1", port: 0 });

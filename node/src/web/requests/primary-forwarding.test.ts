@@ -12,8 +12,8 @@ test("a query is handled locally when the primary does not respond", async () =>
   let asked = 0;
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10,
     send: (_request, signal) => {
       asked += 1;
       return new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
@@ -33,8 +33,8 @@ test("a response that has started is read to its end, however long that takes", 
   await using app = fastify();
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10,
     send: async (_request, signal) => {
       const film = async function* () {
         yield "beginning ";
@@ -55,8 +55,8 @@ test("a request that another replica forwarded is not forwarded again", async ()
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   let sent = 0;
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10_000,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10_000,
     // Each of the two replicas treats the other as the primary.
     send: async ({ method, path, headers }) => {
       sent += 1;
@@ -79,8 +79,8 @@ test("a client cannot forge its address through a replica", async () => {
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   let passed: Readonly<Record<string, string>> = {};
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10_000,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       passed = headers;
       throw new Error("away");
@@ -97,8 +97,8 @@ test("HEAD finds the captures that GET finds", async () => {
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   const location = "/memento/20260102030405mp_/http://example.org/";
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10_000,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10_000,
     send: async ({ method }) => {
       const body = Object.assign(Readable.from([]), { dump: async () => {} });
       return { status: method === "HEAD" ? 302 : 500, headers: { location, "content-length": "42" }, body };
@@ -115,8 +115,8 @@ test("links in the primary's response use the origin that the reader requested",
   await using app = fastify();
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
-    questionMs: () => 10_000,
+    isUnreachable: () => false,
+    queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       const origin = originOf({ protocol: "https", host: headers["host"] ?? "", headers });
       return { status: 200, headers: {}, body: Object.assign(Readable.from([origin]), { dump: async () => {} }) };

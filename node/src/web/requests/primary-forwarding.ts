@@ -7,7 +7,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 import { ALL_ARCHIVES, WAYBACK } from "../../contract/replay-path.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { continueIfAsked } from "./continue-if-asked.ts";
+import { sendContinueIfExpected } from "./continue-if-asked.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
 import { requestSignal } from "./request-signal.ts";
 
@@ -25,7 +25,7 @@ interface ForwardedRequest {
   readonly body?: Readable | undefined;
 }
 
-interface PrimaryAnswer {
+interface PrimaryResponse {
   readonly status: number;
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -34,17 +34,17 @@ interface PrimaryAnswer {
 
 export interface PrimaryForwarding {
   /** Whether the primary was recently unreachable. Queries then do not wait for it. */
-  readonly isAway: () => boolean;
+  readonly isUnreachable: () => boolean;
   /**
    * Timeout of a forwarded query, in milliseconds. A machine that is down does not refuse connections; it just never
    * responds.
    */
-  readonly questionMs: () => number;
+  readonly queryTimeoutMs: () => number;
   /** Throws when it cannot be reached. */
-  readonly send: (request: ForwardedRequest, signal: AbortSignal) => Promise<PrimaryAnswer>;
+  readonly send: (request: ForwardedRequest, signal: AbortSignal) => Promise<PrimaryResponse>;
 }
 
-const READING: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
+const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 /** Headers that apply to a single connection (RFC 9110, 7.6.1). */
 const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
@@ -59,48 +59,49 @@ const HOP_BY_HOP: ReadonlySet<string> = new Set([
 /** What a replica adds to the header `Via` (RFC 9110, 7.6.3). */
 const VIA = "1.1 read-replica";
 /** Pages and lists of captures that peers may have. */
-const OF_ALL_ARCHIVES = new RegExp(`^/(${ALL_ARCHIVES}|${WAYBACK}|wayback|timegate|timemap)/`);
+const FEDERATED_PATHS = new RegExp(`^/(${ALL_ARCHIVES}|${WAYBACK}|wayback|timegate|timemap)/`);
 const SEARCH_PATHS: ReadonlySet<unknown> = new Set(["/api/v1/search", "/search", "/search.csv"]);
 
 /** Paths whose state only the primary has: progress of uploads, crawls and fetches, and the log of changes. */
-const OF_PRIMARY =
+const PRIMARY_PATHS =
   /^\/(?:api\/v1\/collections\/[^/]+\/(?:uploads\/|checks(?:\?|$))|save\/|(?:checks?|collection|crawls?|crawl\.csv|crawls\/(?:new|sessions)|save|state|withdraw(?:-page|al-requests)?|tokens|changes(?:\.csv)?)(?:\?|$))/;
 
 export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwarding): void {
   app.addHook("onRequest", async (request, reply) => {
     // Each member of the archive handles logins itself.
     if (request.routeOptions.config.form === "login") return undefined;
-    if (!READING.has(request.method) || OF_PRIMARY.test(request.originalUrl)) return delegate(request, reply, primary);
-    if (!isForPeers(request) || primary.isAway() || wasSentOn(request)) return undefined;
-    const answer = await ask(request, reply, primary);
+    if (!SAFE_METHODS.has(request.method) || PRIMARY_PATHS.test(request.originalUrl))
+      return forwardOrFallBack(request, reply, primary);
+    if (!involvesPeers(request) || primary.isUnreachable() || wasForwarded(request)) return undefined;
+    const response = await tryForward(request, reply, primary);
     // If the primary does not respond, the local index is used.
-    return answer === undefined ? undefined : pass(reply, answer);
+    return response === undefined ? undefined : relayResponse(reply, response);
   });
 }
 
-async function delegate(
+async function forwardOrFallBack(
   request: FastifyRequest,
   reply: FastifyReply,
   primary: PrimaryForwarding,
 ): Promise<FastifyReply> {
   const { withoutPrimary } = request.routeOptions.config;
-  if (withoutPrimary === undefined || wasSentOn(request)) return sendOn(request, reply, primary);
-  const answer = await ask(request, reply, primary);
-  return answer === undefined ? withoutPrimary(request, reply) : pass(reply, answer);
+  if (withoutPrimary === undefined || wasForwarded(request)) return forward(request, reply, primary);
+  const response = await tryForward(request, reply, primary);
+  return response === undefined ? withoutPrimary(request, reply) : relayResponse(reply, response);
 }
 
 /**
  * Prevents a forwarding loop between two replicas that each treat the other as the primary, for example while the
  * primary's name changes.
  */
-function wasSentOn({ headers }: FastifyRequest): boolean {
+function wasForwarded({ headers }: FastifyRequest): boolean {
   return headers.via?.includes(VIA) === true;
 }
 
-function isForPeers({ method, originalUrl }: FastifyRequest): boolean {
+function involvesPeers({ method, originalUrl }: FastifyRequest): boolean {
   // Memento clients look up a capture with HEAD.
   if (method !== "GET" && method !== "HEAD") return false;
-  if (OF_ALL_ARCHIVES.test(originalUrl)) return true;
+  if (FEDERATED_PATHS.test(originalUrl)) return true;
   const [path, query] = originalUrl.split("?", 2);
   // Only the primary can count what needs attention.
   if (path === "/manage") return true;
@@ -108,19 +109,19 @@ function isForPeers({ method, originalUrl }: FastifyRequest): boolean {
 }
 
 /** @returns `undefined` if the primary fails or does not respond in time */
-async function ask(
+async function tryForward(
   request: FastifyRequest,
   reply: FastifyReply,
-  { send, questionMs }: PrimaryForwarding,
-): Promise<PrimaryAnswer | undefined> {
+  { send, queryTimeoutMs }: PrimaryForwarding,
+): Promise<PrimaryResponse | undefined> {
   // The timeout ends when the response starts, because the body may be large, such as a video.
-  const silence = new AbortController();
-  const timer = setTimeout(() => silence.abort(), questionMs());
-  const signal = AbortSignal.any([requestSignal(request), silence.signal]);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), queryTimeoutMs());
+  const signal = AbortSignal.any([requestSignal(request), timeout.signal]);
   try {
-    const answer = await send(forwardedRequest(request, reply), signal);
-    if (answer.status < 500 && answer.status !== 429) return answer;
-    await answer.body.dump();
+    const response = await send(forwardedRequest(request, reply), signal);
+    if (response.status < 500 && response.status !== 429) return response;
+    await response.body.dump();
     return undefined;
   } catch {
     return undefined;
@@ -129,17 +130,18 @@ async function ask(
   }
 }
 
-async function sendOn(
+async function forward(
   request: FastifyRequest,
   reply: FastifyReply,
-  { send, isAway }: PrimaryForwarding,
+  { send, isUnreachable }: PrimaryForwarding,
 ): Promise<FastifyReply> {
-  if (wasSentOn(request)) {
-    if (isAway()) throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
+  if (wasForwarded(request)) {
+    if (isUnreachable())
+      throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
     throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
-  const answer = await withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch(
+  const response = await withoutIdleLimit(request, () => send(forwardedRequest(request, reply), signal)).catch(
     (error: unknown) => {
       signal.throwIfAborted();
       const detail =
@@ -147,7 +149,7 @@ async function sendOn(
       throw new HttpProblem("primary-unavailable", detail, { cause: error });
     },
   );
-  return pass(reply, answer);
+  return relayResponse(reply, response);
 }
 
 function forwardedRequest(request: FastifyRequest, reply: FastifyReply): ForwardedRequest {
@@ -159,7 +161,7 @@ function forwardedRequest(request: FastifyRequest, reply: FastifyReply): Forward
 
 /** Sends "100 Continue" only when the primary starts reading. */
 async function* bodyOf(request: FastifyRequest, reply: FastifyReply): AsyncGenerator<Uint8Array, void> {
-  continueIfAsked(request, reply);
+  sendContinueIfExpected(request, reply);
   // The primary may reject the body before its end, and the client must still get that response.
   yield* request.raw.iterator({ destroyOnReturn: false });
 }
@@ -183,7 +185,7 @@ function headersOf({ headers, id, ip, protocol, host }: FastifyRequest): Record<
   };
 }
 
-function pass(reply: FastifyReply, { status, headers, body }: PrimaryAnswer): FastifyReply {
+function relayResponse(reply: FastifyReply, { status, headers, body }: PrimaryResponse): FastifyReply {
   for (const [name, value] of Object.entries(headers)) {
     if (value !== undefined && !HOP_BY_HOP.has(name)) reply.header(name, value);
   }

@@ -29,10 +29,10 @@ export interface SiteRequest {
 const LOCAL_DOMAIN = /^localhost(?::\d{1,5})?$/;
 
 /** Hosts at which a browser reaches its own machine. */
-const THIS_MACHINE = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i;
+const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i;
 
 export function namesThisMachine(host: string | undefined): boolean {
-  return THIS_MACHINE.test(host ?? "");
+  return LOCAL_HOST.test(host ?? "");
 }
 
 /** Sites with shortened names that are kept in memory. */

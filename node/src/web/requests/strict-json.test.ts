@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { flawOf } from "./strict-json.ts";
+import { jsonProblem } from "./strict-json.ts";
 
 test("ordinary JSON is accepted, up to a depth of sixteen", () => {
   const values = fc.jsonValue({ maxDepth: 15 });
-  fc.assert(fc.property(values, (value) => flawOf(JSON.stringify(value)) === undefined));
+  fc.assert(fc.property(values, (value) => jsonProblem(JSON.stringify(value)) === undefined));
 });
 
 test.each([
@@ -12,9 +12,9 @@ test.each([
   ['[{"x":[{"b":0,"\\u0062":0}]}]', '"\\u0062" twice'],
   [`${"[".repeat(17)}${"]".repeat(17)}`, "more than 16 deep"],
 ])("%s is rejected", (text, why) => {
-  expect(flawOf(text)).toContain(why);
+  expect(jsonProblem(text)).toContain(why);
 });
 
 test.each(['{"a":"\\"a\\":1,\\"a\\":2","b":"{[:"}', '[{"a":1},{"a":2}]', '"a"', "1"])("%s is accepted", (text) => {
-  expect(flawOf(text)).toBeUndefined();
+  expect(jsonProblem(text)).toBeUndefined();
 });

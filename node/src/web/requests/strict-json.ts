@@ -13,15 +13,15 @@ export function addStrictJson(app: FastifyInstance): void {
   const parse = app.getDefaultJsonParser("error", "error");
   app.addContentTypeParser<string>("application/json", { parseAs: "string" }, (request, text, done) => {
     void parse(request, text, (error, value) => {
-      const flaw = error === null ? flawOf(text) : undefined;
-      if (flaw === undefined) done(error, value);
-      else done(new HttpProblem("bad-request", `${flaw}: correct the JSON`));
+      const problem = error === null ? jsonProblem(text) : undefined;
+      if (problem === undefined) done(error, value);
+      else done(new HttpProblem("bad-request", `${problem}: correct the JSON`));
     });
   });
 }
 
 /** @param text - must be valid JSON; otherwise, finding the end of strings could take very long */
-export function flawOf(text: string): string | undefined {
+export function jsonProblem(text: string): string | undefined {
   const open: Set<string>[] = [];
   let last = "";
   for (const [token] of text.matchAll(TOKEN)) {

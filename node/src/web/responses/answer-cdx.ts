@@ -3,7 +3,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { CdxAnswer } from "../../archive/cdx-service.ts";
 import { sendHeadOnly, sendText } from "./stream-reply.ts";
 
-export async function answerCdx(
+export async function sendCdx(
   request: FastifyRequest,
   reply: FastifyReply,
   query: (params: URLSearchParams) => Promise<CdxAnswer>,

@@ -4,7 +4,7 @@ import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/front
 import { csvLine } from "./csv.ts";
 
 const COLUMNS = ["url", "type", "result", "status", "bytes", "date", "depth", "problem", "detail"] as const;
-const AT_ONCE = 2_000;
+const BATCH_SIZE = 2_000;
 
 type Line = Partial<Record<(typeof COLUMNS)[number], string | number | undefined>>;
 
@@ -18,9 +18,9 @@ export async function* crawlReportCsv(
   yield csvLine(COLUMNS);
   let urls: readonly CrawledUrl[] | undefined;
   do {
-    urls = (await list({ list: "all", after: urls?.at(-1)?.id, limit: AT_ONCE }))?.urls;
+    urls = (await list({ list: "all", after: urls?.at(-1)?.id, limit: BATCH_SIZE }))?.urls;
     yield (urls ?? examplesOf(report)).map(lineOf).join("");
-  } while (urls?.length === AT_ONCE);
+  } while (urls?.length === BATCH_SIZE);
   for (const { kind, place, example, skipped } of report?.traps ?? []) {
     yield lineOf({ url: example, type: "trap", problem: kind, detail: `${place}: ${skipped} links skipped` });
   }

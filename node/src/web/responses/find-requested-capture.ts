@@ -10,7 +10,7 @@ import type { ListedCapture } from "../pages/calendar-page.ts";
 import { findWithFile } from "./file-address.ts";
 import { capturesOf } from "./listed-captures.ts";
 
-export interface AskedByPage {
+export interface PageResourceRequest {
   readonly url: string;
   /** 14 digits. */
   readonly timestamp: string;
@@ -19,7 +19,7 @@ export interface AskedByPage {
   readonly body: Uint8Array | undefined;
 }
 
-export interface FindingServices {
+export interface CaptureLookupServices {
   readonly captures: RawCaptureService;
   readonly cdx: CdxService;
   readonly pages: PageService;
@@ -41,9 +41,9 @@ const VOLATILE_NAME =
 const VOLATILE_VALUE = /^(?:\d{10,17}|0?\.\d{6,}|[a-z_$]*\d{6,}(?:_\d+)?)$/i;
 
 export async function findRequestedCapture(
-  { captures, cdx, pages }: FindingServices,
+  { captures, cdx, pages }: CaptureLookupServices,
   view: View,
-  request: AskedByPage,
+  request: PageResourceRequest,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { url, timestamp } = request;

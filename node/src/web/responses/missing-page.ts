@@ -17,7 +17,7 @@ export interface MissingPage {
 }
 
 /** Reports the page's location to the parent frame, as archived pages do. */
-const TELL =
+const REPORT_SCRIPT =
   'const p=JSON.parse(document.body.dataset.page);if(parent!==window)parent.postMessage({archivestream:"page",...p,title:document.title},"*")';
 const POLICY =
   "sandbox allow-popups allow-popups-to-escape-sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
@@ -47,7 +47,7 @@ export function missingPage({ collection, timestamp, url, archive = "" }: Missin
 <h1>${t.heading}</h1>
 <p>${isEverywhere ? t.nowhere(html`<b>${url}</b>`) : t.text(html`<b>${url}</b>`, html`<b>${collection}</b>`)}</p>
 <p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${isEverywhere ? undefined : html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
-${new Html(`<script>${TELL}</script>`)}
+${new Html(`<script>${REPORT_SCRIPT}</script>`)}
 </html>
 `.text;
 }

@@ -10,7 +10,7 @@ export const CollectionName = Type.String({
 const hash = (description: string) => Type.String({ pattern: "^[0-9a-f]{64}$", description });
 export const Hash = hash("SHA-256 of the file, lower-case hex");
 /** Also accepts the numeric cursors that earlier versions returned. */
-export const PlaceInList = Type.String({
+export const ListCursor = Type.String({
   pattern: "^([0-9a-f]{64}|[0-9]{1,15})$",
   description: "`next` of the previous page",
 });

@@ -2,7 +2,7 @@
 import type { ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
-import { answerBegins } from "../limits/limit-strangers.ts";
+import { releaseShare } from "../limits/limit-strangers.ts";
 
 type Chunk = Uint8Array | string;
 
@@ -25,7 +25,7 @@ export async function sendBytes(reply: FastifyReply, body: AsyncIterable<Uint8Ar
   const chunks = body[Symbol.asyncIterator]();
   let next = await chunks.next();
   const { raw } = reply.hijack();
-  answerBegins(raw);
+  releaseShare(raw);
   // A damaged file may be shorter than the header says. The client would wait for the rest, or mistake the next
   // response for it.
   raw.strictContentLength = true;

@@ -11,7 +11,7 @@ import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
 import { createApp } from "../app.ts";
-import { type StrangerReads, StrangerSlots, strangerReads } from "../limits/stranger-slots.ts";
+import { type StrangerReads, strangerReads, UntrustedSlots } from "../limits/stranger-slots.ts";
 import { createHttpMetrics } from "../metrics.ts";
 import { captureRoutes } from "./captures.ts";
 
@@ -87,7 +87,7 @@ test.each([
   { places: "longPages", parts: { bytesInMemory: 2 ** 21 }, others: { bytesInMemory: 2 ** 19 } },
   { places: "longPages", parts: { bytesInMemory: 2 ** 25 }, others: {}, perGroup: 2 },
 ])("one network cannot take all slots of $places", async ({ places: name, parts, others, perGroup = 1 }) => {
-  const places = new StrangerSlots({ perGroup, inAll: 3 }, () => 0);
+  const places = new UntrustedSlots({ perGroup, total: 3 }, () => 0);
   const strangers = { ...strangerReads(() => 0), [name]: places };
   const limited = archiveOf(parts);
   const free = archiveOf(others);

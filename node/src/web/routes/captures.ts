@@ -30,7 +30,7 @@ import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies, textReply } from "../responses/schemas.ts";
 import { sendCaptureBody } from "../responses/send-capture.ts";
 import { wholeCapture } from "../responses/whole-capture.ts";
-import { leadToNearest } from "./memento.ts";
+import { redirectToNearest } from "./memento.ts";
 
 export interface CaptureRoutesOptions {
   readonly captures: RawCaptureService;
@@ -93,7 +93,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       const isBareUrl = /^https?:$/i.test(stamp);
       if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
       const view = options.access.view(options.callerOf(request), collection);
-      if (purpose === undefined) return leadToNearest(request, reply, { view, slashes: slashes + 1 }, options);
+      if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
       // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
       if (purpose === "mp" && options.sites?.areFor(request) === true) {
         return reply.redirect(pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
@@ -170,7 +170,7 @@ async function sendCapture(
     if (purpose === "mp" || purpose === "if") return sendMissingPage(reply, { collection, timestamp, url });
     throw new HttpProblem("capture-unknown", "this URL is not in the archive");
   }
-  await takePlaces(request, reply, capture, options);
+  await takeCaptureSlots(request, reply, capture, options);
   setStatus(reply, capture.status);
   for (const [name, value] of replayHeaders(capture, { collection: view.name, purpose }))
     appendHeader(reply, name, value);
@@ -180,7 +180,7 @@ async function sendCapture(
 /**
  * Takes concurrency slots for a large or remote capture while it is sent. Disposes of the capture if it is rejected.
  */
-export async function takePlaces(
+export async function takeCaptureSlots(
   request: FastifyRequest,
   reply: FastifyReply,
   capture: RawCapture,

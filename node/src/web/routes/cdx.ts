@@ -9,7 +9,7 @@ import type { CdxService } from "../../archive/cdx-service.ts";
 import { COSTLY } from "../limits/limit-strangers.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { answerCdx } from "../responses/answer-cdx.ts";
+import { sendCdx } from "../responses/answer-cdx.ts";
 import { CollectionName, ProblemReplies, textReply } from "../responses/schemas.ts";
 
 export interface CdxRoutesOptions {
@@ -44,7 +44,7 @@ export const cdxRoutes: FastifyPluginAsyncTypebox<CdxRoutesOptions> = async (app
     async (request, reply) => {
       const { name } = options.access.readable(options.callerOf(request), request.params.collection);
       const signal = deadlineSignal(request, options.deadlineMs);
-      return answerCdx(request, reply, (params) => options.cdx.query(name, params, signal));
+      return sendCdx(request, reply, (params) => options.cdx.query(name, params, signal));
     },
   );
 };

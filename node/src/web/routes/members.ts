@@ -22,7 +22,7 @@ export interface MemberRoutesOptions {
 }
 
 const HIDDEN = { hide: true } as object;
-const Place = Type.Object({
+const JournalQuery = Type.Object({
   bytes: Type.Integer({ minimum: 0 }),
   mark: Hash,
   wait: Type.Integer({ minimum: 0, maximum: JOURNAL_WAIT_SECONDS, default: 0 }),
@@ -41,18 +41,18 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
 
   app.get(
     MEMBER_PATHS.journal,
-    { schema: { ...HIDDEN, querystring: Place }, onRequest: mustBeMember },
+    { schema: { ...HIDDEN, querystring: JournalQuery }, onRequest: mustBeMember },
     async (request, reply) => {
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
-      const news = holdings.nextNews();
+      const appended = holdings.nextNews();
       let page = await journal.page({ bytes, mark }, signal);
       if (page?.lines.length === 0 && wait > 0) {
         // With an empty response, the replica would poll in a tight loop.
         if (draining.aborted)
           throw new HttpProblem("draining", "there are no new journal lines, and the primary is shutting down");
-        await untilAborted(news, AbortSignal.any([signal, draining, AbortSignal.timeout(wait * 1_000)]));
+        await untilAborted(appended, AbortSignal.any([signal, draining, AbortSignal.timeout(wait * 1_000)]));
         page = await journal.page({ bytes, mark }, signal);
       }
       if (page === undefined)

@@ -60,7 +60,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
       },
     },
     async (request, reply) =>
-      leadToNearest(request, reply, { view: viewOf(request, request.params.collection), slashes: 3 }, options),
+      redirectToNearest(request, reply, { view: viewOf(request, request.params.collection), slashes: 3 }, options),
   );
 
   app.get(
@@ -73,7 +73,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
       },
     },
     async (request, reply) =>
-      leadToNearest(request, reply, { view: viewOf(request, ALL_ARCHIVES), slashes: 2 }, options),
+      redirectToNearest(request, reply, { view: viewOf(request, ALL_ARCHIVES), slashes: 2 }, options),
   );
 
   app.get(
@@ -115,7 +115,7 @@ interface MementoRequest {
   readonly slashes: number;
 }
 
-export async function leadToNearest(
+export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes }: MementoRequest,

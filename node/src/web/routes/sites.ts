@@ -26,7 +26,7 @@ import { HttpProblem } from "../responses/problem.ts";
 import { sendCaptureBody } from "../responses/send-capture.ts";
 import { siteHeaders, siteTarget } from "../responses/site-headers.ts";
 import { wholeCapture } from "../responses/whole-capture.ts";
-import { type CaptureRoutesOptions, takePlaces } from "./captures.ts";
+import { type CaptureRoutesOptions, takeCaptureSlots } from "./captures.ts";
 import {
   needsCode,
   refuseForeignFrame,
@@ -222,7 +222,7 @@ async function sendPart(
   const capture = await open();
   reply.header("cache-control", "no-store");
   if (capture === undefined) return sendMissing(reply, { site, space, url, isPage });
-  await takePlaces(request, reply, capture, options);
+  await takeCaptureSlots(request, reply, capture, options);
   const target = siteTarget(capture, { site, space, isPage });
   if (target !== undefined) {
     await capture[Symbol.asyncDispose]();
@@ -251,7 +251,7 @@ async function sendWithoutWorker(
     await capture?.[Symbol.asyncDispose]();
     return reply.code(404).send("");
   }
-  await takePlaces(request, reply, capture, options);
+  await takeCaptureSlots(request, reply, capture, options);
   const coding = fieldOf(capture, "content-encoding");
   reply.headers({ ...(type && { "content-type": type }), ...(coding && { "content-encoding": coding }) });
   return sendCaptureBody(request, reply, capture, open);

@@ -9,7 +9,7 @@ import { authorOf } from "../../archive/caller.ts";
 import type { ChangeLogService } from "../../archive/change-log.ts";
 import type { UploadSlots } from "../limits/upload-slots.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
-import { continueIfAsked } from "../requests/continue-if-asked.ts";
+import { sendContinueIfExpected } from "../requests/continue-if-asked.ts";
 import { promisedSha256 } from "../requests/digest-fields.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../requests/paced-body.ts";
@@ -157,7 +157,7 @@ async function storeBody(
   const release = options.slots.tryTake();
   if (release === undefined) throw new HttpProblem("overloaded", "too many concurrent uploads; try again soon");
   try {
-    continueIfAsked(request, reply);
+    sendContinueIfExpected(request, reply);
     const declared = {
       collection: name,
       filename: nameOf(request),

@@ -13,7 +13,7 @@ import { requestSignal } from "../requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile } from "../requests/whole-files.ts";
 import { DOWNLOAD_TYPES } from "../responses/download-headers.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { BlobInfoSchema, CollectionName, Hash, PlaceInList, ProblemReplies, textReply } from "../responses/schemas.ts";
+import { BlobInfoSchema, CollectionName, Hash, ListCursor, ProblemReplies, textReply } from "../responses/schemas.ts";
 import { sendBlob } from "../responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../responses/stream-reply.ts";
 import { type UploadRoutesOptions, uploadRoutes } from "./uploads.ts";
@@ -29,13 +29,13 @@ export interface WarcRoutesOptions extends UploadRoutesOptions {
 
 const WACZ_TYPE = "application/wacz";
 /** For each trusted peer. */
-const PACKAGES_AT_ONCE = 2;
+const CONCURRENT_EXPORTS = 2;
 const Params = Type.Object({ name: CollectionName });
 const BlobParams = Type.Object({ name: CollectionName, hash: Hash });
 const ListQuery = Type.Object(
   {
     limit: Type.Integer({ minimum: 1, maximum: 1000, default: 100, description: "Number of files" }),
-    after: Type.Optional(PlaceInList),
+    after: Type.Optional(ListCursor),
   },
   { additionalProperties: false },
 );
@@ -118,7 +118,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
 };
 
 const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
-  const slots = { peers: new CallerSlots(PACKAGES_AT_ONCE), strangers: options.strangers.packages };
+  const slots = { peers: new CallerSlots(CONCURRENT_EXPORTS), strangers: options.strangers.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
     {

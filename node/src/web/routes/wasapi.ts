@@ -8,7 +8,7 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobQueries, ListedFile } from "../../archive/archive.ts";
 import type { ChecksumService, Checksums } from "../../archive/checksums/checksums.ts";
 import { fileName } from "../../contract/file-name.ts";
-import { crawlOf, numberOf } from "../../contract/wasapi-ids.ts";
+import { crawlOf, wasapiIdOf } from "../../contract/wasapi-ids.ts";
 import { COSTLY } from "../limits/limit-strangers.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
@@ -116,7 +116,7 @@ export const wasapiRoutes: FastifyPluginAsyncTypebox<WasapiRoutesOptions> = asyn
         ...boundsOf(request.query),
         filenames: valuesOf(request.query.filename),
         formats: valuesOf(request.query.filetype)?.map((type) => type.toLowerCase()),
-        crawls: valuesOf(request.query.crawl)?.map((crawl) => (ID.test(crawl) ? Number(crawl) : numberOf(crawl))),
+        crawls: valuesOf(request.query.crawl)?.map((crawl) => (ID.test(crawl) ? Number(crawl) : wasapiIdOf(crawl))),
       };
       const requested = { ...wanted, skip: (page - 1) * size, limit: size };
       const signal = deadlineSignal(request, deadlineMs);
@@ -150,7 +150,7 @@ function valuesOf(list: string | undefined): readonly string[] | undefined {
 /** Names can consist of digits, so a name takes precedence over an id. */
 function nameOf(requested: string, readable: readonly { readonly name: string }[]): string {
   if (!ID.test(requested) || readable.some(({ name }) => name === requested)) return requested;
-  return readable.find(({ name }) => numberOf(name) === Number(requested))?.name ?? requested;
+  return readable.find(({ name }) => wasapiIdOf(name) === Number(requested))?.name ?? requested;
 }
 
 /** A file has only one time here, so crawl time and crawl start are the same. */
@@ -184,7 +184,7 @@ function shape(file: ListedFile, others: Checksums | undefined, origin: string):
     size,
     checksums: { sha256: hash, ...others },
     "crawl-time": createdAt,
-    collection: numberOf(collection),
+    collection: wasapiIdOf(collection),
     "collection-name": collection,
     ...(crawl === undefined ? {} : { crawl }),
     locations: [`${origin}/api/v1/collections/${collection}/warcs/${hash}/content`],

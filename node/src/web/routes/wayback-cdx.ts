@@ -8,7 +8,7 @@ import type { CdxService } from "../../archive/cdx-service.ts";
 import { COSTLY } from "../limits/limit-strangers.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { answerCdx } from "../responses/answer-cdx.ts";
+import { sendCdx } from "../responses/answer-cdx.ts";
 import { ProblemReplies, textReply } from "../responses/schemas.ts";
 
 export interface WaybackCdxRoutesOptions {
@@ -38,7 +38,7 @@ export const waybackCdxRoutes: FastifyPluginAsyncTypebox<WaybackCdxRoutesOptions
       },
       async (request, reply) => {
         const caller = callerOf(request);
-        return answerCdx(request, reply, async (params) => {
+        return sendCdx(request, reply, async (params) => {
           const named = params.getAll("collection").map((name) => access.readable(caller, name));
           const read = named.length === 0 ? access.allReadable(caller) : named;
           const view = { name: "cdx", collections: read.map(({ name }) => name), audience: undefined };

@@ -13,7 +13,7 @@ import type { AccessScope } from "../../../archive/catalog/access.ts";
 import type { CaptureReader } from "../../../archive/catalog/stored-capture.ts";
 import { badQuery, CdxError } from "../errors.ts";
 import { chosenRows, inOrder, rowsBetween } from "./order.ts";
-import { answerText, CONTENT_TYPES } from "./output.ts";
+import { CONTENT_TYPES, responseText } from "./output.ts";
 import { BLOCK_ROWS, type PageChoice, type PywbQuery, parseQuery } from "./params.ts";
 import type { PywbRow } from "./row.ts";
 import { createSelection, type RowBatches, type Selection } from "./selection.ts";
@@ -61,7 +61,7 @@ export function createCdxService({
       const rows =
         query.paging === undefined ? chosenRows(selection, query) : await page(selection, query, query.paging);
       const choice = { output: query.output, fields: query.fields, resolved: query.resolveRevisits, collection };
-      return { contentType: CONTENT_TYPES[query.output], lines: answerText(rows, choice) };
+      return { contentType: CONTENT_TYPES[query.output], lines: responseText(rows, choice) };
     },
   };
 }

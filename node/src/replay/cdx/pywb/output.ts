@@ -21,7 +21,7 @@ export interface OutputChoice {
 }
 
 /** Each text is one or more whole lines; links are separated by a comma at the line's end. */
-export async function* answerText(batches: RowBatches, choice: OutputChoice): AsyncGenerator<string, void> {
+export async function* responseText(batches: RowBatches, choice: OutputChoice): AsyncGenerator<string, void> {
   const write = writerOf(choice);
   const between = choice.output === "link" ? ",\n" : "\n";
   let started = false;

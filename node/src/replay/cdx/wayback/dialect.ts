@@ -13,9 +13,9 @@ import { chosenRows, rowsBetween } from "../pywb/order.ts";
 import { BLOCK_ROWS, type PageChoice } from "../pywb/params.ts";
 import { fieldValue, type PywbRow, statusOf } from "../pywb/row.ts";
 import { createSelection, type RowBatches, type Selection } from "../pywb/selection.ts";
-import { answerText, lineOf } from "./output.ts";
+import { lineOf, responseText } from "./output.ts";
 import { type Collapse, parseWaybackQuery, type WaybackQuery } from "./params.ts";
-import { type Place, placeOf } from "./resume-key.ts";
+import { positionOf, type ResumePosition } from "./resume-key.ts";
 
 /** The Wayback Machine's own limit. */
 const MAX_ROWS = 150_000;
@@ -41,7 +41,7 @@ export async function waybackAnswer(
   const rows = paging === undefined ? shownRows(selection, query) : pageOf(selection, query, paging);
   return {
     contentType: query.isJson ? "application/json" : "text/plain; charset=utf-8",
-    lines: answerText(rows, query),
+    lines: responseText(rows, query),
   };
 }
 
@@ -102,7 +102,7 @@ function collapsed(selection: Selection, { after, collapses, collapseTime }: Way
 async function* collapsing(
   batches: RowBatches,
   repeats: readonly ((row: PywbRow) => boolean)[],
-  after: Place | undefined,
+  after: ResumePosition | undefined,
 ): RowBatches {
   const isBehind = behind(after);
   for await (const rows of batches) {
@@ -120,11 +120,11 @@ async function* collapsing(
  * Classifies rows relative to the resume position. Rows with the same key and time count as before it until its record
  * is found; if that record is gone, they all do.
  */
-function behind(after: Place | undefined): (row: PywbRow) => "before" | "at" | "behind" {
+function behind(after: ResumePosition | undefined): (row: PywbRow) => "before" | "at" | "behind" {
   let isReached = after === undefined;
   return ({ capture }) => {
     if (isReached || after === undefined) return "behind";
-    const { urlkey, timestamp, record } = placeOf(capture);
+    const { urlkey, timestamp, record } = positionOf(capture);
     const isSameMoment = urlkey === after.urlkey && timestamp === after.timestamp;
     if (isSameMoment && record === after.record) {
       isReached = true;

@@ -47,7 +47,7 @@ function list(values: readonly string[]): string {
  *
  * @param batches - with `showResumeKey` one row more than is shown, if there is one
  */
-export async function* answerText(batches: RowBatches, choice: Choice): AsyncGenerator<string, void> {
+export async function* responseText(batches: RowBatches, choice: Choice): AsyncGenerator<string, void> {
   const { fields, select, showResumeKey } = choice;
   const form = choice.isJson ? LISTS : COLUMNS;
   const names = fields.map(fieldName);

@@ -8,7 +8,7 @@
 import { badQuery } from "../errors.ts";
 import { type PywbQuery, parseQuery } from "../pywb/params.ts";
 import { fieldName, isField } from "../pywb/row.ts";
-import { type Place, readResumeKey } from "./resume-key.ts";
+import { type ResumePosition, readResumeKey } from "./resume-key.ts";
 
 /** The public fields, as the Wayback Machine names them. */
 export const PUBLIC_FIELDS = ["urlkey", "timestamp", "original", "mimetype", "statuscode", "digest", "length"] as const;
@@ -39,7 +39,7 @@ export interface WaybackQuery {
   readonly isJson: boolean;
   readonly showResumeKey: boolean;
   /** Where the previous response ended. */
-  readonly after: Place | undefined;
+  readonly after: ResumePosition | undefined;
 }
 
 export interface WaybackLimits {
@@ -106,7 +106,7 @@ function offsetOf(params: URLSearchParams, max: number): number {
   return offset;
 }
 
-function placeOf(resumeKey: string, isOrdered: boolean): Place | undefined {
+function placeOf(resumeKey: string, isOrdered: boolean): ResumePosition | undefined {
   if (resumeKey === "") return undefined;
   if (!isOrdered) throw badQuery("resumeKey", "requires the default order: omit sort");
   return readResumeKey(resumeKey);

@@ -3,7 +3,7 @@ import { joined, urlText } from "../elements.ts";
 import { FORMATS } from "../formats.ts";
 import { html } from "../html.ts";
 import { inEnglish, type Language } from "../language.ts";
-import { placeLink } from "../paths.ts";
+import { viewLink } from "../paths.ts";
 import { WITHDRAWAL_REQUESTS_PATH } from "../withdrawal-requests-page.ts";
 import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
@@ -41,7 +41,7 @@ export function damagedItems({ damaged, damagedFiles }: StatePage, language: Lan
   const items = damagedFiles.map(({ hash, filename, collections }) => ({
     ...attention,
     name: filename ?? `${hash.slice(0, 16)}…`,
-    facts: [...collections.map((name) => placeLink(name, language)), joined(["SHA-256", urlText(hash)], " ")],
+    facts: [...collections.map((name) => viewLink(name, language)), joined(["SHA-256", urlText(hash)], " ")],
     reason: t.reason,
     nextStep: t.step,
   }));

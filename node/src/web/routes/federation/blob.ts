@@ -11,7 +11,7 @@ import { type SignedPieceList, SignedPieceListSchema } from "../../../protocol/p
 import { pieceBytesOf, pieceDigests } from "../../../protocol/pieces.ts";
 import { BLOB_NAME_HEADER, SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
 import { CallerSlots, takeSlot } from "../../limits/caller-slots.ts";
-import { mustBeKnown } from "../../requests/authenticate.ts";
+import { requireKnownCaller } from "../../requests/authenticate.ts";
 import { liftIdleLimit } from "../../requests/idle-limit.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { restrictedFor } from "../../requests/whole-files.ts";
@@ -102,7 +102,7 @@ const piecesRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (app, op
     },
     async (request, reply) => {
       const caller = options.callerOf(request);
-      mustBeKnown(caller, "pieces are");
+      requireKnownCaller(caller, "pieces are");
       const { collection, blob } = await readableBlob(request, request.params.hash, caller, options);
       if (request.headers.accept?.includes(JSON_TYPE) === true && request.method !== "HEAD") {
         takeSlot(request, reply, caller, listSlots);

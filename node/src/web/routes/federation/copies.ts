@@ -17,7 +17,7 @@ import {
 } from "../../../protocol/audit.ts";
 import { RetainRequestSchema, type SignedReceipt, SignedReceiptSchema } from "../../../protocol/receipt.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
-import { mustBeKnown } from "../../requests/authenticate.ts";
+import { requireKnownCaller } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -100,7 +100,7 @@ export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = asyn
     },
     async (request) => {
       const caller = peerOf(request, options);
-      mustBeKnown(caller, "promises are");
+      requireKnownCaller(caller, "promises are");
       checkRate(retains, caller.nodeId);
       const { hash } = request.params;
       if ((await heldBlob(request, hash, caller, options)) === undefined) notHeld();

@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../../protocol/shared-crawl.ts";
-import { type CallerOf, mustBeKnown } from "../../requests/authenticate.ts";
+import { type CallerOf, requireKnownCaller } from "../../requests/authenticate.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash, ProblemReplies } from "../../responses/schemas.ts";
 import { FEDERATION_PATH } from "./sync-options.ts";
@@ -28,7 +28,7 @@ export const crawlRoutes: FastifyPluginAsyncTypebox<CrawlRoutesOptions> = async 
     },
     async (request) => {
       const caller = callerOf(request);
-      mustBeKnown(caller, "shared crawls are");
+      requireKnownCaller(caller, "shared crawls are");
       const found = progress(request.params.campaign, caller.kind === "peer" ? caller.nodeId : undefined);
       if (found === undefined) throw new HttpProblem("not-found", "this node does not take part in this crawl");
       return found;

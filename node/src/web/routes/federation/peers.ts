@@ -114,7 +114,7 @@ export const peersRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async 
       serializerCompiler,
     },
     async (request, reply) => {
-      options.hear(peerWithin(pushes, request, options).nodeId, request.body);
+      options.hear(rateLimitedPeer(pushes, request, options).nodeId, request.body);
       reply.header("cache-control", "no-store");
       const { since, changed_within_ms: withinMs, digest } = request.body;
       return { ...options.page({ since, withinMs, digest }, MAX_RECORDS), digest: options.digest() } as never;
@@ -123,7 +123,7 @@ export const peersRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async 
 };
 
 /** Returns the calling peer if it is within its rate limit. @throws {HttpProblem} */
-export function peerWithin(
+export function rateLimitedPeer(
   rates: TokenBuckets,
   request: FastifyRequest,
   options: Pick<PeersRoutesOptions, "callerOf" | "isPrivate">,

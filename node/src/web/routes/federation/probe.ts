@@ -9,7 +9,7 @@ import { TokenBuckets } from "../../../protocol/token-buckets.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
-import { type PeersRoutesOptions, peerWithin } from "./peers.ts";
+import { type PeersRoutesOptions, rateLimitedPeer } from "./peers.ts";
 
 /** Each probe causes a small request to a peer that this node has reached before. */
 const PROBE_RATE = { perSecond: 1, burst: 10 };
@@ -31,7 +31,7 @@ export const probeRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async 
       validatorCompiler: strictBody,
     },
     async (request) => {
-      const caller = peerWithin(rates, request, options);
+      const caller = rateLimitedPeer(rates, request, options);
       const { node_id } = request.body;
       const reached = await options.reaches(node_id);
       const finding = node_id === caller.nodeId && reached !== true ? options.findingOf(caller) : undefined;

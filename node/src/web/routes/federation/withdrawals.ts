@@ -8,7 +8,7 @@ import {
   type WithdrawalAnswer,
   WithdrawalAnswerSchema,
 } from "../../../protocol/withdrawal-request.ts";
-import { type CallerOf, mustBeKnown } from "../../requests/authenticate.ts";
+import { type CallerOf, requireKnownCaller } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -48,16 +48,17 @@ export const withdrawalRequestRoutes: FastifyPluginAsyncTypebox<WithdrawalReques
     },
     async (request) => {
       const caller = callerOf(request);
-      mustBeKnown(caller, "withdrawal requests are");
+      requireKnownCaller(caller, "withdrawal requests are");
       if (caller.kind !== "peer")
         throw new HttpProblem("auth-required", "only peers may request this: handshake first");
       const retryAfterMs = rates.take(caller.nodeId);
       if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests of this kind", { retryAfterMs });
-      const answer = await receive(caller.nodeId, request.body, requestSignal(request));
-      if (answer === "bad-signature") throw new HttpProblem("bad-signature", "sign the request with your service key");
-      if (answer === "too-many")
+      const response = await receive(caller.nodeId, request.body, requestSignal(request));
+      if (response === "bad-signature")
+        throw new HttpProblem("bad-signature", "sign the request with your service key");
+      if (response === "too-many")
         throw new HttpProblem("rate-limited", "too many of your requests are waiting for a decision");
-      if (answer !== "not-for-us") return answer;
+      if (response !== "not-for-us") return response;
       throw new HttpProblem(
         "bad-request",
         "the request must name your node, this node, and either a file or an address",

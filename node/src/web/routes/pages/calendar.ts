@@ -9,7 +9,7 @@ import { sendPage } from "../../responses/send-page.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
 
-export interface AskedCaptures {
+export interface CalendarRequest {
   readonly view: View;
   readonly url: string;
   /** Timestamp digits; may be empty. */
@@ -26,7 +26,7 @@ const LIST_OPTIONS = /\*\?(show=all)?&?(?:from=(\d{1,9}))?$/;
 
 export async function sendCaptures(
   reply: FastifyReply,
-  { view, url, asked }: AskedCaptures,
+  { view, url, asked }: CalendarRequest,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
@@ -40,7 +40,7 @@ export async function sendCaptures(
 
 async function sendCalendar(
   reply: FastifyReply,
-  { view, url, asked }: AskedCaptures,
+  { view, url, asked }: CalendarRequest,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {

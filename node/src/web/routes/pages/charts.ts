@@ -14,8 +14,8 @@ const Query = Type.Object({ collection: CollectionName });
 /** Finds every page. */
 const EVERYTHING = "year:1000-9999";
 /** Files that are added up, the newest first. */
-const MOST_FILES = 10_000;
-const AT_ONCE = 1_000;
+const MAX_FILES = 10_000;
+const BATCH_SIZE = 1_000;
 const MONTH_CHARS = "2024-05".length;
 
 export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
@@ -49,8 +49,8 @@ async function growthOf(
 ): Promise<readonly Facet[]> {
   const months = new Map<string, number>();
   let after: string | undefined;
-  for (let read = 0; read < MOST_FILES; read += AT_ONCE) {
-    const page = await services.blobs.blobs(collection, { limit: AT_ONCE, after }, signal);
+  for (let read = 0; read < MAX_FILES; read += BATCH_SIZE) {
+    const page = await services.blobs.blobs(collection, { limit: BATCH_SIZE, after }, signal);
     for (const { receivedAt, size } of page?.blobs ?? []) {
       const month = receivedAt.slice(0, MONTH_CHARS);
       months.set(month, (months.get(month) ?? 0) + size);

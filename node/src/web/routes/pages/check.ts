@@ -33,7 +33,7 @@ export interface CheckPagesOptions extends LookUpOptions {
   readonly reviews: ReviewService;
 }
 
-const MOST_LISTED = 200;
+const MAX_LISTED = 200;
 
 const Shown = Type.Object({
   show: Type.Union([Type.Literal("all"), Type.Literal("unreviewed"), Type.Literal("bad")], { default: "all" }),
@@ -105,10 +105,10 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = asy
           .flatMap(({ name }) => (hasRole(caller, "reader", name) ? [name] : []));
         const checked = checkedPages(await comparisons.list(readable, crawl), reviews.list(readable), { show, crawl });
         const pages = await comparisons.held(
-          checked.slice((page - 1) * MOST_LISTED, page * MOST_LISTED),
+          checked.slice((page - 1) * MAX_LISTED, page * MAX_LISTED),
           requestSignal(request),
         );
-        const others = Math.max(0, checked.length - page * MOST_LISTED);
+        const others = Math.max(0, checked.length - page * MAX_LISTED);
         return sendPage(reply, (language) => checksPage({ show, crawl, page, pages, others }, language));
       },
       "reader",

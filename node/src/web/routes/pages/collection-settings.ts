@@ -40,7 +40,7 @@ export interface CollectionSettingsOptions {
   readonly owner: CollectionOwner;
 }
 
-const Asked = Type.Object({ name: Type.Optional(CollectionName), saved: Type.Optional(Type.String()) });
+const Query = Type.Object({ name: Type.Optional(CollectionName), saved: Type.Optional(Type.String()) });
 const { isSilent: _isSilent, ...Texts } = CollectionDescriptionSchema.properties;
 /** `silent` is a checkbox. */
 const Described = Type.Object({ name: CollectionName, ...Texts, silent: Type.Optional(Type.String()) });
@@ -57,7 +57,7 @@ const Form = Type.Object({
 const FORM_ROUTE = { config: { ...PAGE_ROUTE.config, form: "checked" } } as const;
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
 const DAY_SECONDS = 24 * 3_600;
-const MOST_EXCLUDED = 1_000;
+const MAX_EXCLUDED = 1_000;
 
 export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSettingsOptions> = async (app, options) => {
   const { access, callerOf, services, changes } = options;
@@ -65,7 +65,7 @@ export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSetti
 
   app.get(
     COLLECTION_SETTINGS_PATH,
-    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Asked } },
+    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Query } },
     async (request, reply) => {
       const { name, saved } = request.query;
       return sendSettings(reply, options, {
@@ -158,7 +158,7 @@ function errorOf(
   collectionList: Pick<CollectionList, "isDeclared">,
 ): SettingsError | undefined {
   if (collectionList.isDeclared(name)) return { kind: "declared" };
-  if (rules.exclude.length > MOST_EXCLUDED) return { kind: "too-many-exclusions", value: String(MOST_EXCLUDED) };
+  if (rules.exclude.length > MAX_EXCLUDED) return { kind: "too-many-exclusions", value: String(MAX_EXCLUDED) };
   return collectionProblem(name, rules);
 }
 

@@ -112,7 +112,7 @@ test("only a page that was captured is opened, and the CSV keeps formulas from r
     const problems = [{ kind: "login" as const, count: 1, examples: [{ url, detail: '=HYPERLINK("x")' }] }];
     const report = { captured, failed: 0, excluded: 0, problems, traps: [] };
     const figures = { begunMs: 0, pages: captured, bytes: 1, excluded: 0, failed: 0 };
-    await crawls.learn([{ name, state: "finished", seedDate: "2024-05-06T07:08:09Z", report, ...figures }]);
+    await crawls.applyProgress([{ name, state: "finished", seedDate: "2024-05-06T07:08:09Z", report, ...figures }]);
     return name;
   };
   expect((await app.inject(`/crawl?id=${await ended(1)}&open=copy`)).body).toContain(

@@ -8,7 +8,7 @@ import { pagePath } from "../../pages/paths.ts";
 import { replayPage, type SiteHost } from "../../pages/replay-page.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
-import type { AskedCaptures } from "./calendar.ts";
+import type { CalendarRequest } from "./calendar.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
 
@@ -17,7 +17,7 @@ const NEIGHBOURS = "10";
 
 export async function sendFramed(
   reply: FastifyReply,
-  { view, url, asked }: AskedCaptures,
+  { view, url, asked }: CalendarRequest,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {

@@ -9,7 +9,7 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { Logins } from "../../login/logins.ts";
 import { CALLBACK_PATH, type OpenIdLogin } from "../../login/openid-login.ts";
 import type { Person } from "../../login/person.ts";
-import { endingCookies, isConfidential } from "../../login/session-cookie.ts";
+import { deletionCookies, isConfidential } from "../../login/session-cookie.ts";
 import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "../../pages/login-page.ts";
 import { SHARED_PATH } from "../../pages/tokens-page.ts";
 import { checkFormOrigin } from "../../requests/forms.ts";
@@ -99,7 +99,7 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
   const logOutLocally = (request: FastifyRequest, reply: FastifyReply) => {
     checkFormOrigin(request);
     const hasAccount = logins.sessionOf(request)?.hasAccount === true;
-    reply.header("set-cookie", endingCookies(request, "session"));
+    reply.header("set-cookie", deletionCookies(request, "session"));
     return sendPage(reply, (language) =>
       loggedOutPage({ isRevoked: false, provider: hasAccount ? provider : undefined }, language),
     );
@@ -114,14 +114,14 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
 
   if (openId === undefined) return;
 
-  const orSayWhy = async (
+  const orShowError = async (
     request: FastifyRequest,
     reply: FastifyReply,
     next: string,
-    answer: () => Promise<FastifyReply>,
+    respond: () => Promise<FastifyReply>,
   ): Promise<FastifyReply> => {
     try {
-      return await answer();
+      return await respond();
     } catch (error) {
       request.log.warn({ err: error }, "a login with the OpenID provider failed");
       return refuse(request, reply, next, "provider-failed");
@@ -136,35 +136,35 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     return reply.redirect(url ?? "/", 303);
   });
 
-  const Asked = Type.Object({ next: Type.String({ default: "" }) });
+  const StartQuery = Type.Object({ next: Type.String({ default: "" }) });
   app.get(
     "/login/openid",
-    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Asked } },
+    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: StartQuery } },
     async (request, reply) => {
       const { next } = request.query;
       if (!isConfidential(request))
         return sendPage(reply, (language) => loginPage({ next, isExposed: true }, language));
-      return orSayWhy(request, reply, next, async () => {
-        const { url, begun } = await openId.begin(originOf(request), next);
-        const cookie = logins.remember(request, begun);
+      return orShowError(request, reply, next, async () => {
+        const { url, pending } = await openId.begin(originOf(request), next);
+        const cookie = logins.savePending(request, pending);
         if (cookie === undefined) return refuse(request, reply, next, "tokens-disabled");
         return reply.header("set-cookie", cookie).header("cache-control", "no-store").redirect(url, 303);
       });
     },
   );
 
-  const Answer = Type.Object({ state: Type.String({ default: "" }) });
+  const CallbackQuery = Type.Object({ state: Type.String({ default: "" }) });
   app.get(
     CALLBACK_PATH,
-    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Answer } },
+    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: CallbackQuery } },
     async (request, reply) => {
-      const begun = logins.begunLogin(request, request.query.state);
-      if (begun === undefined) return refuse(request, reply, "", "login-expired");
-      reply.header("set-cookie", logins.forgetBegun(request));
-      return orSayWhy(request, reply, begun.next, async () => {
-        const person = await openId.finish(new URL(request.originalUrl, originOf(request)), begun);
-        if (person !== undefined) return enter(request, reply, person, begun.next);
-        return refuse(request, reply, begun.next, "no-role");
+      const pending = logins.pendingLogin(request, request.query.state);
+      if (pending === undefined) return refuse(request, reply, "", "login-expired");
+      reply.header("set-cookie", logins.clearPending(request));
+      return orShowError(request, reply, pending.next, async () => {
+        const person = await openId.finish(new URL(request.originalUrl, originOf(request)), pending);
+        if (person !== undefined) return enter(request, reply, person, pending.next);
+        return refuse(request, reply, pending.next, "no-role");
       });
     },
   );

@@ -25,8 +25,8 @@ export async function sendNotArchived(
   if (restriction?.kind === "excluded") {
     return sendPage(reply.code(403), (language) => excludedNotice(view.name, url, language));
   }
-  const telling = view.collections.filter((name) => services.collectionList.descriptionOf(name).isSilent !== true);
-  const removedAt = await services.withdrawals.urlWithdrawnAt(telling, url, signal);
+  const notifying = view.collections.filter((name) => services.collectionList.descriptionOf(name).isSilent !== true);
+  const removedAt = await services.withdrawals.urlWithdrawnAt(notifying, url, signal);
   if (removedAt !== undefined)
     return sendPage(reply.code(410), (language) => withdrawnNotice(url, removedAt, language));
   const embargoDays = restriction && Math.ceil(restriction.seconds / DAY_SECONDS);

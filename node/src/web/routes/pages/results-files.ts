@@ -23,8 +23,8 @@ export interface ResultsFilesOptions extends ConsoleRoutesOptions {
 const { limit: _limit, offset: _offset, ...Asked } = SearchQuery.properties;
 const Query = Type.Object(Asked);
 /** Hits that can be paged to in this archive. */
-const MOST = 1_000;
-const AT_ONCE = 100;
+const MAX_HITS = 1_000;
+const BATCH_SIZE = 100;
 const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
 
 export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> = async (app, options) => {
@@ -63,13 +63,13 @@ async function allHits(
   const signal = deadlineSignal(request, deadlineMs);
   const hits: FederatedHit[] = [];
   for (let snapshot = query.snapshot; ; ) {
-    const more = { limit: AT_ONCE, offset: hits.length, ...(snapshot === undefined ? {} : { snapshot }) };
-    const question = questionOf({ ...query, ...more, collapse: "none" }, callerOf(request), access);
-    const answer = await searchArchives(federated, question, access, signal);
-    hits.push(...answer.hits);
-    const most = question.scope === "local" ? MOST : SEARCH_LIMITS.size;
-    if (answer.hits.length < AT_ONCE || hits.length >= most) return hits.slice(0, most);
-    snapshot = answer.snapshot ?? snapshot;
+    const more = { limit: BATCH_SIZE, offset: hits.length, ...(snapshot === undefined ? {} : { snapshot }) };
+    const searchQuery = questionOf({ ...query, ...more, collapse: "none" }, callerOf(request), access);
+    const result = await searchArchives(federated, searchQuery, access, signal);
+    hits.push(...result.hits);
+    const most = searchQuery.scope === "local" ? MAX_HITS : SEARCH_LIMITS.size;
+    if (result.hits.length < BATCH_SIZE || hits.length >= most) return hits.slice(0, most);
+    snapshot = result.snapshot ?? snapshot;
   }
 }
 

@@ -36,11 +36,11 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       const { collection, ...asked } = request.query;
       if (asked.q.trim() === "") return reply.redirect("/");
       const signal = deadlineSignal(request, options.deadlineMs);
-      const question = questionOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
+      const searchQuery = questionOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
       const [found, addresses, files] = await Promise.all([
-        answerTo(question, options, signal),
-        addressesOf(question, options, signal),
-        filesOf(question, options.callerOf(request), options, signal),
+        runSearch(searchQuery, options, signal),
+        addressesOf(searchQuery, options, signal),
+        filesOf(searchQuery, options.callerOf(request), options, signal),
       ]);
       const captured = await timesOf(found.answer, options, signal);
       const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
@@ -52,13 +52,13 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
 };
 
 /** An invalid query is reported next to the search field. */
-async function answerTo(
-  question: FederatedRequest,
+async function runSearch(
+  searchQuery: FederatedRequest,
   { federated, access }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FederatedAnswer | undefined; readonly refusal?: string }> {
   try {
-    return { answer: await searchArchives(federated, question, access, signal) };
+    return { answer: await searchArchives(federated, searchQuery, access, signal) };
   } catch (error) {
     const problem = toProblem(error);
     if (problem.code !== "bad-query") throw error;

@@ -18,14 +18,14 @@ import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 import { taggedFiles } from "./tagged-files.ts";
 import { withSession } from "./with-session.ts";
 
-type ShownThings = Pick<ArchiveServices, "blobs" | "captureLists">;
+type TagServices = Pick<ArchiveServices, "blobs" | "captureLists">;
 
 export interface TagPagesOptions {
   readonly logins: Logins;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly deadlineMs: number;
-  readonly services: { readonly tags: Tags } & ShownThings;
+  readonly services: { readonly tags: Tags } & TagServices;
   /** Absent on a read replica, which sends changes to the primary. */
   readonly primaryOnly?: { readonly changes: ChangeLogService } | undefined;
 }
@@ -100,7 +100,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
 async function visiblePages(
   tagged: readonly Tagged[],
   view: View,
-  { captureLists }: ShownThings,
+  { captureLists }: TagServices,
   signal: AbortSignal,
 ): Promise<readonly Tagged[]> {
   const first = { from: undefined, limit: 1 };

@@ -15,7 +15,7 @@ export function withSession(
   request: FastifyRequest,
   reply: FastifyReply,
   logins: Pick<Logins, "sessionOf">,
-  answer: (session: Session) => FastifyReply | Promise<FastifyReply>,
+  respond: (session: Session) => FastifyReply | Promise<FastifyReply>,
   role: Role = "contributor",
 ): FastifyReply | Promise<FastifyReply> {
   const session = logins.sessionOf(request);
@@ -23,5 +23,5 @@ export function withSession(
   const caller = { kind: "token", grants: session.grants } as const;
   if (role === "administrator") mustHaveRole(caller, role);
   else mustHaveRoleSomewhere(caller, role);
-  return answer(session);
+  return respond(session);
 }
