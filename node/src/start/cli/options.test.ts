@@ -16,7 +16,7 @@ test("values, lists, flags and operands may come in any order", () => {
 
 test.each([
   [[], "URL is missing"],
-  [["a", "b"], '"b" is one argument too many'],
+  [["a", "b"], 'unexpected argument "b"'],
   [["a", "--other", "b"], "--other"],
   [["a", "--data"], "--data"],
 ])("%j is a usage error", (args, said) => {
