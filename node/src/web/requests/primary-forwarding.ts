@@ -34,7 +34,7 @@ interface PrimaryResponse {
 
 export interface PrimaryForwarding {
   /** Whether the primary was recently unreachable. Queries then do not wait for it. */
-  readonly isUnreachable: () => boolean;
+  readonly isAway: () => boolean;
   /**
    * Timeout of a forwarded query, in milliseconds. A machine that is down does not refuse connections; it just never
    * responds.
@@ -72,7 +72,7 @@ export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwa
     if (request.routeOptions.config.form === "login") return undefined;
     if (!SAFE_METHODS.has(request.method) || PRIMARY_PATHS.test(request.originalUrl))
       return forwardOrFallBack(request, reply, primary);
-    if (!involvesPeers(request) || primary.isUnreachable() || wasForwarded(request)) return undefined;
+    if (!involvesPeers(request) || primary.isAway() || wasForwarded(request)) return undefined;
     const response = await tryForward(request, reply, primary);
     // If the primary does not respond, the local index is used.
     return response === undefined ? undefined : relayResponse(reply, response);
@@ -133,11 +133,10 @@ async function tryForward(
 async function forward(
   request: FastifyRequest,
   reply: FastifyReply,
-  { send, isUnreachable }: PrimaryForwarding,
+  { send, isAway }: PrimaryForwarding,
 ): Promise<FastifyReply> {
   if (wasForwarded(request)) {
-    if (isUnreachable())
-      throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
+    if (isAway()) throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
     throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
