@@ -132,8 +132,8 @@ export const ATTACKS: readonly Attack[] = [
     name: "one network opens all connections that a node takes",
     guard: {
       file: "node/src/web/limits/open-connections.ts",
-      text: "if (size > most) [crowd, most] = [name, size];",
-      instead: "[crowd, most] = [name, size];",
+      text: "if (size > largest.size) largest = { name, size };",
+      instead: "largest = { name, size };",
     },
     test: LISTENER,
   },

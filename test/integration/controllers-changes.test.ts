@@ -142,7 +142,7 @@ test("exclusions are taken as people write them; one that would exclude nothing 
   const pod = await uidOf("Pod", "excluding-0");
   await edit(excluding("https://example.org/private", "private"));
   const stalled = await world.until("excluding", "Stalled", "True");
-  expect(stalled.message).toMatch(/spec\.collections\[0\]\.exclude\[1\]: "private" would exclude nothing: write a URL/);
+  expect(stalled.message).toMatch(/spec\.collections\[0\]\.exclude\[1\]: "private" would exclude nothing: use a URL/);
   expect(await world.condition("excluding", "Accepted")).toMatchObject({ status: "False", reason: "InvalidSpec" });
   expect(await uidOf("Pod", "excluding-0")).toBe(pod);
   await edit(excluding("https://example.org/private", "*.example.net", "org,example,a)/"));

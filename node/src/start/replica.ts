@@ -101,7 +101,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   createReplicaMetrics(registry, { files: () => follower.behind ?? 0, seconds: () => follower.secondsBehind });
   const primary = {
     isAway: () => follower.isCutOff,
-    questionMs: () => WAY_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
+    queryTimeoutMs: () => WAY_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
     send: (...sent: Parameters<PrimaryForwarding["send"]>) => connection.request(...sent),
   };
   const logins = createLogins(identity, services.edits);

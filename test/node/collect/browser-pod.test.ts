@@ -59,7 +59,7 @@ function useBrowserAt({ keys, port }: Place): void {
 function open(place: Place, answer: Answer = async () => undefined) {
   useBrowserAt(place);
   const { signal } = new AbortController();
-  return openContext({ answer, nowMs: Date.now, patienceMs: PATIENCE_MS, signal });
+  return openContext({ handler: answer, nowMs: Date.now, podWaitMs: PATIENCE_MS, signal });
 }
 
 describe.skipIf(!hasBrowser())("with Chromium", () => {
@@ -139,7 +139,7 @@ test("another node gets no browser", async () => {
   const [museum, other] = [await makeNode("museum"), await makeNode("other")];
   server = await startBrowserServer({ nodeId: museum.nodeId, port: 0, logger });
   await expect(open({ keys: other.keys, port: server.port })).rejects.toThrow(
-    /^the browser failed: no browser came from/,
+    /^the browser failed: could not get a browser from/,
   );
 });
 
@@ -163,6 +163,8 @@ test("a pod that is missing is waited for, and then named", async () => {
   const { keys } = await makeNode("museum");
   const port = await freePort();
   const beganMs = performance.now();
-  await expect(open({ keys, port })).rejects.toThrow(`no browser came from 127.0.0.1:${port}: connect ECONNREFUSED`);
+  await expect(open({ keys, port })).rejects.toThrow(
+    `could not get a browser from 127.0.0.1:${port}: connect ECONNREFUSED`,
+  );
   expect(performance.now() - beganMs).toBeGreaterThanOrEqual(PATIENCE_MS);
 });

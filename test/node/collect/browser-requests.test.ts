@@ -59,7 +59,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       "/": `<script>fetch("/film").then(() => { for (;;); });</script>`,
       "/film": (_request, response) => response.end(Buffer.alloc(LARGE_BYTES)),
     });
-    await expect(open(`${site.url}/`)).rejects.toThrow("the page did not answer");
+    await expect(open(`${site.url}/`)).rejects.toThrow("the page was unresponsive");
   });
 
   test("preflights are not recorded, and a site that asks for a password gets none", async () => {

@@ -68,8 +68,8 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     expect(await told("/style.css")).toContain("Found on the live site, fetched on");
     expect(await told("/moss.woff2")).toContain("Found on the live site, fetched on");
     expect(await told("/private/map.png")).toBe("Not found: the robots.txt of the site excludes it");
-    expect(await told("/lost.png")).toBe("Not found: the site does not have it any more");
-    expect(await told("/login.png")).toContain("the site sends a page in its place");
+    expect(await told("/lost.png")).toBe("Not found: the site no longer has it");
+    expect(await told("/login.png")).toContain("the site sent an HTML page instead");
     expect(site.asked).not.toContain("/private/map.png");
     expect(site.asked).not.toContain("/leaf.png");
   });

@@ -46,7 +46,7 @@ test.skipIf(!hasBrowser())("a page that hangs is given up, and the next one is s
     HANGING_MS,
   );
   await using stuck = await pages.get(`${site.url}/stuck`, MAX_BYTES, signal);
-  await expect(browser.open(stuck, signal)).rejects.toThrow("the page did not answer");
+  await expect(browser.open(stuck, signal)).rejects.toThrow("the page was unresponsive");
   await using next = await pages.get(`${site.url}/next`, MAX_BYTES, signal);
   expect(await browser.open(next, signal)).toMatchObject({ title: "Shown", text: "Next" });
   // The browser got the pages as they were fetched.

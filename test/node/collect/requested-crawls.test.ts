@@ -55,7 +55,7 @@ test("the command says what came in the place of a page", async () => {
   await using folder = await tempDir("requested-crawl");
   const ended = await runNodeCommand("crawl", `${site.url}/members`, "--data", folder.path);
   expect(ended.stderr).toContain("finished: 0 pages");
-  expect(ended.stderr).toContain(`1 × login form in the place of a page, such as ${site.url}/members`);
+  expect(ended.stderr).toContain(`1 × login form instead of the page, such as ${site.url}/members`);
 });
 
 test("a crawl goes on after a restart, until somebody stops it", async () => {
@@ -90,7 +90,7 @@ test("what cannot be crawled is refused with a reason", async () => {
     expect(ended.exitCode).toBeGreaterThan(0);
     return ended.stderr;
   };
-  expect(await refusal("ftp://127.0.0.1/")).toContain("give the http or https URL of a page");
+  expect(await refusal("ftp://127.0.0.1/")).toContain("specify an http or https URL");
   expect(await refusal("http://127.0.0.1:1/", "--collection", "maps")).toContain('no collection "maps"');
   expect(await refusal("http://127.0.0.1:1/", "--scope", "all")).toContain("page, prefix, host, domain");
   expect(await refusal("http://127.0.0.1:1/")).toContain("unreachable");

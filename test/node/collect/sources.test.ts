@@ -82,8 +82,8 @@ test("files come from each kind of source once, and what fails is named", async 
     "https://web.example/",
   ]);
   expect(await metricsOf(first)).toContain('archivestream_source_files_total{source="volume",outcome="refused"} 1');
-  expect((await configured.status()).message).toMatch(/source gone: .*nothing\.warc\.gz answered 404/);
-  expect((await configured.status()).message).toMatch(/source unbound: .* are for localhost/);
+  expect((await configured.status()).message).toMatch(/source gone: .*nothing\.warc\.gz responded with status 404/);
+  expect((await configured.status()).message).toMatch(/source unbound: .* are not for localhost/);
   // What cannot be had does not stand before the rest, and a wrong schedule does not end the node.
   expect(await metricsOf(first)).toMatch(/source_files_total\{source="gone",outcome="(?:stored|held)"\} 1/);
   expect((await configured.status()).message).toContain('source volume: the schedule "0 22-4 * * *" cannot be read');

@@ -61,7 +61,7 @@ test("an exclusion that would exclude nothing is refused by its place, with what
   const collections = [{ name: "manuals", access: "Public", embargoSeconds: 0, exclude: ["example.org", "private"] }];
   await writeFile(config, JSON.stringify({ ...(await example()), collections }));
   const start = startArchiveNode({ dataDir: join(dir.path, "data"), args: ["--config", config] });
-  await expect(start).rejects.toThrow(/ended with 2 .*\/collections\/0\/exclude\/1: .*write a URL or its beginning/s);
+  await expect(start).rejects.toThrow(/ended with 2 .*\/collections\/0\/exclude\/1: .*use a URL or URL prefix/s);
 });
 
 test("a crawl with a pattern that RE2 lacks is left out, as are addresses for archived sites that are none", async () => {
@@ -83,7 +83,7 @@ test("a crawl with a pattern that RE2 lacks is left out, as are addresses for ar
   await using archive = new NodeArchive(node);
   const isCaptured = async () => (await archive.get(`/default/cdx?url=${site.url}/`)).text.includes("text/html");
   await waitUntil("the page of the other crawl", isCaptured, { deadlineMs: 60_000 });
-  const isTold = async () => (await configured.status()).message.includes("crawl broken: it does not run");
+  const isTold = async () => (await configured.status()).message.includes("crawl broken: skipped because");
   await waitUntil("a word on the crawl", isTold, { deadlineMs: 10_000 });
   const { phase, message } = await configured.status();
   expect(phase).toBe("Serving");

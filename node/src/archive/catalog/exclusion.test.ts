@@ -92,7 +92,7 @@ test.each([
   " https://example.org/",
   "mailto:a@example.org",
 ])("%s is refused", (exclusion) => {
-  expect(exclusionProblem(exclusion)).toMatch(/would exclude nothing: write a URL/);
+  expect(exclusionProblem(exclusion)).toMatch(/would exclude nothing: use a URL/);
 });
 
 test("records that crawlers derive from an excluded page are hidden with it", () => {

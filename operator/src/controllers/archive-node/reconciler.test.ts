@@ -221,7 +221,7 @@ test.each<[ArchiveNode["spec"], string]>([
   ],
   [
     { crawl: [{ name: "site", seeds: ["https://example.org/"], exclude: ["\\.php\\Z"] }] },
-    "spec.crawl[0].exclude[0]: write a regular expression of RE2",
+    "spec.crawl[0].exclude[0]: use a regular expression in RE2 syntax",
   ],
   [
     {
