@@ -10,7 +10,7 @@
  * `replay/sites/in-site-hosts.js` does the same in browsers.
  *
  * A name that would be too long is shortened to the beginning of the site's index key and a digest of collection and origin. A pod finds the
- * site among the captures with such keys (`web/requests/shortened-hosts.ts`).
+ * site among the captures with such keys (`web/requests/site-request.ts`).
  *
  *     20240506070809---example-minutes--of--t---d3f1c0a9b7e5d2468ace0
  */
@@ -137,10 +137,14 @@ export interface SiteView {
   readonly origin: string;
 }
 
+export function labelOrigin({ scheme, domain }: SiteSpace, label: string): string {
+  return `${scheme}//${label}.${domain}`;
+}
+
 /** @returns `undefined` for a site whose host cannot be named */
-export function siteOrigin({ scheme, domain }: SiteSpace, site: ArchivedSite): string | undefined {
+export function siteOrigin(space: SiteSpace, site: ArchivedSite): string | undefined {
   const label = siteLabel(site);
-  return label === undefined ? undefined : `${scheme}//${label}.${domain}`;
+  return label === undefined ? undefined : labelOrigin(space, label);
 }
 
 /**

@@ -14,9 +14,8 @@ import type { SiteView } from "../contract/site-host.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
-import { LongBodies } from "./long-bodies.ts";
+import { LargeBodySlots } from "./long-bodies.ts";
 import type { RawCapture } from "./raw-capture.ts";
-import { bodyKind } from "./rewriting/body-kind.ts";
 import { type BodyKind, type BodyToRewrite, type RewrittenBody, rewriteBody } from "./rewriting/rewrite.ts";
 
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
@@ -32,7 +31,7 @@ const HEAP_MB = 256;
 const IDLE_MS = 60_000;
 const WAITING = 100;
 /** One is rewritten while the next one is read. */
-const LONG_BODIES = { atOnce: 2, waiting: WAITING };
+const LARGE_BODY_SLOTS = { concurrent: 2, waiting: WAITING };
 
 /** The limit of browsers, per host. */
 const MAX_COOKIES = 180;
@@ -61,7 +60,7 @@ interface ShownCapture extends RawCapture {
 
 export class PageRewriter {
   /** Separate queues, so that a slow peer delays only pages from peers. */
-  readonly #longBodies = { here: new LongBodies(LONG_BODIES), atPeers: new LongBodies(LONG_BODIES) };
+  readonly #longBodies = { here: new LargeBodySlots(LARGE_BODY_SLOTS), atPeers: new LargeBodySlots(LARGE_BODY_SLOTS) };
   readonly #threads = new ThreadPool<RewriteCalls>({
     url: new URL("./rewrite.worker.ts", import.meta.url),
     name: "page rewriter",
@@ -193,4 +192,29 @@ async function read(
     length += next.value.length;
   }
   return false;
+}
+
+const BY_TYPE: Readonly<Record<string, BodyKind>> = {
+  "application/vnd.wap.xhtml+xml": "page",
+  "application/xhtml+xml": "page",
+  "image/svg+xml": "picture",
+  "text/css": "style",
+  "text/html": "page",
+};
+
+const DATA = /json|wasm/;
+
+/**
+ * How a body must be rewritten for replay.
+ *
+ * @param mediaType - lower case, without parameters; empty when none was recorded
+ * @returns `undefined` if no rewriting is needed
+ */
+function bodyKind(mediaType: string, purpose: Purpose): BodyKind | undefined {
+  // Browsers treat a style sheet or script as what they requested, regardless of its media type.
+  if (purpose === "cs") return "style";
+  if (purpose === "js") return DATA.test(mediaType) ? undefined : "script";
+  if (purpose === "wkr") return undefined;
+  const kind = Object.hasOwn(BY_TYPE, mediaType) ? BY_TYPE[mediaType] : undefined;
+  return purpose === "im" && kind !== "picture" ? undefined : kind;
 }

@@ -4,7 +4,7 @@ import { readHtml, styleLinks } from "./links.ts";
 
 const PAGE = "https://example.org/docs/index.html";
 
-test("links of readers and what browsers load are told apart", () => {
+test("links to pages are distinguished from embedded resources", () => {
   const html = `<base href="/manual/"><a href="one.html#top">1</a><a href="#here">2</a><a href="mailto:a@b.example">3</a>
     <link rel="stylesheet" href="main.css"><link rel="next" href="two.html"><link rel="preconnect" href="https://cdn.example">
     <meta http-equiv="refresh" content="5; url='three.html'">
@@ -56,7 +56,7 @@ test.each([
   ["something computed", "<script>location.href = next('/en/')</script>", undefined],
   ["a page to read", `<script>location.href = "/en/"</script>${"<p>Ferns grow on walls. </p>".repeat(30)}`, undefined],
   ["a page that shows the next one later", `<meta http-equiv="refresh" content="30; url=/en/">`, undefined],
-])("a page that only leads elsewhere: %s", (_name, html, expected) => {
+])("client-side redirect: %s", (_name, html, expected) => {
   const { forward } = readHtml(html, PAGE);
   expect(forward?.url).toBe(expected === undefined ? undefined : `https://example.org${expected}`);
 });
@@ -75,7 +75,7 @@ test.each([
   expect(readHtml(html, PAGE).embedded).toEqual(paths.map((path) => `https://example.org${path}`));
 });
 
-test("menus and buttons of scripts lead to pages, and a query is written in the charset of its page", () => {
+test("scripted menus and buttons yield links, and a query is encoded in the charset of its page", () => {
   const html = `<select onchange="location=this.value"><option value="/a.html">a<option value="b.php?x=1">b<option value="3">c</select>
     <td onclick="window.location.href='/c'">c</td><button onclick="count()">d</button><a href="/\u041f?q=\u041f#\u041f">e</a>`;
   expect(readHtml(html, "https://site.example/", "windows-1251").pages).toEqual([
@@ -86,13 +86,13 @@ test("menus and buttons of scripts lead to pages, and a query is written in the 
   ]);
 });
 
-test("style sheets name their links relative to themselves", () => {
+test("links in a style sheet are relative to the style sheet", () => {
   expect(styleLinks("a { src: url( 'x.woff2' ) } b { src: url(data:font/woff;base64,AA) }", PAGE)).toEqual([
     "https://example.org/docs/x.woff2",
   ]);
 });
 
-test("any text gives web addresses without fragment, or nothing", () => {
+test("any input yields only web URLs without a fragment", () => {
   const piece = fc.constantFrom(
     "<a href=",
     '"',
@@ -130,4 +130,37 @@ test.each([
   const begunMs = performance.now();
   readHtml(html, "https://example.org/");
   expect(performance.now() - begunMs).toBeLessThan(4_000);
+});
+
+const needs = (html: string) => readHtml(html, "https://site.example/").needsBrowser;
+
+test("pages with scripts, frames or media need a browser", () => {
+  for (const html of [
+    '<script src="/app.js"></script>',
+    "<SCRIPT>start()</SCRIPT>",
+    '<script type="module">start()</script>',
+    "<script type=text/javascript>start()</script>",
+    '<iframe src="https://maps.example/"></iframe>',
+    "<video src=film.mp4></video>",
+    '<body class="a" onload="start()">',
+  ])
+    expect(needs(html), html).toBe(true);
+});
+
+test("pages with only text, images and data need no browser", () => {
+  for (const html of [
+    '<link rel="stylesheet" href="a.css"><p>text <img src="a.png"></p>',
+    '<script type="application/ld+json">{"@type": "Article"}</script>',
+    '<!-- <script src="/old.js"></script> --><p>text',
+    "<p>about the &lt;script> element",
+  ])
+    expect(needs(html), html).toBe(false);
+});
+
+test("pages with unterminated comments, tags or elements are parsed quickly", () => {
+  const begunMs = performance.now();
+  expect(needs("<!--".repeat(200_000))).toBe(false);
+  expect(needs("<script ".repeat(200_000))).toBe(false);
+  expect(needs(`${"<b>".repeat(500_000)}${"</i>".repeat(500_000)}`)).toBe(false);
+  expect(performance.now() - begunMs).toBeLessThan(5_000);
 });

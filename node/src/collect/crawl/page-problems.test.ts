@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { readHtml } from "./links.ts";
-import { type AnsweredPage, isLogoutPlace, pageProblem } from "./page-problems.ts";
+import { isLogoutUrl, type PageResponse, pageProblem } from "./page-problems.ts";
 
-const problemOf = (html: string, { url = "https://example.org/ferns", ...more }: Partial<AnsweredPage> = {}) =>
+const problemOf = (html: string, { url = "https://example.org/ferns", ...more }: Partial<PageResponse> = {}) =>
   pageProblem({ url, status: 200, headers: [], size: html.length, content: readHtml(html, url).content, ...more });
 
 const ARTICLE = `<h1>Ferns</h1>${"<p>The maidenhair spleenwort grows on walls.</p>".repeat(60)}`;
@@ -42,7 +42,7 @@ test.each([
     "needs-scripts",
   ],
   ["nothing", "<title>x</title>", "empty"],
-])("%s in the place of a page", (_name, html, expected) => {
+])("detects %s instead of a page", (_name, html, expected) => {
   expect(problemOf(html)).toBe(expected);
 });
 
@@ -71,7 +71,7 @@ test.each([
   expect(problemOf("<p>Sorry</p>", { status })).toBe(expected);
 });
 
-test("links that end a login are told from others", () => {
+test("logout links are recognised", () => {
   const ends = [
     "/logout",
     "/wp-login.php?action=logout",
@@ -80,10 +80,10 @@ test("links that end a login are told from others", () => {
     "/de/abmelden",
   ];
   const stay = ["/catalog-offers", "/blogout", "/log-output.html", "/login", "/signoffice"];
-  const found = [...ends, ...stay].filter((path) => isLogoutPlace(`https://site.example${path}`));
+  const found = [...ends, ...stay].filter((path) => isLogoutUrl(`https://site.example${path}`));
   expect(found).toEqual(ends);
 });
 
-test("services that keep robots out say so in headers", () => {
+test("bot protection services are recognised by their headers", () => {
   expect(problemOf("<p>Sorry</p>", { status: 403, headers: [["CF-Mitigated", "challenge"]] })).toBe("bot-check");
 });

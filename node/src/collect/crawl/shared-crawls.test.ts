@@ -1,4 +1,4 @@
-/** Nodes of one process that share a crawl, on a virtual clock: each site is crawled once, also when one of them is gone for good. */
+/** Nodes of one process that share a crawl, on a virtual clock: each site is crawled once, even if a node is lost. */
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type NodeConfig } from "../../contract/config-schema.ts";
 import type { KnownPeer } from "../../federation/peers/peer-calls.ts";
@@ -16,7 +16,7 @@ const crawl: CrawlConfig = {
   perHost: 1,
   share: "Federation",
 };
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 const signal = new AbortController().signal;
 
 class Federation {
@@ -34,7 +34,7 @@ class Federation {
     return open;
   }
 
-  /** @returns the status code and the answer of a node that is there */
+  /** @returns the status code and the response of a running node */
   answer(nodeId: string, campaign: string, asker: string): readonly [number, SharedCrawl | undefined] {
     const node = this.#nodes.get(nodeId);
     if (node === undefined) throw new Error("it does not answer");
@@ -43,13 +43,13 @@ class Federation {
   }
 
   async pass(ms: number): Promise<void> {
-    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += LOOK_MS) {
-      for (const node of this.#nodes.values()) await node.look();
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += POLL_MS) {
+      for (const node of this.#nodes.values()) await node.poll();
     }
   }
 }
 
-/** Crawls one of its sites at each look. */
+/** Crawls one of its sites at each poll. */
 class Node {
   readonly sharing: SharedCrawls;
   readonly #federation: Federation;
@@ -83,8 +83,8 @@ class Node {
     });
   }
 
-  async look(): Promise<void> {
-    await this.sharing.ask(signal);
+  async poll(): Promise<void> {
+    await this.sharing.pollPeers(signal);
     this.open = [...this.open, ...(this.sharing.shares().get("all") ?? [])];
     const [next, ...rest] = this.open;
     if (next !== undefined) {
@@ -95,11 +95,11 @@ class Node {
     const sites = { done: this.#done, open: this.open, takes_more: true };
     const report = { captured: 0, excluded: 0, failed: 0, problems: [], traps: [] };
     const counts = { begunMs: 1, pages: 0, bytes: 0, excluded: 0, failed: 0, report };
-    this.sharing.learn([{ name: "all", state: "running", ...counts, sites }]);
+    this.sharing.applyProgress([{ name: "all", state: "running", ...counts, sites }]);
   }
 }
 
-test("nodes with the same crawl do each site once, also when one of them comes later", async () => {
+test("nodes with the same crawl crawl each site once, even if one of them joins later", async () => {
   const federation = new Federation();
   federation.add("a");
   federation.add("b");
@@ -111,17 +111,17 @@ test("nodes with the same crawl do each site once, also when one of them comes l
   expect(federation.crawled.toSorted()).toEqual(SITES.toSorted());
 });
 
-test("what a node leaves unfinished for good is crawled by the others", async () => {
+test("the unfinished sites of a lost node are crawled by the others", async () => {
   const federation = new Federation();
   for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
-  await federation.pass(4 * LOOK_MS);
+  await federation.pass(4 * POLL_MS);
   const unfinished = federation.remove("a");
   expect(unfinished.length).toBeGreaterThan(0);
   await federation.pass(300_000);
   expect(unfinished.filter((site) => federation.crawled.includes(site))).toEqual([]);
   await federation.pass(600_000);
   expect(new Set(federation.crawled)).toEqual(new Set(SITES));
-  // Those that it finished after it was asked last.
+  // Those that it finished after it was last polled.
   expect(federation.crawled.length).toBeLessThanOrEqual(SITES.length + 3);
 });
 

@@ -2,15 +2,15 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 
 export interface SourceMetrics {
-  readonly took: (source: string, outcome: "stored" | "held" | "refused") => void;
-  readonly looked: (source: string, isWell: boolean) => void;
+  readonly countFile: (source: string, outcome: "stored" | "held" | "refused") => void;
+  readonly polled: (source: string, isUp: boolean) => void;
 }
 
 export function createSourceMetrics(registry: Registry): SourceMetrics {
   const registers = [registry];
   const files = new Counter({
     name: "archivestream_source_files_total",
-    help: "Files taken from a source: stored, held already, or refused because they are no archives or were withdrawn",
+    help: "Files imported from a source: stored, already held, or refused because they are not archive files or were withdrawn",
     labelNames: ["source", "outcome"],
     registers,
   });
@@ -21,7 +21,7 @@ export function createSourceMetrics(registry: Registry): SourceMetrics {
     registers,
   });
   return {
-    took: (source, outcome) => files.inc({ source, outcome }),
-    looked: (source, isWell) => up.set({ source }, isWell ? 1 : 0),
+    countFile: (source, outcome) => files.inc({ source, outcome }),
+    polled: (source, isUp) => up.set({ source }, isUp ? 1 : 0),
   };
 }

@@ -10,19 +10,24 @@ import { createRegistry } from "../../platform/observability/registry.ts";
 import { openArchive } from "../archive/open-archive.ts";
 import { stoppedSealing } from "../session-sealing.ts";
 
-/** A crawl that has begun, on a running node or in this process. */
-export interface BegunCrawl extends AsyncDisposable {
+/** A started crawl, on a running node or in this process. */
+export interface StartedCrawl extends AsyncDisposable {
   status(): Promise<CrawlStatus>;
   stop(): Promise<void>;
-  /** Where people read the archive; `undefined` when nobody can at the moment. */
+  /** Base URL of the web pages; `undefined` if they are not being served. */
   webUrl(): string | undefined;
 }
 
-/** Nobody to share crawls with. */
-const ALONE = { ask: async () => {}, shares: () => new Map<string, never>(), learn: () => {}, pauseMs: undefined };
+/** A stopped node has no peers to share crawls with. */
+const NO_SHARING = {
+  pollPeers: async () => {},
+  shares: () => new Map<string, never>(),
+  applyProgress: () => {},
+  pauseMs: undefined,
+};
 
 /** @throws {CrawlError} @throws {StartError} `DATA_UNUSABLE` */
-export async function beginAlone(dataDir: string, request: CrawlRequest): Promise<BegunCrawl> {
+export async function startLocally(dataDir: string, request: CrawlRequest): Promise<StartedCrawl> {
   await using started = new AsyncDisposableStack();
   started.use(lockDataFolder(dataDir));
   const config = embeddedConfig(dataDir);
@@ -40,7 +45,7 @@ export async function beginAlone(dataDir: string, request: CrawlRequest): Promis
     config,
     intake,
     edits,
-    sharing: ALONE,
+    sharing: NO_SHARING,
     metrics,
     state,
     logger,
@@ -54,7 +59,7 @@ export async function beginAlone(dataDir: string, request: CrawlRequest): Promis
   return {
     status: async () => {
       const status = await crawls.service.status(id);
-      if (status === undefined) throw new Error("the crawl is not known any more");
+      if (status === undefined) throw new Error("the crawl no longer exists");
       // So that searches find it as soon as a node runs.
       if (status.isOver) await archive.searchable(never);
       return status;

@@ -39,11 +39,11 @@ export async function nodeIdIn(dataDir: string): Promise<string> {
   const held = await localNodeId(localFilesOf(dataDir).keys);
   if (held !== undefined) return held;
   using _lock = lockDataFolder(dataDir);
-  return await madeNodeId(dataDir);
+  return await ensureNodeId(dataDir);
 }
 
 /** The same, for a caller that holds the folder's lock. */
-export async function madeNodeId(dataDir: string): Promise<string> {
+export async function ensureNodeId(dataDir: string): Promise<string> {
   const files = localFilesOf(dataDir);
   await ensureLocalIdentity(files, new Date());
   return (await localNodeId(files.keys)) ?? "";
@@ -57,7 +57,7 @@ export function localFilesOf(dataDir: string) {
 
 async function stoppedNode(dataDir: string): Promise<CommandContext> {
   const isManaged = await hasOthersDocuments(dataDir);
-  const nodeId = isManaged ? "" : await madeNodeId(dataDir);
+  const nodeId = isManaged ? "" : await ensureNodeId(dataDir);
   let kept = (await readKeptPeers(dataDir, Date.now())).filter(({ nodeId: id }) => id !== nodeId).map(keptAsSeen);
   return {
     nodeId: () => nodeId,
@@ -102,7 +102,7 @@ async function stoppedNode(dataDir: string): Promise<CommandContext> {
     record: async (subject) => {
       const change = { at: new Date().toISOString(), author: "", action: "command", subject } as const;
       await noteChange(dataFiles(dataDir).changes, change).catch((error: unknown) =>
-        process.stderr.write(`could not write to the log of changes: ${String(error)}\n`),
+        process.stderr.write(`could not write to the audit log: ${String(error)}\n`),
       );
     },
     webUrl: needsNode,

@@ -28,7 +28,7 @@ export const COSTLY = { isCostly: () => true } as const;
 const COSTLY_PER_MINUTE = 3_000;
 const WINDOW_MS = 60_000;
 
-const ends = new WeakMap<ServerResponse, () => void>();
+const releases = new WeakMap<ServerResponse, () => void>();
 
 /** Applies to all routes that are registered after it in the same scope. */
 export async function limitStrangers(
@@ -41,33 +41,36 @@ export async function limitStrangers(
     timeWindow: WINDOW_MS,
     store: storeOf(costly),
     allowList: (request) => !isCostly(request) || isKnown(callerOf(request)),
-    errorResponseBuilder: (_request, context) =>
-      new HttpProblem("rate-limited", `at most ${context.max} such requests a minute`, { retryAfterMs: context.ttl }),
+    errorResponseBuilder: (_request, { max, after, ttl }) =>
+      new HttpProblem("rate-limited", `the limit of ${max} such requests is reached; retry in ${after}`, {
+        retryAfterMs: ttl,
+      }),
   });
   app.addHook("onRequest", async (request, reply) => {
     if (isCostly(request) || isKnown(callerOf(request))) return;
-    const end = await share.take(request.ip, requestSignal(request));
-    if (end === undefined) throw new HttpProblem("overloaded", "too many requests from this network wait already");
-    ends.set(reply.raw, end);
-    if (reply.raw.destroyed) end();
-    else reply.raw.once("close", end);
+    const release = await share.take(request.ip, requestSignal(request));
+    if (release === undefined)
+      throw new HttpProblem("overloaded", "too many requests from this network are already waiting");
+    releases.set(reply.raw, release);
+    if (reply.raw.destroyed) release();
+    else reply.raw.once("close", release);
   });
-  app.addHook("onSend", async (_request, reply) => answerBegins(reply.raw));
+  app.addHook("onSend", async (_request, reply) => releaseShare(reply.raw));
 }
 
 /**
  * Releases the slot as soon as the response starts, so that others do not wait for a slow download. Handlers that use
  * `reply.hijack()` must call it themselves.
  */
-export function answerBegins(response: ServerResponse): void {
-  ends.get(response)?.();
+export function releaseShare(response: ServerResponse): void {
+  releases.get(response)?.();
 }
 
 /** The plugin takes its store as a class. */
 function storeOf(counts: RequestCounts, prefix = ""): new () => FastifyRateLimitStore {
   return class {
-    incr(address: string, done: (error: Error | null, count?: RequestCount) => void): void {
-      callbackify(() => counts.add(prefix + address, WINDOW_MS))(done);
+    incr(address: string, done: (error: Error | null, count?: RequestCount) => void, windowMs: number): void {
+      callbackify(() => counts.add(prefix + address, windowMs))(done);
     }
 
     /** A route with its own limit, such as the login, counts separately. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Line, StrangerSlots } from "./stranger-slots.ts";
+import { type SlotConnection, UntrustedSlots } from "./stranger-slots.ts";
 
-class FakeLine implements Line {
+class FakeLine implements SlotConnection {
   bytesWritten = 0;
   isCut = false;
   destroy(): void {
@@ -9,13 +9,13 @@ class FakeLine implements Line {
   }
 }
 
-function slots({ perGroup = 2, inAll = 3 } = {}) {
+function slots({ perGroup = 2, total = 3 } = {}) {
   const clock = { nowMs: 0 };
-  const places = new StrangerSlots({ perGroup, inAll }, () => clock.nowMs);
-  return { clock, take: (address: string, line: Line = new FakeLine()) => places.tryTake(address, line) };
+  const places = new UntrustedSlots({ perGroup, total }, () => clock.nowMs);
+  return { clock, take: (address: string, line: SlotConnection = new FakeLine()) => places.tryTake(address, line) };
 }
 
-test("one group of addresses never has all places, and all groups together have no more than there are", () => {
+test("slots are limited per address group and in total", () => {
   const { take } = slots();
   const first = take("10.1.0.1");
   expect(take("10.1.200.7")).toBeDefined();
@@ -26,8 +26,8 @@ test("one group of addresses never has all places, and all groups together have 
   expect(take("10.3.0.1")).toBeDefined();
 });
 
-test("whoever reads too slowly loses the place to the next one, and not before", () => {
-  const { clock, take } = slots({ perGroup: 2, inAll: 2 });
+test("a slow reader loses its slot only when another caller needs it", () => {
+  const { clock, take } = slots({ perGroup: 2, total: 2 });
   const quick = new FakeLine();
   const slow = new FakeLine();
   take("10.1.0.1", quick);
@@ -42,8 +42,8 @@ test("whoever reads too slowly loses the place to the next one, and not before",
   expect([quick.isCut, slow.isCut]).toEqual([false, true]);
 });
 
-test("a quick beginning does not keep a place that nobody reads from any more", () => {
-  const { clock, take } = slots({ perGroup: 1, inAll: 1 });
+test("a stalled download loses its slot even if it started fast", () => {
+  const { clock, take } = slots({ perGroup: 1, total: 1 });
   const line = new FakeLine();
   take("10.1.0.1", line);
   clock.nowMs = 60_000;

@@ -61,9 +61,9 @@ export function createAuthentication(credentials: Credentials, known: Recognised
  * @param what - start of the error message, naming what is restricted to trusted peers
  * @throws {HttpProblem} `auth-required`, `trust-too-low`
  */
-export function mustBeKnown(caller: Caller, what: string): void {
+export function requireKnownCaller(caller: Caller, what: string): void {
   if (isKnown(caller)) return;
-  const detail = `${what} for peers that this node's trust document names`;
+  const detail = `${what} only for peers in this node's trust document`;
   if (caller.kind !== "peer") throw new HttpProblem("auth-required", `${detail}: handshake first`);
   const members = { required: "trusted", have: "proven" };
   throw new HttpProblem("trust-too-low", `${detail}: ask its operator to add yours`, { members });

@@ -13,7 +13,7 @@ test("a query is handled locally when the primary does not respond", async () =>
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10,
+    queryTimeoutMs: () => 10,
     send: (_request, signal) => {
       asked += 1;
       return new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
@@ -34,7 +34,7 @@ test("a response that has started is read to its end, however long that takes", 
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10,
+    queryTimeoutMs: () => 10,
     send: async (_request, signal) => {
       const film = async function* () {
         yield "beginning ";
@@ -56,7 +56,7 @@ test("a request that another replica forwarded is not forwarded again", async ()
   let sent = 0;
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10_000,
+    queryTimeoutMs: () => 10_000,
     // Each of the two replicas treats the other as the primary.
     send: async ({ method, path, headers }) => {
       sent += 1;
@@ -80,7 +80,7 @@ test("a client cannot forge its address through a replica", async () => {
   let passed: Readonly<Record<string, string>> = {};
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10_000,
+    queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       passed = headers;
       throw new Error("away");
@@ -98,7 +98,7 @@ test("HEAD finds the captures that GET finds", async () => {
   const location = "/memento/20260102030405mp_/http://example.org/";
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10_000,
+    queryTimeoutMs: () => 10_000,
     send: async ({ method }) => {
       const body = Object.assign(Readable.from([]), { dump: async () => {} });
       return { status: method === "HEAD" ? 302 : 500, headers: { location, "content-length": "42" }, body };
@@ -116,7 +116,7 @@ test("links in the primary's response use the origin that the reader requested",
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
     isAway: () => false,
-    questionMs: () => 10_000,
+    queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       const origin = originOf({ protocol: "https", host: headers["host"] ?? "", headers });
       return { status: 200, headers: {}, body: Object.assign(Readable.from([origin]), { dump: async () => {} }) };

@@ -60,7 +60,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
       },
     },
     async (request, reply) =>
-      leadToNearest(request, reply, { view: viewOf(request, request.params.collection), slashes: 3 }, options),
+      redirectToNearest(request, reply, { view: viewOf(request, request.params.collection), slashes: 3 }, options),
   );
 
   app.get(
@@ -73,7 +73,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
       },
     },
     async (request, reply) =>
-      leadToNearest(request, reply, { view: viewOf(request, ALL_ARCHIVES), slashes: 2 }, options),
+      redirectToNearest(request, reply, { view: viewOf(request, ALL_ARCHIVES), slashes: 2 }, options),
   );
 
   app.get(
@@ -115,7 +115,7 @@ interface MementoRequest {
   readonly slashes: number;
 }
 
-export async function leadToNearest(
+export async function redirectToNearest(
   request: FastifyRequest,
   reply: FastifyReply,
   { view, slashes }: MementoRequest,
@@ -182,6 +182,6 @@ function coverage({ archives }: CaptureSearch): string {
 }
 
 function notHeld({ name }: View): HttpProblem {
-  const where = name === ALL_ARCHIVES ? "in none of the archives that answered" : "not in the collection";
+  const where = name === ALL_ARCHIVES ? "in none of the archives that responded" : "not in the collection";
   return new HttpProblem("capture-unknown", `this URL is ${where}`);
 }

@@ -18,14 +18,14 @@ import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 import { taggedFiles } from "./tagged-files.ts";
 import { withSession } from "./with-session.ts";
 
-type ShownThings = Pick<ArchiveServices, "blobs" | "captureLists">;
+type TagServices = Pick<ArchiveServices, "blobs" | "captureLists">;
 
 export interface TagPagesOptions {
   readonly logins: Logins;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly deadlineMs: number;
-  readonly services: { readonly tags: Tags } & ShownThings;
+  readonly services: { readonly tags: Tags } & TagServices;
   /** Absent on a read replica, which sends changes to the primary. */
   readonly primaryOnly?: { readonly changes: ChangeLogService } | undefined;
 }
@@ -81,7 +81,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
     const caller = callerOf(request);
     const { name: collection } = access.writable(caller, request.body.collection);
     const subject = subjectOf(request.body);
-    if (subject === undefined) throw new HttpProblem("bad-query", "name the url of a page, or a file");
+    if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
     const written = linesOf(request.body.tags);
     if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
       const formToken = logins.sessionOf(request)?.formToken ?? "";
@@ -100,7 +100,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
 async function visiblePages(
   tagged: readonly Tagged[],
   view: View,
-  { captureLists }: ShownThings,
+  { captureLists }: TagServices,
   signal: AbortSignal,
 ): Promise<readonly Tagged[]> {
   const first = { from: undefined, limit: 1 };
