@@ -88,13 +88,13 @@ spec:
               type: object
             spec:
               type: object
-              description: What the node should be.
+              description: Desired state of the archive node.
               properties:
                 className:
                   type: string
                   maxLength: 63
                   pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
-                  description: "Which operator instance acts on this object, where several share a cluster. Absent: The default instance."
+                  description: "The operator instance that manages this object, if a cluster has several. Absent: The default instance."
                 version:
                   type: string
                   maxLength: 32
@@ -114,7 +114,7 @@ spec:
                       type: string
                       maxLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
-                      description: "Preferred over a tag: what runs can never change."
+                      description: Image digest. Preferred over a tag, because it is immutable.
                     tag:
                       type: string
                       maxLength: 128
@@ -127,7 +127,7 @@ spec:
                         - IfNotPresent
                         - Never
                       maxLength: 12
-                      description: "When the kubelet pulls. Absent: `IfNotPresent`."
+                      description: "Image pull policy. Absent: `IfNotPresent`."
                     pullSecrets:
                       type: array
                       maxItems: 8
@@ -149,7 +149,7 @@ spec:
                             description: Secret, in this namespace.
                   x-kubernetes-validations:
                     - rule: "!(has(self.digest) && has(self.tag))"
-                      message: "image takes one of both: remove image.tag (or image.digest)"
+                      message: "image must not have both a tag and a digest: remove image.tag (or image.digest)"
                       reason: FieldValueInvalid
                 replicas:
                   type: integer
@@ -157,7 +157,7 @@ spec:
                   minimum: 0
                   maximum: 32
                   default: 1
-                  description: "Pods, each with a volume of its own. One takes files, the first unless another was promoted; the others are read replicas, which copy its files and go on answering while it is away. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node: volumes stay. Has the only default of the API, since `kubectl scale` cannot read an absent field. Absent: 1, which the API server writes in."
+                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
                 readers:
                   type: object
                   description: "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect. Absent: Cache volumes of `storage.size`."
@@ -175,7 +175,7 @@ spec:
                   minItems: 1
                   maxItems: 4
                   x-kubernetes-list-type: set
-                  description: "What the node announces and serves. Absent: All four."
+                  description: "Capabilities that the node advertises and serves. Absent: All four."
                   items:
                     type: string
                     enum:
@@ -192,7 +192,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Named sets of WARC files: the unit of sync and of access. The first takes uploads that name none. Absent: One collection `default` with `Public` access."
+                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access."
                   items:
                     type: object
                     required:
@@ -207,10 +207,10 @@ spec:
                         description: Name, also the first part of the collection's URLs.
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
-                            message: collections[].name takes lower-case letters, digits, - and _, and begins and ends with a letter or digit
+                            message: collections[].name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
                             reason: FieldValueInvalid
                           - rule: "!(self in ['api', 'cdx', 'wasapi', 'timegate', 'timemap', 'memento', 'healthz', 'readyz', 'metrics', 'console'])"
-                            message: "collections[].name must be none of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
+                            message: "collections[].name must not be one of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
                             reason: FieldValueInvalid
                       access:
                         type: string
@@ -230,7 +230,7 @@ spec:
                         type: array
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Networks from which everybody may read the collection, such as those of reading rooms. The pods must see the addresses of readers. Absent: None."
+                        description: "Networks from which anyone may read the collection, such as those of reading rooms. The pods must see the real client addresses. Absent: None."
                         items:
                           type: string
                           maxLength: 64
@@ -240,7 +240,7 @@ spec:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: "What no read path shows: URLs or their beginnings (`https://example.org/private`), hosts (`example.org`, `*.example.org` with all below it), SURT prefixes (`org,example)/private`). In a query the arguments count in alphabetical order. Anything else is refused by the condition Accepted. Whole files then need the access token."
+                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
                         items:
                           type: string
                           minLength: 1
@@ -252,7 +252,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Where the node takes WARC and ARC files from by itself. Absent: Uploads only."
+                  description: "Sources that the node polls for WARC and ARC files. Absent: Uploads only."
                   items:
                     type: object
                     required:
@@ -264,7 +264,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the source, as metrics and conditions call it.
+                        description: Name of the source, used in metrics and conditions.
                       collection:
                         type: string
                         minLength: 1
@@ -275,10 +275,10 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to look for new files, in UTC. Absent: Every five minutes."
+                        description: "When to poll for new files, in UTC. Absent: Every five minutes."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
-                            message: ingest[].schedule takes minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            message: ingest[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
                             reason: FieldValueInvalid
                       s3:
                         type: object
@@ -319,7 +319,7 @@ spec:
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`, and maybe `session-token`, and `ca.crt` where no public authority vouches for the service. A change of it needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -358,13 +358,13 @@ spec:
                           sourceCollection:
                             type: string
                             maxLength: 253
-                            description: "Collection there. Absent: All that the credentials reach."
+                            description: "Collection at that service. Absent: All that the credentials give access to."
                           credentialsRef:
                             type: object
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `username` and `password`, or `token`. Its key `host` must hold the host of `url`: a Secret that does not name it is not sent there."
+                            description: Secret with `username` and `password`, or `token`. Its key `host` must contain the host of `url`; otherwise the credentials are not sent.
                             properties:
                               name:
                                 type: string
@@ -376,7 +376,7 @@ spec:
                         type: object
                         required:
                           - urls
-                        description: Files behind URLs.
+                        description: Files to download from URLs.
                         properties:
                           urls:
                             type: array
@@ -392,7 +392,7 @@ spec:
                               description: URL.
                     x-kubernetes-validations:
                       - rule: "[has(self.s3), has(self.volume), has(self.wasapi), has(self.http)].exists_one(one, one)"
-                        message: "ingest[] takes one source each: set exactly one of s3, volume, wasapi, http"
+                        message: "each item of ingest must have one source: set exactly one of s3, volume, wasapi, http"
                         reason: FieldValueInvalid
                 crawl:
                   type: array
@@ -400,7 +400,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Crawls that the node runs. Where `capabilities` is set, it has to name `crawl`. Absent: None."
+                  description: "Crawls that the node runs. If `capabilities` is set, it must include `crawl`. Absent: None."
                   items:
                     type: object
                     required:
@@ -419,7 +419,7 @@ spec:
                         minItems: 1
                         maxItems: 1000
                         x-kubernetes-list-type: set
-                        description: URLs to begin with.
+                        description: Seed URLs.
                         items:
                           type: string
                           maxLength: 2048
@@ -439,16 +439,16 @@ spec:
                           - Host
                           - Domain
                         maxLength: 6
-                        description: "Which links are followed: none, those below the folder of a seed, on its host, or on its registered domain. What belongs to a page, such as pictures, is fetched from anywhere. Absent: `Prefix`."
+                        description: "Which links are followed: none, those below the folder of a seed, on its host, or on its registered domain. Embedded resources, such as images, are fetched from any host. Absent: `Prefix`."
                       depth:
                         type: integer
                         format: int32
                         minimum: 0
                         maximum: 1000
-                        description: "Links away from a seed. Absent: No limit."
+                        description: "Maximum number of links followed from a seed. Absent: No limit."
                       limits:
                         type: object
-                        description: "A crawl ends at the first of these. Absent: 10,000 pages, 10 GiB, 24 hours."
+                        description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
                         properties:
                           pages:
                             type: integer
@@ -479,7 +479,7 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 100000000
-                            description: Pages of a host.
+                            description: Pages fetched from a host.
                           bytes:
                             x-kubernetes-int-or-string: true
                             anyOf:
@@ -490,7 +490,7 @@ spec:
                             description: Bytes received from a host.
                       politeness:
                         type: object
-                        description: "How gently hosts are treated. Absent: 1s, one at a time."
+                        description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
                         properties:
                           delay:
                             type: string
@@ -503,12 +503,12 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 16
-                            description: Requests at once to a host.
+                            description: Concurrent requests to a host.
                       exclude:
                         type: array
                         maxItems: 100
                         x-kubernetes-list-type: set
-                        description: "Regular expressions (RE2). URLs in which one of them is found are not fetched. One that is none is refused by the condition Accepted. Absent: None."
+                        description: "Regular expressions (RE2). Matching URLs are not fetched. The Accepted condition reports invalid expressions. Absent: None."
                         items:
                           type: string
                           minLength: 1
@@ -523,7 +523,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 260
-                          description: "`example.org`, `*.example.org` with all names below it, or `*` for all hosts."
+                          description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts."
                       seedsRef:
                         type: object
                         required:
@@ -550,12 +550,12 @@ spec:
                         type: string
                         pattern: ^[ -~]{1,500}$
                         maxLength: 500
-                        description: "What the crawler calls itself. robots.txt is then obeyed for the first word of it. Absent: `archive-node/1.0 (web archive)`."
+                        description: "User agent of the crawler. Its first word selects the rules in robots.txt. Absent: `archive-node/1.0 (web archive)`."
                       contact:
                         type: string
                         pattern: ^[!-~]{1,200}$
                         maxLength: 200
-                        description: "URL or e-mail address for the owners of sites. It is added to the user agent. Absent: None."
+                        description: "URL or e-mail address for site owners. It is added to the user agent. Absent: None."
                       schedule:
                         type: string
                         minLength: 6
@@ -564,16 +564,16 @@ spec:
                         description: "When to crawl, in UTC. Absent: Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change."
                         x-kubernetes-validations:
                           - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
-                            message: crawl[].schedule takes minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            message: crawl[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
                             reason: FieldValueInvalid
                       browser:
                         type: boolean
-                        description: "Open pages in Chromium, for sites that scripts build. It runs in a pod of its own: see `browser`. Absent: Scripts are not run."
+                        description: "Open pages in Chromium, for sites that are rendered by JavaScript. Chromium runs in a separate pod: see `browser`. Absent: Scripts are not run."
                       steps:
                         type: array
                         maxItems: 32
                         x-kubernetes-list-type: atomic
-                        description: "What to do in pages that the browser opened. Elements that a page lacks are skipped. Absent: What is done in every page."
+                        description: "Actions to perform in pages that the browser opens. Steps whose element is missing are skipped. Absent: Only the default behaviour for all pages."
                         items:
                           type: object
                           required:
@@ -585,13 +585,13 @@ spec:
                               type: string
                               minLength: 1
                               maxLength: 2048
-                              description: Pages whose URL begins like this.
+                              description: URL prefix of the pages.
                             do:
                               type: array
                               minItems: 1
                               maxItems: 50
                               x-kubernetes-list-type: atomic
-                              description: Steps, one after another.
+                              description: Steps, in order.
                               items:
                                 type: object
                                 description: One step.
@@ -617,24 +617,24 @@ spec:
                                     description: CSS selector of an element to wait for, 10 seconds at most.
                                 x-kubernetes-validations:
                                   - rule: "[has(self.click), has(self.type), has(self.wait)].exists_one(one, one) && has(self.type) == has(self.into)"
-                                    message: "crawl[].steps[].do[] takes one step each: set click, or type with into, or wait"
+                                    message: "each item of crawl[].steps[].do must have one action: set click, or type with into, or wait"
                                     reason: FieldValueInvalid
                       session:
                         type: string
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it. Absent: Nobody is logged in."
+                        description: "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it. Absent: The crawl is not logged in."
                       share:
                         type: string
                         enum:
                           - Local
                           - Federation
                         maxLength: 10
-                        description: "`Federation`: trusted peers that have the same crawl take a part of its sites each. It is the same when collection, seeds, scope, depth and schedule are. Absent: `Local`: the node crawls all of them."
+                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth and schedule. Absent: `Local`: the node crawls all sites."
                 browser:
                   type: object
-                  description: The pod in which Chromium opens pages for the archive. It has no secrets, and no network but the connection that the archive makes to it.
+                  description: The pod in which Chromium opens pages for the archive. It has no secrets, and no network access except the connection from the archive.
                   properties:
                     mode:
                       type: string
@@ -642,15 +642,15 @@ spec:
                         - Auto
                         - Always
                       maxLength: 6
-                      description: "`Auto`: there is one while an entry of `crawl` has `browser`. `Always`: people can also archive single pages with a browser. Absent: `Auto`."
+                      description: "`Auto`: the pod runs while an entry of `crawl` sets `browser`. `Always`: users can also archive single pages with a browser. Absent: `Auto`."
                     resources:
                       type: object
-                      description: "Resources of its container. Each crawl takes some 500 MB of memory while it has a browser. Absent: 100m CPU and 256Mi of memory requested, at most 2Gi of memory."
+                      description: "Resources of its container. Each crawl uses about 500 MB of memory while its browser runs. Absent: 100m CPU and 256Mi of memory requested, at most 2Gi of memory."
                       properties:
                         requests:
                           type: object
                           maxProperties: 16
-                          description: What the scheduler reserves.
+                          description: Resource requests.
                           additionalProperties:
                             x-kubernetes-int-or-string: true
                             anyOf:
@@ -662,7 +662,7 @@ spec:
                         limits:
                           type: object
                           maxProperties: 16
-                          description: What may not be exceeded.
+                          description: Resource limits.
                           additionalProperties:
                             x-kubernetes-int-or-string: true
                             anyOf:
@@ -687,7 +687,7 @@ spec:
                       type: object
                       required:
                         - limit
-                      description: "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` stays as you wrote it; `status.storage.capacity` has the size that was reached. Absent: Volumes grow only when `size` is raised."
+                      description: "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
                       properties:
                         limit:
                           x-kubernetes-int-or-string: true
@@ -702,7 +702,7 @@ spec:
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: "StorageClass of the volumes. Immutable once set; volumes that exist keep the class they have. Absent: The cluster's default class."
+                      description: "StorageClass of the volumes. Immutable once set; existing volumes keep their class. Absent: The cluster's default class."
                     accessMode:
                       type: string
                       enum:
@@ -710,20 +710,20 @@ spec:
                         - ReadWriteOncePod
                         - ReadWriteMany
                       maxLength: 16
-                      description: "Access mode of the volumes. Immutable once set; volumes that exist keep the one they have. Absent: `ReadWriteOnce`."
+                      description: "Access mode of the volumes. Immutable once set; existing volumes keep their access mode. Absent: `ReadWriteOnce`."
                     retention:
                       type: string
                       enum:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to volumes and identity when the ArchiveNode is deleted; what it says last counts. The operator carries `Delete` out, so they stay when no operator sees the deletion. Absent: `Retain`: an ArchiveNode of the same name takes both up again."
+                      description: "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
                     objectStore:
                       type: object
                       required:
                         - endpoint
                         - bucket
-                      description: "Bucket of an S3 service that holds the WARC files. The volume then keeps the indexes, new files, and those that were read lately: the others leave it when less than a fifth is free. It can be set later, but not removed, and `bucket` and `prefix` cannot change. The access key needs the rights to list, read, write and delete. Absent: WARC files on the pod's volume."
+                      description: "Bucket of an S3 service that holds the WARC files. The volume then keeps the indexes, new files, and recently read files; other files are evicted when less than a fifth is free. It can be set later, but not removed, and `bucket` and `prefix` cannot change. The access key needs permission to list, read, write and delete. Absent: WARC files on the pod's volume."
                       properties:
                         endpoint:
                           type: string
@@ -757,7 +757,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`, and maybe `session-token`, and `ca.crt` where no public authority vouches for the service. A change of it needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
                           properties:
                             name:
                               type: string
@@ -842,20 +842,20 @@ spec:
                           description: "Primary shards. Applies when the index is created. Absent: 1."
                 coordination:
                   type: object
-                  description: "What several pods of one node need to agree on, and what should outlive a restart. Absent: The memory of the pod."
+                  description: "Where state is kept that the pods of a node share, or that should survive a restart. Absent: The memory of the pod."
                   properties:
                     redis:
                       type: object
                       required:
                         - urlRef
-                      description: Redis that remembers which signed requests of peers were used, and keeps answers of searches for `search.cacheTtl`. While it cannot be used, signed requests are refused with 503 and no answers are kept; the archive goes on. Its user needs `+get +set ~archivestream:*`, and `+incr` to share rate limits between pods, and its `maxmemory-policy` must be `noeviction`, or used requests could be used again.
+                      description: Redis for replay protection of signed peer requests, and for caching search results for `search.cacheTtl`. While it is unavailable, signed requests are refused with 503 and results are not cached; everything else keeps working. Its user needs `+get +set ~archivestream:*`, and `+incr` to share rate limits between pods. Its `maxmemory-policy` must be `noeviction`, or requests could be replayed.
                       properties:
                         urlRef:
                           type: object
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change of it reaches the pods without a restart.
+                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.
                           properties:
                             name:
                               type: string
@@ -890,12 +890,12 @@ spec:
                               description: "Key inside it. Absent: `ca.crt`."
                 resources:
                   type: object
-                  description: "Resources of the node's container. While it indexes it takes some 500 MB of memory. Absent: 100m CPU and 512Mi of memory requested, no limit."
+                  description: "Resources of the node's container. While indexing, it uses about 500 MB of memory. Absent: 100m CPU and 512Mi of memory requested, no limit."
                   properties:
                     requests:
                       type: object
                       maxProperties: 16
-                      description: What the scheduler reserves.
+                      description: Resource requests.
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         anyOf:
@@ -907,7 +907,7 @@ spec:
                     limits:
                       type: object
                       maxProperties: 16
-                      description: What may not be exceeded.
+                      description: Resource limits.
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         anyOf:
@@ -918,7 +918,7 @@ spec:
                         description: Amount.
                 scheduling:
                   type: object
-                  description: Where pods go.
+                  description: Pod scheduling.
                   properties:
                     topologySpread:
                       type: object
@@ -931,7 +931,7 @@ spec:
                             - Disabled
                             - Custom
                           maxLength: 8
-                          description: "`Auto`: by zone, then by host, soft. `Custom`: the constraints below. Absent: `Auto`."
+                          description: "`Auto`: by zone, then by host, best effort. `Custom`: the constraints below. Absent: `Auto`."
                         constraints:
                           type: array
                           minItems: 1
@@ -939,7 +939,7 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - topologyKey
-                          description: Own constraints.
+                          description: Custom constraints.
                           items:
                             type: object
                             required:
@@ -965,22 +965,22 @@ spec:
                                   - DoNotSchedule
                                   - ScheduleAnyway
                                 maxLength: 14
-                                description: What then.
+                                description: What happens if the constraint cannot be met.
                       x-kubernetes-validations:
                         - rule: (has(self.mode) && self.mode == 'Custom') == has(self.constraints)
-                          message: "scheduling.topologySpread.constraints go with mode Custom: set both, or remove the constraints and use Auto or Disabled"
+                          message: "scheduling.topologySpread.constraints and mode Custom require each other: set both, or remove the constraints and use Auto or Disabled"
                           fieldPath: .constraints
                           reason: FieldValueInvalid
                 identity:
                   type: object
-                  description: "The key that the node is known by. Absent: The operator makes one and keeps it."
+                  description: "The key that identifies the node. Absent: The operator generates and stores one."
                   properties:
                     secretRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `identity.key` (Ed25519, PKCS#8 PEM). Whether it is set is fixed at creation. Absent: The operator makes the key in Secret `<name>-identity`."
+                      description: "Secret with `identity.key` (Ed25519, PKCS#8 PEM). Whether it is set is fixed at creation. Absent: The operator generates the key in Secret `<name>-identity`."
                       properties:
                         name:
                           type: string
@@ -991,7 +991,7 @@ spec:
                     rotation:
                       type: string
                       maxLength: 64
-                      description: "Any text. When it changes, the node moves to a new identity key, which the old one signs for; peers that trust the old node id trust the new one. Without effect on a key from `secretRef`. Absent: The key stays."
+                      description: "Any text. A change rotates the identity key. The old key signs the new one, so peers that trust the old node id also trust the new one. Has no effect on a key from `secretRef`. Absent: The key is not rotated."
                 tls:
                   type: object
                   description: "Certificate of the federation port. It may change at any time, because the identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
@@ -1001,7 +1001,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret of type kubernetes.io/tls. Pods serve what it holds, and what it is changed to, without a restart.
+                      description: Secret of type kubernetes.io/tls. Pods pick up changes to it without a restart.
                       properties:
                         name:
                           type: string
@@ -1032,18 +1032,18 @@ spec:
                               type: string
                               maxLength: 63
                               pattern: ^[A-Z][A-Za-z0-9]*$
-                              description: "Its kind: `Issuer`, `ClusterIssuer`, or one that an external issuer of `group` brings. Absent: `Issuer`."
+                              description: "Its kind: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in `group`. Absent: `Issuer`."
                             group:
                               type: string
                               maxLength: 253
                               description: "Its API group. Absent: `cert-manager.io`."
                   x-kubernetes-validations:
                     - rule: "!(has(self.secretRef) && has(self.certManager))"
-                      message: "tls takes one source: remove tls.secretRef or tls.certManager"
+                      message: "tls must have only one source: remove tls.secretRef or tls.certManager"
                       reason: FieldValueInvalid
                 trust:
                   type: object
-                  description: "Who may peer. Absent: `Private` with `KeyOrCA`: nobody, until a FederationPeer is approved."
+                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved."
                   properties:
                     mode:
                       type: string
@@ -1051,7 +1051,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: anyone who proves a key, under the lowest quotas. `Private`: only those named. Absent: `Private`."
+                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -1060,7 +1060,7 @@ spec:
                         - KeyOrCA
                         - KeyAndCA
                       maxLength: 8
-                      description: "What a peer must show in Private mode. Absent: `KeyOrCA`."
+                      description: "What a peer must present in Private mode. Absent: `KeyOrCA`."
                     allowListRefs:
                       type: array
                       maxItems: 8
@@ -1105,7 +1105,7 @@ spec:
                               - Secret
                               - ConfigMap
                             maxLength: 9
-                            description: "What it is. Absent: `Secret`."
+                            description: "Kind of the object. Absent: `Secret`."
                           key:
                             type: string
                             minLength: 1
@@ -1114,7 +1114,7 @@ spec:
                             description: "Key inside it, with PEM certificates or a SPIFFE bundle, as cert-manager, trust-manager and SPIRE write them. SPIRE's own default is `bundle.crt`. Absent: `ca.crt`."
                     revocation:
                       type: object
-                      description: How fast a removed peer is shut out.
+                      description: How quickly a removed peer loses access.
                       properties:
                         push:
                           type: string
@@ -1122,16 +1122,16 @@ spec:
                             - Auto
                             - Disabled
                           maxLength: 8
-                          description: "`Auto` also sends the document to each pod; `Disabled` waits for the volume. Absent: `Auto`."
+                          description: "`Auto` also pushes the trust document to each pod; `Disabled` waits until the kubelet updates the mounted Secret. Absent: `Auto`."
                     grace:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long a pin that was replaced in a FederationPeer stays valid beside the new one, so that the peer can change its key in that time; `0s` ends it at once. Absent: `24h`."
+                      description: "How long a pin that was replaced in a FederationPeer stays valid alongside the new one, so that the peer can change its key in that time; `0s` ends it at once. Absent: `24h`."
                 discovery:
                   type: object
-                  description: "What happens with peers learnt by gossip. Absent: `Disabled`."
+                  description: "How peers that are discovered by gossip are handled. Absent: `Disabled`."
                   properties:
                     mode:
                       type: string
@@ -1141,12 +1141,12 @@ spec:
                         - Propose
                         - AutoAdmit
                       maxLength: 9
-                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` makes Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that show a certificate of a CA in `trust.caBundleRefs`. Absent: `Disabled`."
+                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
                     seeds:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Addresses to ask first. Absent: The approved peers."
+                      description: "Addresses to contact first. Absent: The approved peers."
                       items:
                         type: string
                         maxLength: 2048
@@ -1154,23 +1154,23 @@ spec:
                         description: https URL.
                         x-kubernetes-validations:
                           - rule: self.startsWith('https://')
-                            message: "discovery.seeds[] must start with https://: nodes speak TLS 1.3 only"
+                            message: "discovery.seeds[] must start with https://: nodes support TLS 1.3 only"
                             reason: FieldValueInvalid
                           - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                            message: "discovery.seeds[] takes https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                             reason: FieldValueInvalid
                     maxPeers:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 2000
-                      description: "Discovered peers kept. Absent: 200."
+                      description: "Maximum number of discovered peers. Absent: 200."
                     ttl:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "A discovered peer that nobody vouches for is forgotten after this; at least `1h`. Absent: `72h`."
+                      description: "A discovered peer that no node reports any more is removed after this time; at least `1h`. Absent: `72h`."
                       x-kubernetes-validations:
                         - rule: duration(self) >= duration('1h')
                           message: discovery.ttl must be at least 1h
@@ -1178,12 +1178,12 @@ spec:
                     admitSelector:
                       type: object
                       x-kubernetes-map-type: atomic
-                      description: "Labels of the discovered FederationPeers that `AutoAdmit` may approve; `{}` matches all. They are let in for as long as they show such a certificate, and for as long as this rule covers them. What a person decides in `admission` always counts more. Absent: None."
+                      description: "Labels of the discovered FederationPeers that `AutoAdmit` may approve; `{}` matches all. The approval lasts while they present such a certificate and this rule matches them. A user's decision in `admission` always takes precedence. Absent: None."
                       properties:
                         matchLabels:
                           type: object
                           maxProperties: 64
-                          description: Labels that must all be there with these values.
+                          description: Labels that must all be present with these values.
                           additionalProperties:
                             type: string
                             maxLength: 63
@@ -1227,13 +1227,13 @@ spec:
                                   description: Label value.
                       x-kubernetes-validations:
                         - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
-                          message: discovery.admitSelector.matchExpressions[] takes the key of a label; values go with In and NotIn, and must be left out with Exists and DoesNotExist
+                          message: discovery.admitSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                           reason: FieldValueInvalid
                     deny:
                       type: array
                       maxItems: 256
                       x-kubernetes-list-type: set
-                      description: Node ids never admitted.
+                      description: Node ids that are never admitted.
                       items:
                         type: string
                         minLength: 64
@@ -1253,17 +1253,17 @@ spec:
                       type: string
                       maxLength: 2048
                       minLength: 1
-                      description: "URL that peers are told; https. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
+                      description: "The https URL that is advertised to peers. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
                       x-kubernetes-validations:
                         - rule: self.startsWith('https://')
-                          message: "endpoint.advertised must start with https://: nodes speak TLS 1.3 only"
+                          message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
                           reason: FieldValueInvalid
                         - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                          message: "endpoint.advertised takes https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                           reason: FieldValueInvalid
                     mtls:
                       type: object
-                      description: "A port of its own (8445) where peers show their certificate when they connect, so that their calls need no session and no signature. Peers that do not reach it go on as without it. Absent: There is none."
+                      description: "A separate port (8445) on which peers authenticate with a client certificate, so that their requests need no session or signature. Peers that cannot reach it use the federation port. Absent: The port is closed."
                       properties:
                         mode:
                           type: string
@@ -1276,17 +1276,17 @@ spec:
                           type: string
                           maxLength: 2048
                           minLength: 1
-                          description: "URL of this port that peers are told; https. What is in between must pass TLS on to the node. Peers call ports other than 443, 8443 and 8445 only where their NetworkPolicy allows it. Absent: The host of `endpoint.advertised`, or what that stands for, with port 8445."
+                          description: "The https URL of this port that is advertised to peers. Proxies in front of it must use TLS passthrough. Peers connect to ports other than 443, 8443 and 8445 only if their NetworkPolicy allows it. Absent: The host of `endpoint.advertised`, or of its default, with port 8445."
                           x-kubernetes-validations:
                             - rule: self.startsWith('https://')
-                              message: "endpoint.mtls.advertised must start with https://: nodes speak TLS 1.3 only"
+                              message: "endpoint.mtls.advertised must start with https://: nodes support TLS 1.3 only"
                               reason: FieldValueInvalid
                             - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
-                              message: "endpoint.mtls.advertised takes https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                               reason: FieldValueInvalid
                       x-kubernetes-validations:
                         - rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')"
-                          message: "endpoint.mtls.advertised leads to a closed port: set endpoint.mtls.mode to Enabled, or remove it"
+                          message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it"
                           fieldPath: .advertised
                           reason: FieldValueInvalid
                     termination:
@@ -1295,7 +1295,7 @@ spec:
                         - Node
                         - Proxy
                       maxLength: 5
-                      description: "Where TLS of the federation port ends for peers. `Proxy`: at an Ingress or load balancer that shows the certificate of `spec.tls`, connects to port 8443 by TLS again, leaves `Host` as it is and adds `X-Forwarded-For`, which counts only with a Service of type ClusterIP, since others let clients past the proxy. A change restarts the pods. Absent: `Node`: what is in between passes TLS on."
+                      description: "Where TLS connections of peers are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods. Absent: `Node`: proxies use TLS passthrough."
                     service:
                       type: object
                       description: The client Service.
@@ -1307,11 +1307,18 @@ spec:
                             - NodePort
                             - LoadBalancer
                           maxLength: 12
-                          description: "Its type. A change from `ClusterIP` to another type, or back, restarts the pods: they read at their start whether all clients come through a proxy. Absent: `ClusterIP`."
+                          description: "Its type. A change from `ClusterIP` to another type, or back, restarts the pods: they read at startup whether all clients come through a proxy. Absent: `ClusterIP`."
+                        ipFamilyPolicy:
+                          type: string
+                          enum:
+                            - SingleStack
+                            - PreferDualStack
+                          maxLength: 15
+                          description: "`PreferDualStack` gives this Service and the read Service an IPv4 and an IPv6 address in a dual-stack cluster. A load balancer must support both families. Absent: New Services get the cluster's first family; existing ones keep their families."
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: Its annotations, as load balancers want them.
+                          description: Its annotations, for example to configure a load balancer.
                           additionalProperties:
                             type: string
                             maxLength: 8192
@@ -1321,23 +1328,23 @@ spec:
                       required:
                         - url
                         - archive
-                      description: "Names for archived sites, which browsers see on a host of its own each. A change restarts the pods. Absent: Readers see pages with rewritten addresses, except through `kubectl port-forward`."
+                      description: "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods. Absent: Readers see pages with rewritten addresses, except through `kubectl port-forward`."
                       properties:
                         url:
                           type: string
                           maxLength: 260
                           pattern: ^https://\*\.[a-z0-9-]+(\.[a-z0-9-]+)*(:[0-9]{1,5})?$
-                          description: "`https://*.DOMAIN`. An Ingress or Gateway with a certificate for all these names leads to port 8080 and leaves `Host` as it is."
+                          description: "`https://*.DOMAIN`. An Ingress or Gateway with a wildcard certificate must route these names to port 8080 and preserve `Host`."
                         archive:
                           type: string
                           maxLength: 260
                           pattern: ^https://[^/?#@\s]+$
-                          description: "Where readers find the pages of the archive itself: `https://HOST`. Its registered domain must be another one, or archived scripts could set cookies for the archive."
+                          description: "URL of the archive's own pages: `https://HOST`. It must have a different registered domain, or archived scripts could set cookies for the archive."
                     gateway:
                       type: object
                       required:
                         - parentRefs
-                      description: "Routes of the Gateway API, for the host of `endpoint.advertised`: a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough, and an HTTPRoute to `web`, also for the names in `endpoint.archivedSites`. Made where the cluster has these kinds (Gateway API 1.5) and `endpoint.advertised` names a host."
+                      description: "Routes of the Gateway API, for the host of `endpoint.advertised`: a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough, and an HTTPRoute to `web`, also for the names in `endpoint.archivedSites`. They are created if the cluster has these kinds (Gateway API 1.5) and `endpoint.advertised` names a host."
                       properties:
                         parentRefs:
                           type: array
@@ -1364,22 +1371,22 @@ spec:
                                 minLength: 1
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: "Where the Gateway is. Its listeners must allow routes from this namespace. Absent: This namespace."
+                                description: "Namespace of the Gateway. Its listeners must allow routes from this namespace. Absent: This namespace."
                               sectionName:
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: "Listener of it. Only one of the two routes fits one listener. Absent: All listeners."
+                                description: "Listener of the Gateway. A listener matches only one of the two routes. Absent: All listeners."
                               port:
                                 type: integer
                                 format: int32
                                 minimum: 1
                                 maximum: 65535
-                                description: "Port of it. Absent: All ports."
+                                description: "Port of the Gateway. Absent: All ports."
                   x-kubernetes-validations:
                     - rule: "!has(self.advertised) || !has(self.mtls) || !has(self.mtls.advertised) || self.mtls.advertised != self.advertised"
-                      message: "endpoint.mtls.advertised must lead to port 8445 of the node, and endpoint.advertised to 8443: write two addresses"
+                      message: "endpoint.mtls.advertised must point to port 8445 of the node, and endpoint.advertised to 8443: use two different addresses"
                       fieldPath: .mtls.advertised
                       reason: FieldValueInvalid
                 login:
@@ -1388,7 +1395,7 @@ spec:
                     - issuer
                     - clientID
                     - roles
-                  description: "Logins with accounts of an OpenID Connect provider. Absent: People log in with access tokens."
+                  description: "Logins with accounts of an OpenID Connect provider. Absent: Users log in with access tokens."
                   properties:
                     issuer:
                       type: string
@@ -1400,13 +1407,13 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 256
-                      description: Id that the provider gave to this archive.
+                      description: Client id of this archive at the provider.
                     roles:
                       type: array
                       minItems: 1
                       maxItems: 256
                       x-kubernetes-list-type: atomic
-                      description: Who gets which role. Whoever gets none cannot log in.
+                      description: Role assignments. Users without a role cannot log in.
                       items:
                         type: object
                         required:
@@ -1420,12 +1427,12 @@ spec:
                               - contributor
                               - administrator
                             maxLength: 13
-                            description: What these people may do.
+                            description: The role to grant.
                           group:
                             type: string
                             minLength: 1
                             maxLength: 256
-                            description: "Group as the provider names it. Absent: Everybody who has an account there."
+                            description: "Name of a group at the provider. Absent: All users of the provider."
                           collection:
                             type: string
                             minLength: 1
@@ -1437,7 +1444,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `client-secret`, and maybe `ca.crt` where no public authority vouches for the provider. Read at the first login. Absent: The provider takes the archive for a public client."
+                      description: "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. Read at the first login. Absent: The archive is a public client."
                       properties:
                         name:
                           type: string
@@ -1449,17 +1456,17 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 64
-                      description: "What the login page calls the provider. Absent: Its host."
+                      description: "Name of the provider on the login page. Absent: Its host."
                     scope:
                       type: string
                       maxLength: 512
                       pattern: ^openid( .*)?$
-                      description: "What the provider is asked for. Absent: `openid profile email`."
+                      description: "Scopes to request. Absent: `openid profile email`."
                     groupsClaim:
                       type: string
                       minLength: 1
                       maxLength: 128
-                      description: "Claim that names the groups of a person. Absent: `groups`."
+                      description: "Claim that lists a user's groups. Absent: `groups`."
                 notifications:
                   type: object
                   description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: None are sent."
@@ -1531,28 +1538,28 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Peers asked per query, of those that may have something to answer. Absent: 16, and further trusted ones that answer, up to 64."
+                      description: "Maximum number of peers per query, among those that may have results. Absent: 16, plus further trusted peers that respond, up to 64."
                     maxConcurrent:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 4096
-                      description: "Queries at once per pod. Absent: 64."
+                      description: "Concurrent queries per pod. Absent: 64."
                     timeout:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "Time after which an answer is given with what is there, `50ms` to `10s`. Absent: `2s`."
+                      description: "Time after which partial results are returned, `50ms` to `10s`. Absent: `2s`."
                     cacheTtl:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long a complete answer is given again to the same question. Absent: Answers are not kept."
+                      description: "How long complete results are cached. Absent: Results are not cached."
                 limits:
                   type: object
-                  description: How fast files go to and from peers. A change applies at once, also to running transfers.
+                  description: Bandwidth limits for transfers to and from peers. A change applies immediately, also to running transfers.
                   properties:
                     timeZone:
                       type: string
@@ -1562,7 +1569,7 @@ spec:
                       description: "IANA name, for the windows. Absent: UTC."
                       x-kubernetes-validations:
                         - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
-                          message: limits.timeZone takes a name of the IANA time zone database, as Europe/Berlin or UTC
+                          message: limits.timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                           reason: FieldValueInvalid
                     replication:
                       type: object
@@ -1578,13 +1585,13 @@ spec:
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
                             - rule: "!string(self).matches('[num]$')"
-                              message: "limits.replication.bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                              message: "limits.replication.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
                           type: array
                           maxItems: 16
                           x-kubernetes-list-type: atomic
-                          description: "When another limit holds, in `limits.timeZone`. Absent: Never."
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
                           items:
                             type: object
                             required:
@@ -1596,12 +1603,12 @@ spec:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: Begin, as `22:00`.
+                                description: Start time, such as `22:00`.
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: End; earlier than the begin means the next day.
+                                description: End time; one that is earlier than the start means the next day.
                               days:
                                 type: array
                                 minItems: 1
@@ -1627,14 +1634,14 @@ spec:
                                   - type: string
                                 maxLength: 32
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                                description: "Bytes per second and pod while it is open; of several open windows the lowest counts. Absent: As outside."
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
                                   - rule: "!string(self).matches('[num]$')"
-                                    message: "limits.replication.windows[].bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                                    message: "limits.replication.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                     repair:
                       type: object
-                      description: "What is fetched from peers to mend files that were damaged on the volume. Absent: No limit."
+                      description: "Downloads from peers that repair damaged files on the volume. Absent: No limit."
                       properties:
                         bandwidth:
                           x-kubernetes-int-or-string: true
@@ -1646,13 +1653,13 @@ spec:
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
                             - rule: "!string(self).matches('[num]$')"
-                              message: "limits.repair.bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                              message: "limits.repair.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
                           type: array
                           maxItems: 16
                           x-kubernetes-list-type: atomic
-                          description: "When another limit holds, in `limits.timeZone`. Absent: Never."
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
                           items:
                             type: object
                             required:
@@ -1664,12 +1671,12 @@ spec:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: Begin, as `22:00`.
+                                description: Start time, such as `22:00`.
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: End; earlier than the begin means the next day.
+                                description: End time; one that is earlier than the start means the next day.
                               days:
                                 type: array
                                 minItems: 1
@@ -1695,14 +1702,14 @@ spec:
                                   - type: string
                                 maxLength: 32
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                                description: "Bytes per second and pod while it is open; of several open windows the lowest counts. Absent: As outside."
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
                                   - rule: "!string(self).matches('[num]$')"
-                                    message: "limits.repair.windows[].bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                                    message: "limits.repair.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                     serve:
                       type: object
-                      description: "Files that peers copy from here, all peers together. Readers of the archive are not slowed. Absent: No limit."
+                      description: "Files that peers copy from here, all peers together. Does not apply to users of the archive. Absent: No limit."
                       properties:
                         bandwidth:
                           x-kubernetes-int-or-string: true
@@ -1714,13 +1721,13 @@ spec:
                           description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
                           x-kubernetes-validations:
                             - rule: "!string(self).matches('[num]$')"
-                              message: "limits.serve.bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                              message: "limits.serve.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                               reason: FieldValueInvalid
                         windows:
                           type: array
                           maxItems: 16
                           x-kubernetes-list-type: atomic
-                          description: "When another limit holds, in `limits.timeZone`. Absent: Never."
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
                           items:
                             type: object
                             required:
@@ -1732,12 +1739,12 @@ spec:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: Begin, as `22:00`.
+                                description: Start time, such as `22:00`.
                               end:
                                 type: string
                                 maxLength: 5
                                 pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                                description: End; earlier than the begin means the next day.
+                                description: End time; one that is earlier than the start means the next day.
                               days:
                                 type: array
                                 minItems: 1
@@ -1763,10 +1770,10 @@ spec:
                                   - type: string
                                 maxLength: 32
                                 pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                                description: "Bytes per second and pod while it is open; of several open windows the lowest counts. Absent: As outside."
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
                                 x-kubernetes-validations:
                                   - rule: "!string(self).matches('[num]$')"
-                                    message: "limits.serve.windows[].bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                                    message: "limits.serve.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                                     reason: FieldValueInvalid
                 backup:
                   type: object
@@ -1777,17 +1784,17 @@ spec:
                       minLength: 6
                       maxLength: 128
                       pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                      description: "When to back up, in UTC. Absent: A day after the one before."
+                      description: "When to back up, in UTC. Absent: A day after the previous backup."
                       x-kubernetes-validations:
                         - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
-                          message: backup.schedule takes minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                          message: backup.schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
                           reason: FieldValueInvalid
                     destinationRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and maybe `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used.
+                      description: Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used.
                       properties:
                         name:
                           type: string
@@ -1800,7 +1807,7 @@ spec:
                       minLength: 1
                       maxLength: 63
                       pattern: ^[A-Za-z0-9][-A-Za-z0-9_.:]*$
-                      description: "Any name, such as `before-upgrade`. Each new value starts one backup, and restarts no pod. `status.backup.requested` has the result. Absent: Backups by the schedule only."
+                      description: "Any name, such as `before-upgrade`. Each new value starts one backup, and restarts no pod. `status.backup.requested` has the result. Absent: Scheduled backups only."
                     restore:
                       type: object
                       required:
@@ -1833,7 +1840,7 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 1000
-                          description: Newest backups kept.
+                          description: Number of most recent backups to keep.
                         age:
                           type: string
                           minLength: 2
@@ -1842,7 +1849,7 @@ spec:
                           description: Backups older than this are deleted.
                   x-kubernetes-validations:
                     - rule: "!has(self.schedule) || has(self.destinationRef)"
-                      message: "backup.schedule needs somewhere to write to: set backup.destinationRef too"
+                      message: "backup.schedule needs a destination: set backup.destinationRef too"
                       fieldPath: .destinationRef
                       reason: FieldValueRequired
                     - rule: (!has(self.request) && !has(self.restore)) || has(self.destinationRef)
@@ -1851,14 +1858,14 @@ spec:
                       reason: FieldValueRequired
                 restoreFrom:
                   type: object
-                  description: "Fill a new node from elsewhere. Only at creation. Absent: The node starts empty."
+                  description: "Restores a new node from a backup or a peer. Can be set only at creation. Absent: The node starts empty."
                   properties:
                     backupRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret as in `backup.destinationRef`. Where several archives have backups, its key `archive` is the node id of the one to take.
+                      description: Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.
                       properties:
                         name:
                           type: string
@@ -1876,7 +1883,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: FederationPeer to copy all files from that it offers in the collections of this archive. The condition `Restored` says whether they are here.
+                      description: FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.
                       properties:
                         name:
                           type: string
@@ -1886,7 +1893,7 @@ spec:
                           description: Name of the object, in this namespace.
                   x-kubernetes-validations:
                     - rule: has(self.backupRef) != has(self.peerRef)
-                      message: "restoreFrom takes one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
+                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
                       reason: FieldValueInvalid
                     - rule: "!has(self.backup) || has(self.backupRef)"
                       message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it"
@@ -1902,7 +1909,7 @@ spec:
                         - Automatic
                         - Manual
                       maxLength: 9
-                      description: "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary went away. `Manual`: never. Absent: `Automatic`."
+                      description: "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary became unavailable. `Manual`: never. Absent: `Automatic`."
                     delay:
                       type: string
                       minLength: 2
@@ -1911,7 +1918,7 @@ spec:
                       description: "How long the replacement must have been unschedulable. Absent: `2m`."
                 updateStrategy:
                   type: object
-                  description: "How pods are replaced: one after the other, the one that takes files last. A roll-out stops by itself when a new pod does not become ready."
+                  description: "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready."
                   properties:
                     type:
                       type: string
@@ -1919,22 +1926,22 @@ spec:
                         - RollingUpdate
                         - OnDelete
                       maxLength: 13
-                      description: "`OnDelete` waits for a person. Absent: `RollingUpdate`."
+                      description: "`OnDelete` replaces a pod only when you delete it. Absent: `RollingUpdate`."
                     maxUnavailable:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 32
-                      description: "Without effect: pods are always replaced one after the other."
+                      description: "Has no effect: pods are always replaced one at a time."
                     minReadySeconds:
                       type: integer
                       format: int32
                       minimum: 0
                       maximum: 3600
-                      description: "How long a new pod must stay ready to count. Absent: 0."
+                      description: "How long a new pod must stay ready to count as available. Absent: 0."
                 podTemplate:
                   type: object
-                  description: What may be set on the pods; deliberately not a whole pod template.
+                  description: Settings for the pods; deliberately not a whole pod template.
                   properties:
                     metadata:
                       type: object
@@ -2000,7 +2007,7 @@ spec:
                             format: int32
                             minimum: 0
                             maximum: 2147483647
-                            description: "How long NoExecute is tolerated. Absent: For ever."
+                            description: "How long NoExecute is tolerated. Absent: Forever."
                     nodeSelector:
                       type: object
                       maxProperties: 64
@@ -2016,13 +2023,13 @@ spec:
                         - Image
                         - Platform
                       maxLength: 8
-                      description: "Who the pods run as. `Image`: user and group 65532, as in the image. `Platform`: the pod names none, and the cluster gives it one that can write to the volume, as OpenShift does. Absent: As the operator was installed: `Image`, unless its chart says otherwise."
+                      description: "The user that the pods run as. `Image`: user and group 65532, as in the image. `Platform`: the pod specifies none, and the cluster assigns one that can write to the volume, as OpenShift does. Absent: As the operator was installed: `Image`, unless its chart says otherwise."
                     serviceAccountName:
                       type: string
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: "ServiceAccount of the pods; no token is mounted, except for `webIdentity`. Absent: The operator makes one, named like the ArchiveNode."
+                      description: "ServiceAccount of the pods; no token is mounted, except for `webIdentity`. Absent: The operator creates one with the name of the ArchiveNode."
                     webIdentity:
                       type: object
                       required:
@@ -2045,14 +2052,14 @@ spec:
                           maxLength: 2048
                           minLength: 10
                           pattern: ^https?://[^\s]+$
-                          description: "URL of the STS service, which is often that of the S3 service too. Absent: That of AWS in the region of the bucket."
+                          description: "URL of the STS service, which is often that of the S3 service too. Absent: AWS STS in the region of the bucket."
                     env:
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
-                      description: Further environment variables.
+                      description: Additional environment variables.
                       items:
                         type: object
                         required:
@@ -2071,7 +2078,7 @@ spec:
                             description: "Its value. Absent: Empty, unless `valueFrom` is set."
                           valueFrom:
                             type: object
-                            description: Where the value is.
+                            description: Source of the value.
                             properties:
                               secretKeyRef:
                                 type: object
@@ -2115,11 +2122,11 @@ spec:
                                     description: Key inside it.
                             x-kubernetes-validations:
                               - rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
-                                message: "podTemplate.env[].valueFrom takes one source: set secretKeyRef or configMapKeyRef"
+                                message: "podTemplate.env[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef"
                                 reason: FieldValueInvalid
                         x-kubernetes-validations:
                           - rule: "!(has(self.value) && has(self.valueFrom))"
-                            message: "podTemplate.env[] takes one of both: remove value or valueFrom"
+                            message: "podTemplate.env[] must not have two values: remove value or valueFrom"
                             reason: FieldValueInvalid
                 logLevel:
                   type: string
@@ -2129,10 +2136,10 @@ spec:
                     - warn
                     - error
                   maxLength: 5
-                  description: "The least that the pods log. A change restarts them. Absent: `info`."
+                  description: "Minimum log level. A change restarts the pods. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. Managed lets in ports 8443, 8080, 8081 and 9090 from anywhere, so 8445 when `endpoint.mtls` opens it, and 8444 from the operator; lets out DNS, the declared engines, 80, 443, 8443, 8445 and the ports of named peers. Where the spec names a server by `SERVICE.NAMESPACE.svc`, all pods of that namespace may be called.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed.
                   properties:
                     mode:
                       type: string
@@ -2140,12 +2147,12 @@ spec:
                         - Managed
                         - Disabled
                       maxLength: 8
-                      description: "Whether the operator makes one. Absent: `Managed`."
+                      description: "Whether the operator creates one. Absent: `Managed`."
                     extraIngress:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: atomic
-                      description: Further rules.
+                      description: Additional rules.
                       items:
                         type: object
                         description: One rule.
@@ -2167,7 +2174,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -2217,7 +2224,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -2274,7 +2281,7 @@ spec:
                                       type: array
                                       maxItems: 16
                                       x-kubernetes-list-type: set
-                                      description: Ranges left out.
+                                      description: Excluded ranges.
                                       items:
                                         type: string
                                         maxLength: 64
@@ -2312,7 +2319,7 @@ spec:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: atomic
-                      description: Further rules.
+                      description: Additional rules.
                       items:
                         type: object
                         description: One rule.
@@ -2334,7 +2341,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -2384,7 +2391,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -2441,7 +2448,7 @@ spec:
                                       type: array
                                       maxItems: 16
                                       x-kubernetes-list-type: set
-                                      description: Ranges left out.
+                                      description: Excluded ranges.
                                       items:
                                         type: string
                                         maxLength: 64
@@ -2485,7 +2492,7 @@ spec:
                         - Auto
                         - Disabled
                       maxLength: 8
-                      description: "`Auto` makes a ServiceMonitor when that kind is installed. Absent: `Auto`."
+                      description: "`Auto` creates a ServiceMonitor when that kind is installed. Absent: `Auto`."
                     interval:
                       type: string
                       minLength: 2
@@ -2495,7 +2502,7 @@ spec:
                     labels:
                       type: object
                       maxProperties: 64
-                      description: "Labels of the ServiceMonitor, beside those that the operator gives all of them. A Prometheus may select ServiceMonitors by label, as that of kube-prometheus-stack does. Absent: Only those of the operator."
+                      description: "Labels of the ServiceMonitor, in addition to those that the operator sets. Prometheus may select ServiceMonitors by label, as it does in kube-prometheus-stack. Absent: Only those of the operator."
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -2503,11 +2510,11 @@ spec:
                         description: Label value.
                       x-kubernetes-validations:
                         - rule: "!('archivestream.io/node' in self) && !('app.kubernetes.io/name' in self) && !('app.kubernetes.io/managed-by' in self) && !('app.kubernetes.io/part-of' in self)"
-                          message: "monitoring.labels must leave out what the operator sets itself: archivestream.io/node app.kubernetes.io/name app.kubernetes.io/managed-by app.kubernetes.io/part-of"
+                          message: "monitoring.labels must not include keys that the operator sets: archivestream.io/node app.kubernetes.io/name app.kubernetes.io/managed-by app.kubernetes.io/part-of"
                           reason: FieldValueForbidden
                 suspend:
                   type: boolean
-                  description: "Leave the children as they are, keys and certificates included: some of these may end 30 days later. Status is still reported, deletion still works. Absent: false."
+                  description: "Stops reconciling child objects. Keys and certificates are not renewed, so some may expire after 30 days. The status is still updated, and deletion still works. Absent: false."
                 deletion:
                   type: object
                   description: "What happens before the node is deleted. Absent: It is deleted at once; no finalizer is set."
@@ -2517,30 +2524,30 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long deletion may wait until all peers know that the node leaves; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not told."
+                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not notified."
                       x-kubernetes-validations:
                         - rule: duration(self) <= duration('10m')
                           message: deletion.announce must be at most 10m
                           reason: FieldValueInvalid
               x-kubernetes-validations:
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.objectStore)) || ((has(self.storage) && has(self.storage.objectStore)) && self.storage.objectStore.bucket == oldSelf.storage.objectStore.bucket && (has(self.storage.objectStore.prefix) ? self.storage.objectStore.prefix : '') == (has(oldSelf.storage.objectStore.prefix) ? oldSelf.storage.objectStore.prefix : ''))"
-                  message: "the bucket may hold files that are nowhere else: restore storage.objectStore with its bucket and prefix, or make a new ArchiveNode and sync into it"
+                  message: "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it"
                   reason: FieldValueForbidden
                 - rule: "!(has(self.endpoint) && has(self.endpoint.termination)) || self.endpoint.termination != 'Proxy' || (has(self.tls) && has(self.tls.secretRef)) || (has(self.tls) && has(self.tls.certManager))"
-                  message: "endpoint.termination Proxy needs a certificate that the proxy shows too: set tls.secretRef or tls.certManager"
+                  message: "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager"
                   fieldPath: .endpoint.termination
                   reason: FieldValueInvalid
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.className)) || ((has(self.storage) && has(self.storage.className)) && self.storage.className == oldSelf.storage.className)"
-                  message: "storage.className is immutable once set: restore the old value, or make a new ArchiveNode"
+                  message: "storage.className is immutable once set: restore the old value, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.accessMode)) || ((has(self.storage) && has(self.storage.accessMode)) && self.storage.accessMode == oldSelf.storage.accessMode)"
-                  message: "storage.accessMode is immutable once set: restore the old value, or make a new ArchiveNode"
+                  message: "storage.accessMode is immutable once set: restore the old value, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: (has(self.identity) && has(self.identity.secretRef)) == (has(oldSelf.identity) && has(oldSelf.identity.secretRef))
-                  message: "identity.secretRef is set at creation or never: restore it as it was, or make a new ArchiveNode"
+                  message: "identity.secretRef cannot be added or removed after creation: restore its old state, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom)"
-                  message: "restoreFrom works only at creation: remove it or restore its old value, or make a new ArchiveNode"
+                  message: "restoreFrom works only at creation: remove it or restore its old value, or create a new ArchiveNode"
                   fieldPath: .restoreFrom
                   reason: FieldValueForbidden
             status:
@@ -2555,7 +2562,7 @@ spec:
                   description: The generation this status is about.
                 effective:
                   type: object
-                  description: Values in force, also where the spec leaves them open.
+                  description: Effective values, including defaults.
                   properties:
                     version:
                       type: string
@@ -2570,7 +2577,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pods wanted.
+                      description: Desired number of pods.
                     updateStrategy:
                       type: string
                       enum:
@@ -2596,7 +2603,7 @@ spec:
                   description: Label selector of the pods, for the scale subresource.
                 version:
                   type: object
-                  description: Progress of a roll-out.
+                  description: Progress of a rollout.
                   properties:
                     current:
                       type: string
@@ -2605,7 +2612,7 @@ spec:
                     target:
                       type: string
                       maxLength: 64
-                      description: What is being rolled out, in the same words.
+                      description: Release, tag or short digest that is being rolled out.
                     updatedReplicas:
                       type: integer
                       format: int32
@@ -2624,7 +2631,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Where the node answers.
+                  description: The node's endpoints.
                   items:
                     type: object
                     required:
@@ -2637,7 +2644,7 @@ spec:
                         minLength: 1
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        description: "What is there: `federation`, `web`, `replay`, `mtls` when `spec.endpoint.mtls` opens it; `advertised` for whoever is outside the cluster."
+                        description: "Name of the endpoint: `federation`, `web`, `replay`, `mtls` when `spec.endpoint.mtls` opens it; `advertised` for clients outside the cluster."
                       url:
                         type: string
                         maxLength: 2048
@@ -2652,7 +2659,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When it ends.
+                      description: When it expires.
                     renewAfter:
                       type: string
                       maxLength: 20
@@ -2665,7 +2672,7 @@ spec:
                       description: Serial number, hexadecimal.
                 trust:
                   type: object
-                  description: "The trust document: who may peer."
+                  description: "The trust document: which peers are trusted."
                   properties:
                     sequence:
                       type: integer
@@ -2690,7 +2697,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When every pod had taken the current document.
+                      description: When every pod had loaded the current document.
                 federation:
                   type: object
                   description: "The federation document: peers and policies."
@@ -2728,13 +2735,13 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: Blocked by a person.
+                          description: Blocked by a user.
                         discovered:
                           type: integer
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: Learnt by gossip.
+                          description: Discovered by gossip.
                 policies:
                   type: array
                   maxItems: 16
@@ -2775,7 +2782,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: Size asked for.
+                      description: Requested size.
                     capacity:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -2803,7 +2810,7 @@ spec:
                         - Succeeded
                         - Failed
                       maxLength: 9
-                      description: How the last one ended.
+                      description: Result of the last backup.
                     available:
                       type: array
                       maxItems: 64
@@ -2898,7 +2905,7 @@ spec:
                   required:
                     - pod
                     - term
-                  description: The pod that takes files. Present with read replicas, and after a promotion.
+                  description: "The primary: the pod that accepts writes. Present with read replicas, and after a promotion."
                   properties:
                     pod:
                       type: string
@@ -2983,11 +2990,11 @@ spec:
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as one word.
+                        description: Machine-readable reason, as one word.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people; of a negative condition also what to do.
+                        description: Human-readable explanation; for a problem, also the remedy.
                       lastTransitionTime:
                         type: string
                         maxLength: 20
@@ -3004,7 +3011,7 @@ spec:
                 observedGeneration: -1
           x-kubernetes-validations:
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-              message: metadata.name takes lower-case letters, digits and -, begins with a letter and ends with a letter or digit
+              message: metadata.name must consist of lower-case letters, digits and -, begin with a letter and end with a letter or digit
               reason: FieldValueInvalid
             - rule: self.metadata.name.size() <= 40
               message: metadata.name must have at most 40 characters, so that names of Services and pods stay valid

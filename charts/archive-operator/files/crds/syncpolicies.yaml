@@ -79,12 +79,12 @@ spec:
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "ArchiveNodes of this namespace; `{}` matches all. Absent: Refused."
+                  description: "ArchiveNodes of this namespace; `{}` matches all. Absent: The object is rejected."
                   properties:
                     matchLabels:
                       type: object
                       maxProperties: 64
-                      description: Labels that must all be there with these values.
+                      description: Labels that must all be present with these values.
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -128,17 +128,17 @@ spec:
                               description: Label value.
                   x-kubernetes-validations:
                     - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
-                      message: nodeSelector.matchExpressions[] takes the key of a label; values go with In and NotIn, and must be left out with Exists and DoesNotExist
+                      message: nodeSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                       reason: FieldValueInvalid
                 peerSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: Refused."
+                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: The object is rejected."
                   properties:
                     matchLabels:
                       type: object
                       maxProperties: 64
-                      description: Labels that must all be there with these values.
+                      description: Labels that must all be present with these values.
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -182,7 +182,7 @@ spec:
                               description: Label value.
                   x-kubernetes-validations:
                     - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
-                      message: peerSelector.matchExpressions[] takes the key of a label; values go with In and NotIn, and must be left out with Exists and DoesNotExist
+                      message: peerSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                       reason: FieldValueInvalid
                 direction:
                   type: string
@@ -191,7 +191,7 @@ spec:
                     - Announce
                     - Both
                   maxLength: 8
-                  description: "`Pull` fetches what is missing. `Announce` tells the peer within seconds what is new here; the peer fetches it at once if a policy of its own with an `interval` wants it. `Both` does both. Absent: `Pull`."
+                  description: "`Pull` fetches what is missing. `Announce` notifies the peer of new files within seconds; the peer fetches them immediately if one of its own policies with an `interval` covers them. `Both` does both. Absent: `Pull`."
                 collections:
                   type: object
                   description: "Which collections. Absent: Every collection that both sides may exchange."
@@ -221,17 +221,17 @@ spec:
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: "When to begin, in `timeZone`. Absent: `interval` must be set."
+                  description: "When runs start, in `timeZone`. Absent: `interval` must be set."
                   x-kubernetes-validations:
                     - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
-                      message: schedule takes minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                      message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
                       reason: FieldValueInvalid
                 interval:
                   type: string
                   minLength: 2
                   maxLength: 32
                   pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: "Time between begins, `10s` to `8760h`. Shorter and longer ones count as these. Absent: `schedule` must be set."
+                  description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped. Absent: `schedule` must be set."
                 timeZone:
                   type: string
                   minLength: 1
@@ -240,19 +240,19 @@ spec:
                   description: "IANA name, for `schedule` and `windows`. Absent: UTC."
                   x-kubernetes-validations:
                     - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
-                      message: timeZone takes a name of the IANA time zone database, as Europe/Berlin or UTC
+                      message: timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
                       reason: FieldValueInvalid
                 jitter:
                   type: string
                   minLength: 2
                   maxLength: 32
                   pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: "Each begin but the first of an `interval` is put off by up to this, so that nodes do not move in step. Absent: A tenth of the interval, at most `5m`; nothing for a `schedule`."
+                  description: "Maximum random delay of each run, except the first of an `interval`, so that nodes do not all start at the same time. Absent: A tenth of the interval, at most `5m`; none for a `schedule`."
                 windows:
                   type: array
                   maxItems: 16
                   x-kubernetes-list-type: atomic
-                  description: "When transfers may begin, in `timeZone`. One that still runs after the end goes on, at `limits.bandwidth`, or without that at the lowest `bandwidth` of the windows. Absent: Always."
+                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. Absent: Always."
                   items:
                     type: object
                     required:
@@ -264,12 +264,12 @@ spec:
                         type: string
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                        description: Begin, as `22:00`.
+                        description: Start time, such as `22:00`.
                       end:
                         type: string
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                        description: End; earlier than the begin means the next day.
+                        description: End time; one that is earlier than the start means the next day.
                       days:
                         type: array
                         minItems: 1
@@ -295,14 +295,14 @@ spec:
                           - type: string
                         maxLength: 32
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                        description: "Bytes per second and node while it is open, e.g. `10Mi`; of several open windows the lowest counts. Absent: `limits.bandwidth`."
+                        description: "Bytes per second and node while it is open, e.g. `10Mi`; if windows overlap, the lowest applies. Absent: `limits.bandwidth`."
                         x-kubernetes-validations:
                           - rule: "!string(self).matches('[num]$')"
-                            message: "windows[].bandwidth is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                            message: "windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                             reason: FieldValueInvalid
                 limits:
                   type: object
-                  description: How much a node may do for this policy.
+                  description: Limits for this policy on each node.
                   properties:
                     bandwidth:
                       x-kubernetes-int-or-string: true
@@ -319,17 +319,17 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Bytes per day of UTC and node; files that are under way when it is reached still come. Absent: No limit."
+                      description: "Bytes per UTC day and node. Transfers in progress are completed when it is reached. Absent: No limit."
                       x-kubernetes-validations:
                         - rule: "!string(self).matches('[num]$')"
-                          message: "limits.dailyQuota is an amount of bytes, of which n, u and m are parts: write M or Mi for megabytes"
+                          message: "limits.dailyQuota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
                           reason: FieldValueInvalid
                     concurrency:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Transfers at once and node. Absent: 4."
+                      description: "Concurrent transfers per node. Absent: 4."
                     maxItemSize:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -337,7 +337,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Larger files are left out. Absent: No limit."
+                      description: "Larger files are skipped. Absent: No limit."
                 verification:
                   type: object
                   description: How received files are checked.
@@ -367,20 +367,20 @@ spec:
                   properties:
                     backoff:
                       type: object
-                      description: Pauses between attempts, doubling.
+                      description: Exponential backoff between attempts.
                       properties:
                         min:
                           type: string
                           minLength: 2
                           maxLength: 32
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                          description: "First pause. Absent: `2s` for a peer, `5s` for a file."
+                          description: "Initial delay. Absent: `2s` for a peer, `5s` for a file."
                         max:
                           type: string
                           minLength: 2
                           maxLength: 32
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                          description: "Longest pause. Absent: `5m` for a peer, `1h` for a file."
+                          description: "Maximum delay. Absent: `5m` for a peer, `1h` for a file."
                       x-kubernetes-validations:
                         - rule: "!has(self.min) || !has(self.max) || duration(self.min) <= duration(self.max)"
                           message: "failure.backoff.min must not be longer than failure.backoff.max: change one of them"
@@ -391,32 +391,32 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "A run that takes longer is ended and counted as failed; the next one goes on where it was. Absent: No deadline."
+                      description: "A run that takes longer is stopped and counted as failed; the next one resumes from there. Absent: No deadline."
                 replication:
                   type: object
-                  description: "How many nodes are to hold each file. Every node decides by itself, and those with more free room copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
+                  description: "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
                   properties:
                     minCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Fewer copies within reach are repaired at once. With as many, a node may be away for 6 hours before its copies are made anew. Absent: 2."
+                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
                     targetCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Copies aimed at. Absent: 3."
+                      description: "Desired number of copies. Absent: 3."
                     maxCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Most copies. Those that policies made beyond it, while nodes were away or before it was lowered, are deleted, each once this many other nodes have promised to keep the file. Absent: 5."
+                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
-                      message: "replication.minCopies, targetCopies and maxCopies must not fall in this order: change one of them"
+                      message: "replication.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
                       reason: FieldValueInvalid
                 priority:
                   type: integer
@@ -433,7 +433,7 @@ spec:
                   description: "`DryRun` copies nothing, and counts in `status.dryRun` what would be copied. Absent: `Enforce`."
                 suspend:
                   type: boolean
-                  description: "Begin no run; running transfers end. Absent: false."
+                  description: "Starts no runs, and stops running transfers. Absent: false."
               x-kubernetes-validations:
                 - rule: has(self.nodeSelector)
                   message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode"
@@ -444,7 +444,7 @@ spec:
                   fieldPath: .peerSelector
                   reason: FieldValueRequired
                 - rule: has(self.schedule) != has(self.interval)
-                  message: "a policy has one rhythm: set either schedule or interval"
+                  message: exactly one of schedule and interval must be set
                   reason: FieldValueInvalid
             status:
               type: object
@@ -477,10 +477,10 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pairs of both.
+                      description: Pairs of node and peer.
                 programmed:
                   type: object
-                  description: Nodes that have taken the policy.
+                  description: Nodes that have loaded the policy.
                   properties:
                     nodes:
                       type: integer
@@ -522,7 +522,7 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Sequence of the federation document that brought the policy.
+                        description: Sequence of the federation document that introduced the policy.
                       observed:
                         type: integer
                         format: int64
@@ -538,11 +538,11 @@ spec:
                           - Pending
                           - Synced
                         maxLength: 10
-                        description: The gravest state of its peers and collections.
+                        description: The most severe state of its peers and collections.
                       reason:
                         type: string
                         maxLength: 64
-                        description: Why something wanted is not there, as one word; of the gravest one.
+                        description: Why files are missing, as one word; the most severe reason.
                 targetsOmitted:
                   type: integer
                   format: int32
@@ -560,13 +560,13 @@ spec:
                         - Partial
                         - Failed
                       maxLength: 9
-                      description: How runs end.
+                      description: Result of the runs.
                     since:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: Since when they end so.
+                      description: Since when runs have had this result.
                 dryRun:
                   type: object
                   required:
@@ -624,11 +624,11 @@ spec:
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as one word.
+                        description: Machine-readable reason, as one word.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people; of a negative condition also what to do.
+                        description: Human-readable explanation; for a problem, also the remedy.
                       lastTransitionTime:
                         type: string
                         maxLength: 20
