@@ -217,8 +217,8 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   return reply.code(status).type(PROBLEM_TYPE).serializer(JSON.stringify).send(problemDocument(problem, request.id));
 }
 
-/** Node itself drops what is left of a body, however long that takes. */
-function endSoon({ raw }: FastifyRequest): void {
+/** Limits the time in which the rest of a rejected body is drained. */
+export function endSoon({ raw }: FastifyRequest): void {
   const timer = setTimeout(() => {
     if (!raw.complete) raw.socket.destroy();
   }, LINGER_MS);

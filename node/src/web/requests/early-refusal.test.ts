@@ -1,5 +1,8 @@
 /** When the primary rejects an upload before reading all of it, its response reaches the client of a replica. */
 import { createHash, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { promisify } from "node:util";
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
@@ -42,6 +45,15 @@ test("an upload that the primary refuses early gets the primary's reason", async
     const answer = await fetch(`${url}/upload`, { method: "POST", body, headers, duplex: "half" } as RequestInit);
     expect([answer.status, await answer.json()]).toMatchObject([413, { detail: "too large for the primary" }]);
   }
+  // This client reads only after it has sent everything.
+  const size = 32 * 1024 ** 2;
+  const socket = connect(Number(new URL(url).port), "127.0.0.1").pause();
+  socket.write(
+    `POST /upload HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/warc\r\nContent-Length: ${size}\r\n\r\n`,
+  );
+  await promisify(socket.write.bind(socket))(Buffer.alloc(size));
+  expect(String(await once(socket.resume(), "data"))).toContain("HTTP/1.1 413");
+  socket.destroy();
   await connection.close();
   // Connections with an unread body are not idle, so closing the apps would wait for the keep-alive timeout.
   replica.server.closeAllConnections();

@@ -6,6 +6,7 @@ import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 import { ALL_ARCHIVES, WAYBACK } from "../../contract/replay-path.ts";
+import { endSoon } from "../app.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { sendContinueIfExpected } from "./continue-if-asked.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
@@ -161,8 +162,15 @@ function forwardedRequest(request: FastifyRequest, reply: FastifyReply): Forward
 /** Sends "100 Continue" only when the primary starts reading. */
 async function* bodyOf(request: FastifyRequest, reply: FastifyReply): AsyncGenerator<Uint8Array, void> {
   sendContinueIfExpected(request, reply);
-  // The primary may reject the body before its end, and the client must still get that response.
-  yield* request.raw.iterator({ destroyOnReturn: false });
+  try {
+    yield* request.raw.iterator({ destroyOnReturn: false });
+  } finally {
+    // The primary may reject the body before its end. Some clients read the response only after sending everything.
+    if (!request.raw.complete) {
+      request.raw.resume();
+      endSoon(request);
+    }
+  }
 }
 
 /**

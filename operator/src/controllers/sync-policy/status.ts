@@ -42,9 +42,10 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const targets = isActive ? active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem) : [];
   const merged = mergeConditions<SyncPolicyConditionType>(before, decide(input, targets), context);
   const ready = readyOf(input, merged, targets);
+  const isPropagating = ready.reason === "NotProgrammed" && merged.some(({ reason }) => reason === "Propagating");
   const summary: PolicyVerdict[] = [
     ready,
-    ...(ready.status === "Unknown" || ready.message.includes("lags")
+    ...(ready.status === "Unknown" || isPropagating
       ? [verdict("Reconciling", "True", "Progressing", ready.message)]
       : []),
     ...(ready.reason === "NotAccepted" ? [verdict("Stalled", "True", "InvalidSpec", ready.message)] : []),
