@@ -1,5 +1,5 @@
 /**
- * Bench `cdx`: exact look-ups among a million captures: in process, over HTTPS, beside the bare SQLite statement; and one
+ * Bench `cdx`: exact look-ups among a million captures: in process, over HTTPS, and with the bare SQLite statement; and one
  * batch of a large domain, from its middle on.
  * `BENCH_CDX_CAPTURES` sets how many, `BENCH_CDX_DIR` keeps the data folder for another run.
  */
@@ -62,7 +62,7 @@ export async function run(): Promise<void> {
   console.log(table([`${CAPTURES} captures, ms`, "p50", "p95", "p99"], rows));
 }
 
-/** As a long answer goes on: behind a capture that is anywhere in the domain. */
+/** Continues a long response after a capture anywhere in the domain. */
 async function batchAfter(index: CaptureIndex, urlkey: string): Promise<number> {
   const range = {
     keyFrom: "org,example,",
@@ -78,8 +78,8 @@ async function batchAfter(index: CaptureIndex, urlkey: string): Promise<number> 
 }
 
 async function fill(index: CaptureIndex, folder: string): Promise<void> {
-  const { captures: held } = await index.read("count", undefined as never, AbortSignal.timeout(60_000));
-  for (let file = held / PER_FILE; file < CAPTURES / PER_FILE; file += 1) {
+  const { captures: stored } = await index.read("count", undefined as never, AbortSignal.timeout(60_000));
+  for (let file = stored / PER_FILE; file < CAPTURES / PER_FILE; file += 1) {
     const spool = join(folder, `spool-${file}`);
     writeSpool(spool, file * PER_FILE, PER_FILE);
     const hash = createHash("sha256").update(String(file)).digest("hex");
@@ -120,9 +120,9 @@ function writeSpool(path: string, from: number, count: number): void {
 async function times(urls: readonly string[], find: (url: string) => Promise<number> | number): Promise<number[]> {
   const taken: number[] = [];
   for (const url of urls) {
-    const begun = performance.now();
+    const startedMs = performance.now();
     if ((await find(url)) !== 1) throw new Error(`not found: ${url}`);
-    taken.push(performance.now() - begun);
+    taken.push(performance.now() - startedMs);
   }
   return taken;
 }

@@ -1,5 +1,5 @@
 /**
- * Bench `crawl`: pages per minute and core, and the most memory, of crawls without a browser, with Chromium, and of GNU wget. All fetch generated
+ * Bench `crawl`: pages per minute and core, and peak memory, of crawls without a browser, with Chromium, and of GNU wget. All fetch generated
  * sites on this machine. Then how long a person waits for the copy of one page. The sites' own processor time does not count.
  */
 import { type ChildProcess, spawn } from "node:child_process";
@@ -18,12 +18,12 @@ import { processorMs, residentBytes } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 
 const PAGES = Number(process.env["BENCH_CRAWL_PAGES"] ?? 1_000);
-/** A browser takes seconds for each. */
+/** A browser takes seconds for each page. */
 const BROWSER_PAGES = Number(process.env["BENCH_CRAWL_BROWSER_PAGES"] ?? 30);
 const LONGEST_MS = 30 * 60_000;
 const LOOK_MS = 50;
 const VISITS = 5;
-/** Of the page that a person archives: its text, and then each of its pictures. */
+/** Of the page that a person archives: its text, and then each of its images. */
 const ANSWER_MS = 300;
 const PICTURES = 10;
 
@@ -45,7 +45,7 @@ export async function run(): Promise<void> {
   await measure("with Chromium, no page has scripts", BROWSER_PAGES, 0, (site) => byNode(site, true));
   await measure("with Chromium, half of them have", BROWSER_PAGES, 0.5, (site) => byNode(site, true));
   await measure("with Chromium, all have", BROWSER_PAGES, 1, (site) => byNode(site, true));
-  console.log(table(["crawler", "pages", "pages/min", "pages/min and core", "most MB"], rows));
+  console.log(table(["crawler", "pages", "pages/min", "pages/min and core", "peak MB"], rows));
   console.log(`\n${await waitForOnePage()}`);
 }
 
@@ -98,7 +98,7 @@ async function byNode(site: Website, browser: boolean): Promise<Cost> {
   return { ...cost, wallMs: performance.now() - begunMs };
 }
 
-/** Follows a process and those that it started, until the crawl is over. */
+/** Samples a process and its descendants until the crawl has ended. */
 async function watched({ pid = 0 }: Pick<ChildProcess, "pid">, isOver: () => boolean): Promise<Omit<Cost, "wallMs">> {
   let cpuMs = 0;
   let bytes = 0;
@@ -106,11 +106,11 @@ async function watched({ pid = 0 }: Pick<ChildProcess, "pid">, isOver: () => boo
   for (const endMs = performance.now() + LONGEST_MS; !isOver(); ) {
     if (performance.now() > endMs) throw new Error("the crawl does not end");
     const running = await family(pid);
-    // Some end meanwhile; what they used is then counted with the one that started them.
+    // The usage of processes that exit meanwhile is counted with their parent.
     const used = await Promise.all(running.map((one) => processorMs(one, { withChildren: true }).catch(() => 0)));
     const resident = await Promise.all(running.map((one) => residentBytes(one).catch(() => 0)));
     cpuMs = Math.max(cpuMs, sumOf(used));
-    // One that has ended and was not waited for has no memory.
+    // A zombie process has no memory.
     bytes = Math.max(bytes, sumOf(resident.filter((size) => !Number.isNaN(size))));
     await pause(LOOK_MS);
   }
@@ -131,7 +131,7 @@ async function family(pid: number): Promise<readonly number[]> {
   return pids.filter(isOf);
 }
 
-/** From the request for a crawl of one page until the archive shows the copy, beyond what the site takes for its answers. */
+/** From the request for a crawl of one page until the archive shows the copy, excluding the site's response times. */
 async function waitForOnePage(): Promise<string> {
   const later =
     (type: string, text: string): Answer =>
@@ -166,7 +166,7 @@ async function waitFor(node: ArchiveNodeProcess, seed: string, browser: boolean)
     const status = (await askRunningNode(node.dataDir, "crawl-status", { id }))?.result;
     if (status?.isOver === true) {
       const copy = await fetch(`${node.webUrl}/default/${status.timestamp}id_/${seed}`);
-      if (!copy.ok) throw new Error(`the copy of ${seed} is not there: ${copy.status}`);
+      if (!copy.ok) throw new Error(`the copy of ${seed} is missing: ${copy.status}`);
       await copy.text();
       return performance.now() - begunMs;
     }

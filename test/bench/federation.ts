@@ -1,4 +1,4 @@
-/** Bench `federation`: what nodes ask of each other. Handshakes, one question to several archives, files from one to another. */
+/** Bench `federation`: requests between nodes. Handshakes, federated searches and file transfers. */
 import { run as searches } from "./federation/federated-search.ts";
 import { run as files } from "./federation/files.ts";
 import { run as handshakes } from "./federation/handshakes.ts";

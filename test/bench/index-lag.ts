@@ -1,7 +1,7 @@
 /**
- * How long after an upload's last byte a file is visible: in CDX, and in the full text. Files of 50 pages come at a steady
- * pace, as from a crawl, while one client looks up and another searches without pause. `BENCH_INGEST_PAGES_PER_SECOND`
- * sets the pace (100).
+ * How long after an upload's last byte a file is visible: in CDX, and in the full text. Files of 50 pages arrive at a steady
+ * rate, as from a crawl, while one client looks up and another searches without pause. `BENCH_INGEST_PAGES_PER_SECOND`
+ * sets the rate (100).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
@@ -13,7 +13,7 @@ import { percentile, table } from "./table.ts";
 const PAGES_PER_SECOND = Number(process.env["BENCH_INGEST_PAGES_PER_SECOND"] ?? 100);
 const PAGES_PER_FILE = 50;
 const FILES = 80;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 const DEADLINE_MS = 120_000;
 
 export async function showIndexLag(): Promise<void> {
@@ -22,21 +22,21 @@ export async function showIndexLag(): Promise<void> {
   const captured: number[] = [];
   const searchable: number[] = [];
   const stop = new AbortController();
-  const asking = [() => archive.cdx(makePage(0).url), () => archive.search("babo")].map(async (ask) => {
-    while (!stop.signal.aborted) await ask();
+  const clients = [() => archive.cdx(makePage(0).url), () => archive.search("babo")].map(async (request) => {
+    while (!stop.signal.aborted) await request();
   });
   const send = async (file: number): Promise<void> => {
     const pages = Array.from({ length: PAGES_PER_FILE }, (_none, page) => makePage(file * PAGES_PER_FILE + page));
     const bytes = gzipEach([warcinfo(), ...pages.map((page) => pageRecord(page.url, html(page)))]);
     const sent = performance.now();
     const { status, json } = await archive.upload(bytes);
-    if (status !== 201) throw new Error(`upload answered ${status}`);
+    if (status !== 201) throw new Error(`upload got status ${status}`);
     if ((await archive.cdx(pages[0]?.url ?? "")).length === 0) throw new Error("acknowledged and not visible");
     captured.push(performance.now() - sent);
     const { hash } = json as { readonly hash: string };
     while ((await archive.state(hash)) !== "searchable") {
       if (performance.now() - sent > DEADLINE_MS) throw new Error(`${hash} is not searchable after ${DEADLINE_MS} ms`);
-      await sleep(LOOK_MS);
+      await sleep(POLL_MS);
     }
     searchable.push(performance.now() - sent);
   };
@@ -49,7 +49,7 @@ export async function showIndexLag(): Promise<void> {
   }
   await Promise.all(sending);
   stop.abort();
-  await Promise.all(asking);
+  await Promise.all(clients);
   console.log(
     `\n${table(
       ["pages/s sent", "in CDX p50 ms", "p95 ms", "in full text p50 ms", "p95 ms", "longest ms"],

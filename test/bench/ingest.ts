@@ -1,6 +1,6 @@
 /**
  * Bench `ingest`: files of pages over HTTPS into a node; MB/s, pages/s, from file sent to captures visible, and how long
- * the node's main loop was held up meanwhile, with searches beside the uploads. Then the lag of the indexes at a steady pace.
+ * the node's main loop was blocked meanwhile, with searches during the uploads. Then the lag of the indexes at a steady rate.
  */
 import { randomBytes } from "node:crypto";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
@@ -43,33 +43,33 @@ async function measure(senders: number): Promise<(string | number)[]> {
   const padding = randomBytes(PADDING_BYTES);
   const files = Array.from({ length: FILES }, (_none, id) => sampleFile({ name: `n${id}`, pages: PAGES, padding }));
   const bytes = files.reduce((sum, file) => sum + file.bytes.length, 0);
-  const answered: number[] = [];
+  const uploaded: number[] = [];
   const visible: number[] = [];
   const waiting = files.values();
   const started = performance.now();
   const sender = async (): Promise<void> => {
     for (const file of waiting) {
-      const begun = performance.now();
+      const startedMs = performance.now();
       const { status } = await archive.upload(file.bytes);
-      if (status !== 201) throw new Error(`upload answered ${status}`);
-      answered.push(performance.now() - begun);
+      if (status !== 201) throw new Error(`upload got status ${status}`);
+      uploaded.push(performance.now() - startedMs);
       if ((await archive.cdx(file.urls[0] ?? "")).length === 0) throw new Error("acknowledged and not visible");
-      visible.push(performance.now() - begun);
+      visible.push(performance.now() - startedMs);
     }
   };
-  // The delay is told since the last scrape: what came before the load is not counted.
+  // The metric covers the time since the last scrape, so this one resets it.
   await loopDelays(node);
   let isSending = true;
-  const asker = async (): Promise<void> => {
+  const searchContinuously = async (): Promise<void> => {
     while (isSending) await archive.search(files[0]?.word ?? "");
   };
-  const asking = asker();
+  const searching = searchContinuously();
   await Promise.all(Array.from({ length: senders }, sender));
   const seconds = (performance.now() - started) / 1000;
   const delays = await loopDelays(node);
   isSending = false;
-  await asking;
-  const shares = [answered, visible].flatMap((values) => [percentile(values, 0.5), percentile(values, 0.95)]);
+  await searching;
+  const shares = [uploaded, visible].flatMap((values) => [percentile(values, 0.5), percentile(values, 0.95)]);
   return [senders, bytes / 1e6 / seconds, (FILES * PAGES) / seconds, ...shares, ...delays];
 }
 

@@ -5,7 +5,9 @@ import { setup } from "../testkit/bundled-node.ts";
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promise<void> }>>> = {
   search: () => import("./search.ts"),
   "search-load": () => import("./search-load.ts"),
-  opensearch: () => import("./opensearch.ts"),
+  scale: () => import("./scale.ts"),
+  "shared-opensearch": () => import("./shared-opensearch.ts"),
+  "reader-start": () => import("./reader-start.ts"),
   relevance: () => import("./relevance.ts"),
   operator: () => import("./operator.ts"),
   warc: () => import("./warc.ts"),
@@ -18,7 +20,9 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   holdings: () => import("./federation/holdings.ts"),
   node: () => import("./node.ts"),
   reconcile: () => import("./reconcile.ts"),
-  "worst-questions": () => import("./worst-questions.ts"),
+  "worst-queries": () => import("./worst-queries.ts"),
+  // Its name in earlier releases.
+  "worst-questions": () => import("./worst-queries.ts"),
 };
 
 function describeMachine(): string {

@@ -1,6 +1,6 @@
 /**
- * Bench `node`: what an idle archive costs. Memory and processor time of a process that nobody asks, a minute after its
- * start, beside an idle pywb (its own server, one empty collection) and a bare Fastify server on the same Node.
+ * Bench `node`: what an idle archive costs. Memory and processor time of a process without requests, a minute after its
+ * start, compared with an idle pywb (its own server, one empty collection) and a bare Fastify server on the same Node.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -18,7 +18,7 @@ const SETTLE_MS = Number(process.env["BENCH_NODE_SETTLE_MS"] ?? 60_000);
 const WATCHED_MS = 60_000;
 const PYWB = ["pywb==2.10.0", "setuptools<81"];
 const ROOT = resolve(import.meta.dirname, "../..");
-const run_ = promisify(execFile);
+const runProgram = promisify(execFile);
 
 interface Idle {
   readonly name: string;
@@ -51,12 +51,12 @@ async function archiveNode(): Promise<Idle> {
 async function pywb(): Promise<Idle> {
   const { bin } = await pythonEnv(PYWB);
   const folder = await mkdtemp(join(tmpdir(), "bench-pywb-"));
-  await run_(join(bin, "wb-manager"), ["init", "empty"], { cwd: folder });
+  await runProgram(join(bin, "wb-manager"), ["init", "empty"], { cwd: folder });
   const port = await freePort();
   const args = ["--bind", "127.0.0.1", "--port", String(port)];
   const child = spawn(join(bin, "pywb"), args, { cwd: folder, stdio: "ignore" });
-  await answers(`http://127.0.0.1:${port}/`, child);
-  return { name: "pywb 2.10", pid: child.pid ?? 0, stop: () => end(child, folder) };
+  await untilResponding(`http://127.0.0.1:${port}/`, child);
+  return { name: "pywb 2.10", pid: child.pid ?? 0, stop: () => stop(child, folder) };
 }
 
 async function bareFastify(): Promise<Idle> {
@@ -69,11 +69,11 @@ async function bareFastify(): Promise<Idle> {
     `import Fastify from ${JSON.stringify(library)};\nconst app = Fastify();\napp.get("/", async () => "ok\\n");\nawait app.listen({ port: ${port}, host: "127.0.0.1" });\n`,
   );
   const child = spawn(process.execPath, [file], { stdio: "ignore" });
-  await answers(`http://127.0.0.1:${port}/`, child);
-  return { name: "bare Fastify", pid: child.pid ?? 0, stop: () => end(child, folder) };
+  await untilResponding(`http://127.0.0.1:${port}/`, child);
+  return { name: "bare Fastify", pid: child.pid ?? 0, stop: () => stop(child, folder) };
 }
 
-async function answers(url: string, child: ChildProcess): Promise<void> {
+async function untilResponding(url: string, child: ChildProcess): Promise<void> {
   for (const deadline = performance.now() + 60_000; performance.now() < deadline; ) {
     if (child.exitCode !== null) throw new Error(`${child.spawnfile} ended with ${child.exitCode}`);
     if (
@@ -85,10 +85,10 @@ async function answers(url: string, child: ChildProcess): Promise<void> {
       return;
     await pause(200);
   }
-  throw new Error(`${url} did not answer within a minute`);
+  throw new Error(`${url} did not respond within a minute`);
 }
 
-async function end(child: ChildProcess, folder: string): Promise<void> {
+async function stop(child: ChildProcess, folder: string): Promise<void> {
   const ended = new Promise((resolve_) => child.once("exit", resolve_));
   child.kill("SIGTERM");
   await ended;

@@ -1,11 +1,11 @@
 /** What a process has used, by `/proc`. */
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 
 /** The kernel counts processor time in hundredths of a second. */
 const TICK_MS = 10;
 
 /**
- * Fields 14 and 15 of `stat`, behind the name in parentheses; 16 and 17 for children that have ended (proc_pid_stat(5)).
+ * Fields 14 and 15 of `stat`, after the name in parentheses; 16 and 17 for children that have ended (proc_pid_stat(5)).
  */
 export async function processorMs(pid: number, { withChildren = false } = {}): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, "utf8");
@@ -14,7 +14,28 @@ export async function processorMs(pid: number, { withChildren = false } = {}): P
   return ticks.reduce((sum, count) => sum + count, 0) * TICK_MS;
 }
 
-export async function residentBytes(pid: number): Promise<number> {
+/** Of the running threads whose names begin with a prefix. */
+export async function threadProcessorMs(pid: number, prefix: string): Promise<number> {
+  let totalMs = 0;
+  for (const thread of await readdir(`/proc/${pid}/task`)) {
+    // A thread may have ended meanwhile.
+    const read = (file: string) => readFile(`/proc/${pid}/task/${thread}/${file}`, "utf8").catch(() => "0");
+    if ((await read("comm")).startsWith(prefix)) totalMs += Number.parseInt(await read("schedstat"), 10) / 1e6;
+  }
+  return totalMs;
+}
+
+export const residentBytes = (pid: number): Promise<number> => statusBytes(pid, "VmRSS");
+
+/** Resident memory without mapped files, which the kernel can drop. */
+export const anonymousBytes = (pid: number): Promise<number> => statusBytes(pid, "RssAnon");
+
+async function statusBytes(pid: number, field: string): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, "utf8");
-  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) * 1_024;
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, "m").exec(status)?.[1]) * 1_024;
+}
+
+/** Bytes that it caused to be written to storage. */
+export async function writtenBytes(pid: number): Promise<number> {
+  return Number(/^write_bytes: (\d+)$/m.exec(await readFile(`/proc/${pid}/io`, "utf8"))?.[1]);
 }

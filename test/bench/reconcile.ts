@@ -1,4 +1,4 @@
-/** Bench `reconcile`: two collections of a million files compared, by how much differs: messages, bytes, and processor time of each side. */
+/** Bench `reconcile`: two collections of a million files compared, for several numbers of differences: messages, bytes, and processor time of each side. */
 import { randomFillSync } from "node:crypto";
 import { ItemSet, type Items } from "../../node/src/federation/sync/reconcile/item-set.ts";
 import { answer, firstMessage, hear } from "../../node/src/federation/sync/reconcile/reconcile.ts";
@@ -18,68 +18,60 @@ function items(size: number, timeOf: (at: number) => number): Items {
 }
 
 const anywhere = (): number => FIRST_S + Math.floor(Math.random() * SIZE) * STEP_S;
-const lately = (at: number): number => FIRST_S + (SIZE + at) * STEP_S;
+const latest = (at: number): number => FIRST_S + (SIZE + at) * STEP_S;
 
 function cpuMsSince(before: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1_000;
 }
 
-function compare(asking: ItemSet, answering: ItemSet) {
+function compare(requester: ItemSet, responder: ItemSet) {
   let messages = 0;
   let bytes = 0;
-  let askingMs = 0;
-  let answeringMs = 0;
+  let requesterMs = 0;
+  let responderMs = 0;
   let found = 0;
   const timed = <T>(work: () => T): readonly [T, number] => {
     const before = process.cpuUsage();
     const result = work();
     return [result, cpuMsSince(before)];
   };
-  const [first, firstMs] = timed(() => firstMessage(asking));
-  askingMs += firstMs;
+  const [first, firstMs] = timed(() => firstMessage(requester));
+  requesterMs += firstMs;
   for (let message: Uint8Array | undefined = first; message !== undefined; messages += 1) {
     const sent: Uint8Array = message;
-    const [told, toldMs] = timed(() => answer(answering, sent, RECONCILE_LIMITS.messageBytes));
-    const [heard, heardMs] = timed(() => hear(asking, told, RECONCILE_LIMITS.messageBytes));
-    bytes += sent.length + told.length;
-    found += heard.theirs.length;
-    answeringMs += toldMs;
-    askingMs += heardMs;
-    message = heard.reply;
+    const [response, responseMs] = timed(() => answer(responder, sent, RECONCILE_LIMITS.messageBytes));
+    const [result, resultMs] = timed(() => hear(requester, response, RECONCILE_LIMITS.messageBytes));
+    bytes += sent.length + response.length;
+    found += result.theirs.length;
+    responderMs += responseMs;
+    requesterMs += resultMs;
+    message = result.reply;
   }
-  return { messages, bytes, askingMs, answeringMs, found };
+  return { messages, bytes, requesterMs, responderMs, found };
 }
 
 export async function run(): Promise<void> {
   const before = process.cpuUsage();
   const base = ItemSet.of(items(SIZE, (at) => FIRST_S + at * STEP_S));
-  const madeMs = cpuMsSince(before);
+  const buildMs = cpuMsSince(before);
   const rows: (string | number)[][] = [];
   for (const [size, where, timeOf] of [
-    [0, "nowhere", lately],
+    [0, "nowhere", latest],
     [1, "anywhere", anywhere],
     [100, "anywhere", anywhere],
-    [100, "the latest", lately],
+    [100, "the latest", latest],
     [10_000, "anywhere", anywhere],
-    [10_000, "the latest", lately],
+    [10_000, "the latest", latest],
   ] as const) {
     const other = base.changed(items(size, timeOf), new Set());
-    // Once unmeasured: what is compiled by then is what a node runs.
+    // Warms up the JIT compiler.
     compare(base, other);
-    const { messages, bytes, askingMs, answeringMs, found } = compare(base, other);
+    const { messages, bytes, requesterMs, responderMs, found } = compare(base, other);
     if (found !== size) throw new Error(`${found} of ${size} differences were found`);
-    rows.push([size, where, messages, bytes, size === 0 ? "" : bytes / size, askingMs, answeringMs]);
+    rows.push([size, where, messages, bytes, size === 0 ? "" : bytes / size, requesterMs, responderMs]);
   }
-  const head = [
-    "differences",
-    "where",
-    "round trips",
-    "bytes",
-    "bytes each",
-    "asking side CPU ms",
-    "answering side CPU ms",
-  ];
+  const head = ["differences", "where", "round trips", "bytes", "bytes each", "requester CPU ms", "responder CPU ms"];
   console.log(table(head, rows));
-  console.log(`\nMaking the set of ${SIZE} files took ${Math.round(madeMs)} ms of processor time.`);
+  console.log(`\nBuilding the set of ${SIZE} files took ${Math.round(buildMs)} ms of processor time.`);
 }

@@ -1,5 +1,5 @@
 /**
- * The index of made pages that the benches of local search ask. `BENCH_SEARCH_PAGES` sets how many pages it has, `BENCH_SEARCH_DIR`
+ * The index of generated pages for the local search benches. `BENCH_SEARCH_PAGES` sets how many pages it has, `BENCH_SEARCH_DIR`
  * keeps it for other runs.
  */
 import { mkdir } from "node:fs/promises";
@@ -14,24 +14,24 @@ import { tempDir } from "../testkit/temp-dir.ts";
 
 export const PAGES = Number(process.env["BENCH_SEARCH_PAGES"] ?? 100_000);
 const PAGES_PER_BLOB = 1_000;
-/** A hundred pages a second are still in time. */
+/** A hundred pages a second are fast enough. */
 const INDEX_MS = Math.max(30 * 60_000, PAGES * 10);
-const ASK_MS = 30_000;
+const QUERY_MS = 30_000;
 
 export interface FillTime {
   readonly seconds: number;
-  /** Processor time of all threads; making the pages is a part of it. */
+  /** Processor time of all threads; including the generation of the pages. */
   readonly cpuSeconds: number;
 }
 
 export interface SearchFolder extends AsyncDisposable {
   readonly path: string;
   readonly index: string;
-  /** `undefined` when the index is of an earlier run, so that no rate can be told. */
+  /** `undefined` when the index is from an earlier run, so the rate is unknown. */
   readonly filled: FillTime | undefined;
 }
 
-/** The folder with the filled index. An index that an earlier run left unfinished is filled up. */
+/** The folder with the filled index. An index that an earlier run left unfinished is completed. */
 export async function openSearchFolder(): Promise<SearchFolder> {
   const dir = await tempDir("bench-search");
   const path = process.env["BENCH_SEARCH_DIR"] ?? dir.path;
@@ -73,14 +73,14 @@ async function fill(file: string): Promise<FillTime | undefined> {
   return isKept ? undefined : { seconds, cpuSeconds: (user + system) / 1e6 };
 }
 
-export interface LocalQuestions extends AsyncDisposable {
+export interface LocalSearcher extends AsyncDisposable {
   /** A page of 20 hits with total, facets and snippets. */
-  readonly ask: (question: string) => Promise<SearchAnswer>;
+  readonly search: (query: string) => Promise<SearchAnswer>;
 }
 
-export function openQuestions(file: string, readers: number): LocalQuestions {
-  const index = openFullTextIndex({ file, readers, softMs: 1_000, hardMs: ASK_MS, queue: 1_000 });
-  const search = createLocalSearch({
+export function openSearcher(file: string, readers: number): LocalSearcher {
+  const index = openFullTextIndex({ file, readers, softMs: 1_000, hardMs: QUERY_MS, queue: 1_000 });
+  const local = createLocalSearch({
     index,
     scopeOf: (name) => ({ name, cutoff: undefined, exclude: [] }),
     metrics: createSearchMetrics(new Registry()),
@@ -88,7 +88,7 @@ export function openQuestions(file: string, readers: number): LocalQuestions {
   });
   const request = { collections: ["web"], limit: 20, offset: 0, from: undefined, to: undefined };
   return {
-    ask: (q) => search.search({ q, ...request }, AbortSignal.timeout(ASK_MS)),
+    search: (q) => local.search({ q, ...request }, AbortSignal.timeout(QUERY_MS)),
     [Symbol.asyncDispose]: () => index.close(),
   };
 }

@@ -1,10 +1,10 @@
 /**
- * Local search under load: how many questions a second one archive answers, and how long each takes, while 1, 4 and 16 people
- * ask without a pause. Each answer has 20 hits with snippets, the total and facets. `BENCH_SEARCH_PAGES` and `BENCH_SEARCH_DIR` are
- * those of the bench `search`, whose index is taken where there is one.
+ * Local search under load: throughput and latency of one archive with 1, 4 and 16 clients
+ * that search without a pause. Each response has 20 hits with snippets, the total and facets. `BENCH_SEARCH_PAGES` and `BENCH_SEARCH_DIR` are
+ * those of the bench `search`, whose index is reused if it exists.
  */
-import { openQuestions, openSearchFolder, PAGES } from "./search-index.ts";
-import { QUESTION_KINDS, type QuestionKind } from "./search-questions.ts";
+import { openSearcher, openSearchFolder, PAGES } from "./search-index.ts";
+import { QUERY_KINDS, type QueryKind } from "./search-queries.ts";
 import { randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
 
@@ -12,56 +12,60 @@ import { percentile, table } from "./table.ts";
 const READERS = 2;
 const WARM_UP_MS = 3_000;
 const LOAD_MS = 15_000;
-/** How many of ten questions are of each kind. */
-const USUAL = { "two words": 5, "three words": 2, "one common word": 1, phrase: 1, "word and host": 1 };
+/** How many of ten queries are of each kind. */
+const TYPICAL = { "two words": 5, "three words": 2, "one common word": 1, phrase: 1, "word and host": 1 };
 /** Half of all pages match, and all of them are counted for the facets. */
 const COMMON = { "one common word": 1 };
 
 const LOADS = [
-  { name: "1 person", people: 1, shares: USUAL },
-  { name: "4 people", people: 4, shares: USUAL },
-  { name: "16 people", people: 16, shares: USUAL },
-  { name: "1 person, common words only", people: 1, shares: COMMON },
+  { name: "1 client", clients: 1, shares: TYPICAL },
+  { name: "4 clients", clients: 4, shares: TYPICAL },
+  { name: "16 clients", clients: 16, shares: TYPICAL },
+  { name: "1 client, common words only", clients: 1, shares: COMMON },
 ] as const;
 
 /** Each kind as often as its share says, so that one of them can be drawn. */
-function drawnKinds(shares: Readonly<Record<string, number>>): readonly QuestionKind[] {
-  return QUESTION_KINDS.flatMap((kind) => Array<QuestionKind>(shares[kind.name] ?? 0).fill(kind));
+function drawnKinds(shares: Readonly<Record<string, number>>): readonly QueryKind[] {
+  return QUERY_KINDS.flatMap((kind) => Array<QueryKind>(shares[kind.name] ?? 0).fill(kind));
 }
 
-type Ask = (question: string) => Promise<unknown>;
+type Search = (query: string) => Promise<unknown>;
 
-/** @returns how long each question took, milliseconds */
-async function load(ask: Ask, { people, shares }: (typeof LOADS)[number], forMs: number): Promise<readonly number[]> {
+/** @returns how long each query took, milliseconds */
+async function load(
+  search: Search,
+  { clients, shares }: (typeof LOADS)[number],
+  forMs: number,
+): Promise<readonly number[]> {
   const kinds = drawnKinds(shares);
   const tookMs: number[] = [];
   const endMs = performance.now() + forMs;
-  const person = async (_none: unknown, seed: number): Promise<void> => {
+  const client = async (_none: unknown, seed: number): Promise<void> => {
     const random = randomNumbers(seed + 1);
     while (performance.now() < endMs) {
-      const question = kinds[Math.floor(random() * kinds.length)]?.make(random, PAGES) ?? "";
+      const query = kinds[Math.floor(random() * kinds.length)]?.make(random, PAGES) ?? "";
       const startedMs = performance.now();
-      await ask(question);
+      await search(query);
       tookMs.push(performance.now() - startedMs);
     }
   };
-  await Promise.all(Array.from({ length: people }, person));
+  await Promise.all(Array.from({ length: clients }, client));
   return tookMs;
 }
 
 export async function run(): Promise<void> {
   await using folder = await openSearchFolder();
-  await using questions = openQuestions(folder.index, READERS);
+  await using searcher = openSearcher(folder.index, READERS);
   const rows: (string | number)[][] = [];
   for (const one of LOADS) {
-    await load(questions.ask, one, WARM_UP_MS);
+    await load(searcher.search, one, WARM_UP_MS);
     const cpu = process.cpuUsage();
-    const tookMs = await load(questions.ask, one, LOAD_MS);
+    const tookMs = await load(searcher.search, one, LOAD_MS);
     const { user, system } = process.cpuUsage(cpu);
     const times = [0.5, 0.95, 0.99, 1].map((share) => percentile(tookMs, share));
     rows.push([one.name, tookMs.length / (LOAD_MS / 1_000), ...times, (user + system) / 1_000 / tookMs.length]);
   }
   console.log(`${PAGES} pages\n`);
-  const head = ["who asks", "questions/s", "p50 ms", "p95 ms", "p99 ms", "longest ms", "CPU ms a question"];
+  const head = ["clients", "queries/s", "p50 ms", "p95 ms", "p99 ms", "longest ms", "CPU ms per query"];
   console.log(table(head, rows));
 }

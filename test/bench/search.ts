@@ -1,22 +1,22 @@
 /**
- * Local search at 100,000 pages: answer times by kind of question, from the request to the presented page of 20 hits with
- * total, facets and snippets, and the processor time that took (a busy machine stretches the former only). Beside it, over the same texts,
- * Tantivy with as much in an answer, and SQLite's own `ORDER BY bm25() LIMIT 40`. Also index rate, disk and memory.
+ * Local search at 100,000 pages: latency by kind of query, from the request to the presented page of 20 hits with
+ * total, facets and snippets, and the processor time that took (which depends less on other load). The baselines, over the same texts, are
+ * Tantivy with equivalent responses, and SQLite's own `ORDER BY bm25() LIMIT 40`. Also index rate, disk and memory.
  * `BENCH_SEARCH_PAGES` sets another number of pages, `BENCH_SEARCH_DIR` keeps our database and that of SQLite between runs.
  */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { type FillTime, openQuestions, openSearchFolder, PAGES } from "./search-index.ts";
-import { QUESTION_KINDS, type QuestionKind } from "./search-questions.ts";
+import { type FillTime, openSearcher, openSearchFolder, PAGES } from "./search-index.ts";
+import { QUERY_KINDS, type QueryKind } from "./search-queries.ts";
 import { makePage, randomNumbers } from "./synthetic-pages.ts";
 import { percentile, table } from "./table.ts";
 import { openTantivy, TANTIVY_VERSION, type Tantivy } from "./tantivy.ts";
 
 /** Of each kind, before the first is timed: a thread that has just started runs code that is not compiled yet. */
 const WARM_UP = 100;
-const QUESTIONS = 100;
-const PLAIN_HITS = 40;
+const QUERIES = 100;
+const FTS5_HITS = 40;
 
 const megabytes = (bytes: number): number => bytes / 1e6;
 const sizeOf = async (file: string): Promise<number> => {
@@ -30,7 +30,7 @@ async function folderSize(folder: string): Promise<number> {
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
-function fillPlain(file: string): { readonly database: DatabaseSync; readonly filled: FillTime | undefined } {
+function fillFts5(file: string): { readonly database: DatabaseSync; readonly filled: FillTime | undefined } {
   const database = new DatabaseSync(file);
   database.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA cache_size = -131072");
   database.exec("CREATE VIRTUAL TABLE IF NOT EXISTS pages USING fts5(title, body, tokenize='porter unicode61')");
@@ -53,7 +53,7 @@ function fillPlain(file: string): { readonly database: DatabaseSync; readonly fi
 const rateCells = (filled: FillTime | undefined): (string | number)[] =>
   filled === undefined ? ["kept", "", ""] : [filled.seconds, PAGES / filled.seconds, PAGES / filled.cpuSeconds];
 
-type Ask = (question: string, kind: QuestionKind) => Promise<number>;
+type Search = (query: string, kind: QueryKind) => Promise<number>;
 
 interface Timing {
   readonly wallMs: readonly number[];
@@ -63,30 +63,30 @@ interface Timing {
   readonly found: number;
 }
 
-/** Questions of all kinds, because they share code. They are other ones than those that are timed. */
-async function warmUp(ask: Ask): Promise<void> {
+/** Queries of all kinds, because they share code. They differ from the timed ones. */
+async function warmUp(search: Search): Promise<void> {
   const random = randomNumbers(7);
   for (let at = 0; at < WARM_UP; at += 1) {
-    for (const kind of QUESTION_KINDS) await ask(kind.make(random, PAGES), kind);
+    for (const kind of QUERY_KINDS) await search(kind.make(random, PAGES), kind);
   }
 }
 
-async function timeKind(kind: QuestionKind, ask: Ask): Promise<Timing> {
+async function timeKind(kind: QueryKind, search: Search): Promise<Timing> {
   const random = randomNumbers(42);
   const wallMs: number[] = [];
   const cpuMs: number[] = [];
   let found = 0;
-  for (let at = 0; at < QUESTIONS; at += 1) {
-    const question = kind.make(random, PAGES);
+  for (let at = 0; at < QUERIES; at += 1) {
+    const query = kind.make(random, PAGES);
     const cpu = process.cpuUsage();
     const startedMs = performance.now();
-    const total = await ask(question, kind);
+    const total = await search(query, kind);
     wallMs.push(performance.now() - startedMs);
     const { user, system } = process.cpuUsage(cpu);
     cpuMs.push((user + system) / 1_000);
     found += total;
   }
-  return { wallMs, cpuMs, found: found / QUESTIONS };
+  return { wallMs, cpuMs, found: found / QUERIES };
 }
 
 /** Median and 95th percentile, as one cell. */
@@ -94,26 +94,26 @@ function quantiles(times: readonly number[]): string {
   return [0.5, 0.95].map((share) => percentile(times, share).toFixed(1)).join(" / ");
 }
 
-interface Rivals {
+interface Baselines {
   readonly tantivy: Tantivy;
-  readonly plain: DatabaseSync;
+  readonly fts5: DatabaseSync;
 }
 
 /** All engines, kind by kind. */
-async function compare(file: string, { tantivy, plain }: Rivals): Promise<(string | number)[][]> {
-  await using questions = openQuestions(file, 1);
-  const ours: Ask = async (question) => (await questions.ask(question)).total;
-  const select = plain.prepare(`SELECT rowid FROM pages WHERE pages MATCH ? ORDER BY bm25(pages) LIMIT ${PLAIN_HITS}`);
-  const engines: readonly Ask[] = [
+async function compare(file: string, { tantivy, fts5 }: Baselines): Promise<(string | number)[][]> {
+  await using searcher = openSearcher(file, 1);
+  const ours: Search = async (query) => (await searcher.search(query)).total;
+  const select = fts5.prepare(`SELECT rowid FROM pages WHERE pages MATCH ? ORDER BY bm25(pages) LIMIT ${FTS5_HITS}`);
+  const engines: readonly Search[] = [
     ours,
-    async (question) => tantivy.ask(question),
-    async (question, kind) => select.all(kind.plain(question)).length,
+    async (query) => tantivy.search(query),
+    async (query, kind) => select.all(kind.toFts5(query)).length,
   ];
-  for (const ask of engines) await warmUp(ask);
+  for (const search of engines) await warmUp(search);
   const rows: (string | number)[][] = [];
-  for (const kind of QUESTION_KINDS) {
+  for (const kind of QUERY_KINDS) {
     const timings: Timing[] = [];
-    for (const ask of engines) timings.push(await timeKind(kind, ask));
+    for (const search of engines) timings.push(await timeKind(kind, search));
     const found = Math.round(timings[0]?.found ?? 0);
     const times = [...timings.map(({ wallMs }) => wallMs), ...timings.slice(0, 2).map(({ cpuMs }) => cpuMs)];
     rows.push([kind.name, found, ...times.map(quantiles)]);
@@ -124,22 +124,22 @@ async function compare(file: string, { tantivy, plain }: Rivals): Promise<(strin
 export async function run(): Promise<void> {
   await using folder = await openSearchFolder();
   const memory = megabytes(process.memoryUsage().rss);
-  const plainFile = join(folder.path, "plain.db");
+  const fts5File = join(folder.path, "plain.db");
   const tantivyFolder = join(folder.path, "tantivy");
-  const plain = fillPlain(plainFile);
+  const fts5 = fillFts5(fts5File);
   const tantivy = await openTantivy(tantivyFolder, PAGES);
-  const rows = await compare(folder.index, { tantivy, plain: plain.database });
-  const version = String(plain.database.prepare("SELECT sqlite_version() AS v").get()?.["v"]);
-  plain.database.close();
-  console.log(`${PAGES} pages, ${QUESTIONS} questions of each kind, milliseconds (p50 / p95)\n`);
-  const head = ["question", "pages found", "archive node", "Tantivy", "FTS5 bm25()", "archive node CPU", "Tantivy CPU"];
+  const rows = await compare(folder.index, { tantivy, fts5: fts5.database });
+  const version = String(fts5.database.prepare("SELECT sqlite_version() AS v").get()?.["v"]);
+  fts5.database.close();
+  console.log(`${PAGES} pages, ${QUERIES} queries of each kind, milliseconds (p50 / p95)\n`);
+  const head = ["query", "pages found", "archive node", "Tantivy", "FTS5 bm25()", "archive node CPU", "Tantivy CPU"];
   console.log(table(head, rows));
-  const sizes = await Promise.all([sizeOf(folder.index), folderSize(tantivyFolder), sizeOf(plainFile)]);
-  const [own = 0, rival = 0, plainSize = 0] = sizes.map(megabytes);
+  const sizes = await Promise.all([sizeOf(folder.index), folderSize(tantivyFolder), sizeOf(fts5File)]);
+  const [own = 0, tantivySize = 0, fts5Size = 0] = sizes.map(megabytes);
   const engines = [
     ["archive node", ...rateCells(folder.filled), own, memory],
-    [`Tantivy ${TANTIVY_VERSION}`, ...rateCells(tantivy.filled), rival, ""],
-    [`FTS5 of SQLite ${version}`, ...rateCells(plain.filled), plainSize, ""],
+    [`Tantivy ${TANTIVY_VERSION}`, ...rateCells(tantivy.filled), tantivySize, ""],
+    [`FTS5 of SQLite ${version}`, ...rateCells(fts5.filled), fts5Size, ""],
   ];
   console.log(
     `\n${table(["engine", "indexed in s", "pages/s", "pages per CPU s", "disk MB", "process MB after indexing"], engines)}`,

@@ -1,14 +1,14 @@
 /**
  * Pages whose words follow Zipf's law, as those of human texts do: the word of rank r has a probability proportional to
- * 1 / r. Page n is the same on every machine, and any page can be made without making the others. Also an index source,
- * so that the indexer's worker makes the pages itself.
+ * 1 / r. Page n is the same on every machine, and any page can be generated without the others. Also an index source,
+ * so that the indexer's worker generates the pages itself.
  */
 import type { IndexSource, SourceBlob, SourceCapture } from "../../node/src/search/index/source.ts";
 
 export const VOCABULARY = 200_000;
 const HOSTS = 500;
 const PAGES_PER_BLOB = 1_000;
-/** Body lengths, words: evenly between. */
+/** Body lengths in words, uniformly distributed. */
 const SHORTEST = 60;
 const LONGEST = 440;
 const TITLE_WORDS = 5;
@@ -30,7 +30,7 @@ export function wordOf(rank: number): string {
   return word;
 }
 
-/** Words of these ranks stand in 2 % to 80 % of the pages: what people type together. */
+/** Words of these ranks occur in 2 % to 80 % of the pages, like those of typical queries. */
 const USUAL_RANKS = [20, 2_000] as const;
 
 export function usualWords(random: () => number, count: number): string {
@@ -97,7 +97,7 @@ function toCapture(n: number): SourceCapture {
   };
 }
 
-/** Found by the indexer's worker. */
+/** Loaded by the indexer's worker. */
 export function openIndexSource(options: unknown): IndexSource {
   const { pages } = options as { readonly pages: number };
   const last = Math.ceil(pages / PAGES_PER_BLOB);

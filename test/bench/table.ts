@@ -1,8 +1,8 @@
 /** Prints rows of a measurement as a Markdown table, so that a run can be pasted into the README as it is. Pure. */
 type Cell = string | number;
 
-/** Three significant digits, more for large whole numbers: nothing measured here is truer than that. */
-function shown(cell: Cell): string {
+/** Three significant digits, more for large whole numbers: no measurement here is more precise. */
+function formatCell(cell: Cell): string {
   if (typeof cell === "string") return cell;
   return Math.abs(cell) >= 100 ? String(Math.round(cell)) : String(Number(cell.toPrecision(3)));
 }
@@ -10,9 +10,9 @@ function shown(cell: Cell): string {
 const isNumber = (rows: readonly (readonly Cell[])[], column: number): boolean =>
   rows.every((row) => typeof row[column] === "number");
 
-/** A table with aligned columns; columns of numbers are set to the right. */
+/** A table with aligned columns; columns of numbers are right-aligned. */
 export function table(head: readonly string[], rows: readonly (readonly Cell[])[]): string {
-  const texts = rows.map((row) => row.map(shown));
+  const texts = rows.map((row) => row.map(formatCell));
   const widths = head.map((name, column) => Math.max(3, name.length, ...texts.map((row) => row[column]?.length ?? 0)));
   const right = head.map((_name, column) => isNumber(rows, column));
   const line = (cells: readonly string[]): string => {

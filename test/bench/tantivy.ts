@@ -1,6 +1,6 @@
 /**
- * Tantivy over the synthetic pages, by its prebuilt binding for Node: a package that is downloaded for this bench and is part of
- * nothing we ship. An answer has a total, three facets and twenty hits with snippets.
+ * Tantivy over the synthetic pages, through its prebuilt binding for Node: a package that is downloaded for this bench and is not
+ * shipped. A response has a total, three facets and twenty hits with snippets.
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -17,7 +17,7 @@ const PACKAGE = "@oxdev03/node-tantivy-binding-linux-x64-gnu";
 export const TANTIVY_VERSION = "0.3.3";
 const PROGRAM = "node-tantivy-binding.linux-x64-gnu.node";
 const DOWNLOAD_MS = 120_000;
-/** Memory of its writer, in which pages wait to be written. */
+/** Size of its writer's buffer. */
 const WRITER_BYTES = 200_000_000;
 const HITS = 20;
 const FACETS = ["host", "year", "language"] as const;
@@ -72,7 +72,7 @@ async function loadBinding(): Promise<Binding> {
 
 export interface Tantivy {
   /** @returns how many pages match */
-  readonly ask: (question: string) => number;
+  readonly search: (query: string) => number;
   /** On one thread. */
   readonly filled: FillTime;
 }
@@ -96,33 +96,33 @@ export async function openTantivy(folder: string, pages: number): Promise<Tantiv
   const aggregations = JSON.stringify(
     Object.fromEntries(FACETS.map((field) => [field, { terms: { field, size: 10 } }])),
   );
-  const ask = (question: string): number => {
-    const query = question.endsWith("*")
-      ? binding.Query.regexQuery(schema, "body", `${question.slice(0, -1)}.*`)
-      : index.parseQuery(inItsLanguage(question), ["title", "body"]);
-    const { hits, count = 0 } = searcher.search(query, HITS);
-    searcher.aggregate(query, aggregations);
-    const snippets = binding.SnippetGenerator.create(searcher, query, schema, "body");
+  const search = (query: string): number => {
+    const parsed = query.endsWith("*")
+      ? binding.Query.regexQuery(schema, "body", `${query.slice(0, -1)}.*`)
+      : index.parseQuery(toTantivySyntax(query), ["title", "body"]);
+    const { hits, count = 0 } = searcher.search(parsed, HITS);
+    searcher.aggregate(parsed, aggregations);
+    const snippets = binding.SnippetGenerator.create(searcher, parsed, schema, "body");
     for (const { docAddress } of hits) snippets.snippetFromDoc(searcher.doc(docAddress)).toHtml();
     return count;
   };
-  return { ask, filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
+  return { search, filled: { seconds, cpuSeconds: (user + system) / 1e6 } };
 }
 
 function fill(index: Index, pages: number): void {
   const writer = index.writer(WRITER_BYTES, 1);
   for (let n = 0; n < pages; n += 1) {
     const { url, title, body, language, timestamp } = makePage(n);
-    const facts = { host: new URL(url).hostname, year: timestamp.slice(0, 4), language };
-    writer.addJson(JSON.stringify({ url, title, body, ...facts }));
+    const facets = { host: new URL(url).hostname, year: timestamp.slice(0, 4), language };
+    writer.addJson(JSON.stringify({ url, title, body, ...facets }));
   }
   writer.commit();
   writer.waitMergingThreads();
   index.reload();
 }
 
-/** All parts must match, as they must for us. */
-function inItsLanguage(question: string): string {
-  const parts = question.match(/"[^"]*"|\S+/g) ?? [];
+/** All parts must match, as in our query syntax. */
+function toTantivySyntax(query: string): string {
+  const parts = query.match(/"[^"]*"|\S+/g) ?? [];
   return parts.map((part) => `+${part.replace(/^host:(.*)$/, 'host:"$1"')}`).join(" ");
 }

@@ -1,4 +1,4 @@
-/** Reads a file with npm warcio to the end of every block; prints the number of records the largest memory in bytes,
+/** Reads a file with npm warcio to the end of every block; prints the number of records, the peak memory in bytes,
  * and the processor time in seconds. */
 import { createReadStream, readFileSync } from "node:fs";
 import { WARCParser } from "warcio";

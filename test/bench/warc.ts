@@ -1,7 +1,7 @@
 /**
- * Our reader beside npm warcio, Python warcio and fastwarc: each a process of its own over the same file, read to the last
+ * Our reader compared with npm warcio, Python warcio and fastwarc: each a separate process over the same file, read to the last
  * byte of every block, one after the other. Target: 15,000 records/s and 45 MB/s of compressed bytes on one core.
- * `BENCH_WARC_COPIES` makes the file longer or shorter than 150 MB: start and warming up weigh less in a long one.
+ * `BENCH_WARC_COPIES` makes the file longer or shorter than 150 MB: startup and warm-up matter less in a long one.
  */
 import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
@@ -51,8 +51,8 @@ interface Outcome {
 }
 type Reader = (path: string) => Promise<Outcome>;
 
-/** A peer prints its count and its largest memory, as the kernel marks it for that program. */
-async function runPeer(command: string, args: readonly string[]): Promise<Outcome> {
+/** Each baseline prints its record count, peak memory and processor time. */
+async function runBaseline(command: string, args: readonly string[]): Promise<Outcome> {
   const { stdout } = await runProgram(command, [...args], { timeout: RUN_MS });
   const [records, maxRssBytes, cpuSeconds] = stdout.trim().split(" ").map(Number);
   return { records: records ?? 0, maxRssBytes: maxRssBytes ?? 0, cpuSeconds: cpuSeconds ?? 0 };
@@ -68,14 +68,14 @@ async function readers(): Promise<readonly (readonly [string, Reader])[]> {
         return { records: line.records, maxRssBytes: cost.maxRssBytes, cpuSeconds: cost.cpuSeconds };
       },
     ],
-    ["npm warcio 2.4.11", (path) => runPeer(process.execPath, [NPM_READER, path])],
-    ["Python warcio 1.8.1", (path) => runPeer(python, ["-c", WARCIO, path, "no"])],
-    ["Python warcio 1.8.1, digests checked", (path) => runPeer(python, ["-c", WARCIO, path, "digests"])],
-    ["fastwarc 2.0.1", (path) => runPeer(python, ["-c", FASTWARC, path])],
+    ["npm warcio 2.4.11", (path) => runBaseline(process.execPath, [NPM_READER, path])],
+    ["Python warcio 1.8.1", (path) => runBaseline(python, ["-c", WARCIO, path, "no"])],
+    ["Python warcio 1.8.1, digests checked", (path) => runBaseline(python, ["-c", WARCIO, path, "digests"])],
+    ["fastwarc 2.0.1", (path) => runBaseline(python, ["-c", FASTWARC, path])],
   ];
 }
 
-/** The real file many times over, or pages of our own where it is missing. */
+/** The real file many times over, or generated pages if it is missing. */
 async function benchFile(): Promise<Buffer> {
   const fixture = fixturePath("pywb/iana.warc.gz");
   const pages = Array.from({ length: 340 }, (_, index) =>

@@ -21,8 +21,17 @@ export async function hasOpenSearch(major: 2 | 3): Promise<boolean> {
   return (await openSearchProgram(major).catch(() => undefined)) !== undefined;
 }
 
+export interface OpenSearchOptions {
+  readonly heapMb?: number;
+  /** A folder for the indexes that is kept. Otherwise they are temporary. */
+  readonly dataDir?: string;
+}
+
 /** Starts a server, unless `ARCHIVE_TEST_OPENSEARCH` names one that is running. */
-export async function startOpenSearch(major: 2 | 3, heapMb = 512): Promise<OpenSearchServer> {
+export async function startOpenSearch(
+  major: 2 | 3,
+  { heapMb = 512, dataDir }: OpenSearchOptions = {},
+): Promise<OpenSearchServer> {
   const given = process.env["ARCHIVE_TEST_OPENSEARCH"];
   if (given !== undefined) return { ...requestsTo(given), pid: undefined, [Symbol.asyncDispose]: async () => {} };
   const program = await openSearchProgram(major);
@@ -40,7 +49,7 @@ export async function startOpenSearch(major: 2 | 3, heapMb = 512): Promise<OpenS
     "node.name": "test",
     "discovery.type": "single-node",
     "cluster.routing.allocation.disk.threshold_enabled": false,
-    "path.data": at("data"),
+    "path.data": dataDir ?? at("data"),
     "path.logs": at("logs"),
   };
   const environment = [

@@ -1,9 +1,9 @@
-/** Bench `federated-search`: one question to several archives, in a small federation of real nodes and in crowds of peers. */
-import { run as crowds } from "./crowds.ts";
+/** Bench `federated-search`: searches in a small federation of real nodes, and with many simulated peers. */
+import { run as manyPeers } from "./many-peers.ts";
 import { run as searches } from "./searches.ts";
 
 export async function run(): Promise<void> {
-  await crowds();
+  await manyPeers();
   console.log();
   await searches();
 }

@@ -1,6 +1,6 @@
 /**
- * Large files from node to node over TLS on this machine: `curl` of a file, a plain client of Node, the fetching that nodes
- * do of the same file by itself, and then a second node that a policy tells to copy all of them.
+ * Large files from node to node over TLS on this machine: `curl` of a file, a plain Node client, the download code of
+ * the node on its own, and then a second node that copies all files by a policy.
  */
 import { execFile } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
@@ -30,8 +30,8 @@ interface Blob {
   readonly size: number;
 }
 
-/** A WARC file of large records that nothing can compress, piece by piece. */
-function* pieces(): Generator<Buffer, void> {
+/** A WARC file of large incompressible records, in chunks. */
+function* chunks(): Generator<Buffer, void> {
   yield warcinfo();
   const body = randomBytes(RECORD_BYTES);
   const fields = { headers: { "Content-Type": "application/octet-stream" }, body };
@@ -40,12 +40,12 @@ function* pieces(): Generator<Buffer, void> {
   }
 }
 
-/** A way to get a file; returns when its last byte is there. */
-type Way = (node: ArchiveNodeProcess, blob: Blob) => Promise<void>;
+/** Downloads a file; resolves when its last byte has arrived. */
+type Method = (node: ArchiveNodeProcess, blob: Blob) => Promise<void>;
 
-const WAYS: Readonly<Record<string, Way>> = {
+const METHODS: Readonly<Record<string, Method>> = {
   "curl, dropped": curl,
-  "client of Node, dropped": plain,
+  "Node client, dropped": plain,
   "as nodes do: hashed, on disk": fetched,
 };
 
@@ -53,11 +53,11 @@ export async function run(): Promise<void> {
   await using node = await startArchiveNode({ args: ["--trust", "Public"] });
   const best = new Map<string, readonly number[]>();
   const blobs: Blob[] = [];
-  // All of them first, because a node still indexes a file after it has answered.
+  // All of them first, because a node still indexes a file after its response.
   for (let round = 1; round <= ROUNDS; round += 1) blobs.push(await upload(node));
   for (const blob of blobs) {
-    for (const [name, way] of Object.entries(WAYS)) {
-      const found = await measured(node, blob, way);
+    for (const [name, download] of Object.entries(METHODS)) {
+      const found = await measured(node, blob, download);
       best.set(
         name,
         best.get(name)?.map((value, at) => (at === 0 ? Math.max : Math.min)(value, found[at] ?? value)) ?? found,
@@ -81,13 +81,13 @@ export async function run(): Promise<void> {
 }
 
 /** @returns MiB/s, and milliseconds of processor time for a MiB of the sender and of this process with its children */
-async function measured(node: ArchiveNodeProcess, blob: Blob, way: Way): Promise<readonly number[]> {
+async function measured(node: ArchiveNodeProcess, blob: Blob, download: Method): Promise<readonly number[]> {
   const size = blob.size / MEBIBYTE;
   const used = () => Promise.all([processorMs(node.pid), processorMs(process.pid, { withChildren: true })]);
   const [sender, receiver] = await used();
-  const begun = performance.now();
-  await way(node, blob);
-  const seconds = (performance.now() - begun) / 1_000;
+  const startedMs = performance.now();
+  await download(node, blob);
+  const seconds = (performance.now() - startedMs) / 1_000;
   const [senderNow, receiverNow] = await used();
   return [size / seconds, (senderNow - sender) / size, (receiverNow - receiver) / size];
 }
@@ -96,25 +96,35 @@ async function upload(node: ArchiveNodeProcess): Promise<Blob> {
   await using archive = new NodeArchive(node);
   const hash = createHash("sha256");
   const hashed = async function* (): AsyncGenerator<Buffer, void> {
-    for (const piece of pieces()) {
-      hash.update(piece);
-      yield piece;
+    for (const chunk of chunks()) {
+      hash.update(chunk);
+      yield chunk;
     }
   };
   const { status, json } = await archive.upload(hashed());
-  if (status !== 201) throw new Error(`upload answered ${status}`);
+  if (status !== 201) throw new Error(`upload got status ${status}`);
   return { hash: hash.digest("hex"), size: (json as { size: number }).size };
 }
 
 /** MiB/s from the first bytes seen at a second node to the last byte, and to the last file that is held. */
 async function copied(from: ArchiveNodeProcess, size: number) {
   await using to = await startArchiveNode({ metrics: true });
-  const tell = async (...args: readonly string[]) => {
+  const command = async (...args: readonly string[]) => {
     const { exitCode, stderr } = await runNodeCommand(...args, "--data", to.dataDir);
     if (exitCode !== 0) throw new Error(stderr);
   };
-  await tell("peer", "add", from.url, "--node-id", from.nodeId);
-  await tell("policy", "add", "copies", "--peer", from.nodeId, "--collection", DEFAULT_COLLECTION, "--interval", "10s");
+  await command("peer", "add", from.url, "--node-id", from.nodeId);
+  await command(
+    "policy",
+    "add",
+    "copies",
+    "--peer",
+    from.nodeId,
+    "--collection",
+    DEFAULT_COLLECTION,
+    "--interval",
+    "10s",
+  );
   const count = async (what: "bytes" | "files") => {
     const text = await (await fetch(`${to.metricsUrl}/metrics`)).text();
     const found = new RegExp(`^archivestream_sync_${what}_total\\{direction="received"\\} (\\S+)$`, "m").exec(text);
@@ -148,7 +158,7 @@ async function curl(node: ArchiveNodeProcess, blob: Blob): Promise<void> {
 function plain(node: ArchiveNodeProcess, blob: Blob): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const options = { ca: node.caPem, agent: false, signal: AbortSignal.timeout(RUN_MS) };
-  get(urlOf(node, blob), options, (answer) => void answer.resume().on("end", resolve).on("error", reject)).on(
+  get(urlOf(node, blob), options, (response) => void response.resume().on("end", resolve).on("error", reject)).on(
     "error",
     reject,
   );

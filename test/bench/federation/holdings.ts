@@ -32,7 +32,7 @@ export async function run(): Promise<void> {
   fill(dataDir);
   await using node = await startArchiveNode({ dataDir, args: ["--trust", "Public"] });
   const rows = [["started", ...(await used(node))]];
-  // Others' files, so that the whole set is compared.
+  // Files that the node lacks, so that the whole set is compared.
   const times = Float64Array.from({ length: 1_000 }, (_, at) => FIRST_S + at);
   const message = firstMessage(ItemSet.of({ times, ids: randomFillSync(new Uint8Array(1_000 * ID_BYTES)) }));
   await using peers = new AsyncDisposableStack();
@@ -42,17 +42,17 @@ export async function run(): Promise<void> {
   }
   rows.push([`${PEERS} peers connected`, ...(await used(node))]);
   const path = `/sync/reconcile?collection=${DEFAULT_COLLECTION}`;
-  await Promise.all(tokens.map((token) => ask(node, token, { path, message })));
+  await Promise.all(tokens.map((token) => request(node, token, { path, message })));
   rows.push(["all compared their collections", ...(await used(node))]);
   await Promise.all(tokens.map((token) => readChanges(node, token)));
   rows.push([`each read ${PAGES} pages of changes`, ...(await used(node))]);
-  console.log(table([`${FILES} files`, "resident MB", "most MB", "processor s"], rows));
+  console.log(table([`${FILES} files`, "resident MB", "peak MB", "processor s"], rows));
 }
 
-/** Writes the rows itself: a million commits would take longer than all that is measured. */
+/** Writes the rows directly: a million commits would take longer than the measurement. */
 function fill(folder: string): void {
   using database = openForWriting(catalogFiles(folder).database, MIGRATIONS);
-  // Hashes are anywhere in their indexes. Whole, these fit into this.
+  // Inserts are spread over the indexes, so the cache must hold these completely.
   database.exec("PRAGMA cache_size = -1000000");
   database.prepare("INSERT OR IGNORE INTO collections (name) VALUES (?)").run(DEFAULT_COLLECTION);
   database
@@ -68,47 +68,47 @@ function fill(folder: string): void {
     .run(FILES, DEFAULT_COLLECTION, FIRST_S);
 }
 
-/** Waits as long as the node says: it accepts ten of one network a minute. */
+/** Follows `retry_after_ms`: the node accepts ten handshakes per network and minute. */
 async function sessionOf(peer: EngineeredPeer, { url, nodeId }: ArchiveNodeProcess): Promise<string> {
   for (;;) {
     const { status, body } = await peer.handshake(url, nodeId);
     if (status === 200) return (body["session"] as { readonly token: string }).token;
-    if (status !== 429) throw new Error(`a handshake answered ${status}: ${JSON.stringify(body)}`);
+    if (status !== 429) throw new Error(`a handshake got status ${status}: ${JSON.stringify(body)}`);
     await pause(Number(body["retry_after_ms"]));
   }
 }
 
-/** Resident now, the most until now, both MB; seconds of processor time. */
+/** Current and peak resident MB; seconds of processor time. */
 async function used({ pid }: ArchiveNodeProcess): Promise<readonly number[]> {
   const status = await readFile(`/proc/${pid}/status`, "utf8");
   const megabytes = (name: string) => Math.round(Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) / 1_000);
   return [megabytes("VmRSS"), megabytes("VmHWM"), (await processorMs(pid)) / 1_000];
 }
 
-interface Question {
+interface PeerRequest {
   readonly path: string;
   readonly message?: Uint8Array;
 }
 
-/** Each call has a connection of its own, as from another peer. */
-async function ask(node: ArchiveNodeProcess, token: string, { path, message }: Question): Promise<string> {
+/** Each call has its own connection, like a separate peer. */
+async function request(node: ArchiveNodeProcess, token: string, { path, message }: PeerRequest): Promise<string> {
   await using client = nodeClient(node.url, { ca: node.caPem });
   const headers = { authorization: `ASFP ${token}` };
-  const answer = await client.call(
+  const response = await client.call(
     `${FEDERATION_PATH}${path}`,
     message === undefined
       ? { headers }
       : { method: "POST", headers: { ...headers, "content-type": RECONCILE_TYPE }, body: message },
   );
-  if (answer.status !== 200) throw new Error(`${path} answered ${answer.status}: ${answer.text}`);
-  return answer.text;
+  if (response.status !== 200) throw new Error(`${path} got status ${response.status}: ${response.text}`);
+  return response.text;
 }
 
 async function readChanges(node: ArchiveNodeProcess, token: string): Promise<void> {
   let since = "";
   for (let page = 0; page < PAGES; page += 1) {
     const path = `/sync/changes?collection=${DEFAULT_COLLECTION}${since === "" ? "" : `&since=${since}`}`;
-    const { next } = JSON.parse(await ask(node, token, { path })) as { readonly next: string };
+    const { next } = JSON.parse(await request(node, token, { path })) as { readonly next: string };
     since = encodeURIComponent(next);
   }
 }

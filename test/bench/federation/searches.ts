@@ -1,7 +1,7 @@
 /**
- * One question to nine archives with disjoint parts of a corpus, beside the same question to one node that holds all of it.
- * Then many questions a second. At the end two of the eight peers are killed and their ports taken by listeners that accept
- * and never answer.
+ * One query to nine archives with disjoint parts of a corpus, compared with the same query to one node that holds all of it.
+ * Then many queries per second. At the end two of the eight peers are killed and their ports taken by listeners that accept
+ * and never respond.
  */
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
@@ -18,21 +18,21 @@ import { percentile, table } from "../table.ts";
 const PEERS = 8;
 const HOLES = 2;
 const PAGES = Number(process.env["BENCH_FEDERATION_PAGES"] ?? 2_700);
-const QUESTIONS = Number(process.env["BENCH_FEDERATION_QUESTIONS"] ?? 100);
+const QUERIES = Number(process.env["BENCH_FEDERATION_QUERIES"] ?? 100);
 const WARM_UP = 10;
-const MEET_MS = 90_000;
+const CONNECT_MS = 90_000;
 const SHOWN = 20;
-/** Questions a second. A node answers fifty of each peer, and some questions are asked in two parts. */
-const PACES = [5, 10, 20, 40] as const;
+/** Queries per second. A node accepts fifty from each peer, and some queries need two requests. */
+const RATES = [5, 10, 20, 40] as const;
 
-interface Asked {
+interface Timed {
   readonly ms: number;
-  /** Peers to which the question went. */
+  /** Peers that were queried. */
   readonly selected: number;
   readonly answered: number;
 }
 
-interface SearchAnswer {
+interface SearchResponse {
   readonly coverage: { readonly peers: { readonly selected: number; readonly answered: number } };
 }
 
@@ -49,39 +49,39 @@ export async function run(): Promise<void> {
   await fillAll(archives);
   await Promise.all(peers.map((peer) => introduce(first, peer)));
   const isAlive = async () => (await gauge(first, 'gossip_peers{state="alive"}')) === PEERS;
-  await waitUntil(`${PEERS} peers to be alive`, isAlive, { deadlineMs: MEET_MS, everyMs: 500 });
+  await waitUntil(`${PEERS} peers to be alive`, isAlive, { deadlineMs: CONNECT_MS, everyMs: 500 });
   const toWhole = client(whole, cleanUp);
   const toFirst = client(first, cleanUp);
   const random = randomNumbers(8);
-  const questions = Array.from({ length: WARM_UP + QUESTIONS }, () => usualWords(random, 2));
+  const queries = Array.from({ length: WARM_UP + QUERIES }, () => usualWords(random, 2));
 
-  const alone: Asked[] = [];
-  const together: Asked[] = [];
-  for (const q of questions) {
-    alone.push(await ask(toWhole, q, "local"));
-    together.push(await ask(toFirst, q, "federation"));
+  const alone: Timed[] = [];
+  const together: Timed[] = [];
+  for (const q of queries) {
+    alone.push(await search(toWhole, q, "local"));
+    together.push(await search(toFirst, q, "federation"));
   }
   const rows = [row("one index with everything", alone.slice(WARM_UP))];
-  rows.push(row(`${PEERS} peers, all well`, together.slice(WARM_UP)));
-  const states = [`all well: ${await breakers(first)}`];
+  rows.push(row(`${PEERS} peers, all healthy`, together.slice(WARM_UP)));
+  const states = [`all healthy: ${await breakers(first)}`];
 
-  const paced = [];
-  for (const pace of PACES) paced.push(await atPace(pace, questions, (q) => ask(toFirst, q, "federation")));
+  const rateRows = [];
+  for (const rate of RATES) rateRows.push(await atRate(rate, queries, (q) => search(toFirst, q, "federation")));
 
   for (const peer of peers.slice(0, HOLES)) await becomeBlackHole(peer, cleanUp);
-  const dark: Asked[] = [];
-  for (const q of questions) dark.push(await ask(toFirst, q, "federation"));
-  const tried = dark.map(({ selected }) => selected > PEERS - HOLES);
+  const withHoles: Timed[] = [];
+  for (const q of queries) withHoles.push(await search(toFirst, q, "federation"));
+  const tried = withHoles.map(({ selected }) => selected > PEERS - HOLES);
   const opened = tried.indexOf(false);
   states.push(
-    `after ${questions.length} questions with black holes: ${await breakers(first)}`,
-    `of the ${dark.length - opened} questions after the breakers opened, ${tried.slice(opened).filter(Boolean).length} tried a black hole again`,
+    `after ${queries.length} queries with black holes: ${await breakers(first)}`,
+    `of the ${withHoles.length - opened} queries after the breakers opened, ${tried.slice(opened).filter(Boolean).length} tried a black hole again`,
   );
-  rows.push(row(`${HOLES} of ${PEERS} black holes, until breakers open`, dark.slice(0, opened)));
-  rows.push(row(`${HOLES} of ${PEERS} black holes, from then on`, dark.slice(opened)));
-  console.log(table(["two words, 20 hits", "questions", "p50 ms", "p95 ms", "longest ms", "peers answered"], rows));
-  const head = [`questions a second to ${PEERS + 1} archives`, "p50 ms", "p95 ms", "p99 ms", "peers answered"];
-  console.log(`\n${table(head, paced)}`);
+  rows.push(row(`${HOLES} of ${PEERS} black holes, until breakers open`, withHoles.slice(0, opened)));
+  rows.push(row(`${HOLES} of ${PEERS} black holes, from then on`, withHoles.slice(opened)));
+  console.log(table(["two words, 20 hits", "queries", "p50 ms", "p95 ms", "longest ms", "peers answered"], rows));
+  const head = [`queries per second to ${PEERS + 1} archives`, "p50 ms", "p95 ms", "p99 ms", "peers answered"];
+  console.log(`\n${table(head, rateRows)}`);
   console.log(`\n${states.map((state) => `- ${state}`).join("\n")}`);
 }
 
@@ -116,11 +116,11 @@ async function fill(node: ArchiveNodeProcess, records: readonly Buffer[]): Promi
   await using archive = new NodeArchive(node);
   const file = gzipEach([warcinfo(), ...records]);
   const { status, text } = await archive.upload(file);
-  if (status !== 201) throw new Error(`upload answered ${status}: ${text}`);
+  if (status !== 201) throw new Error(`upload got status ${status}: ${text}`);
   await archive.searchable(sha256Of(file));
 }
 
-/** Each is told of the other, as people would. */
+/** Adds each as a peer of the other. */
 async function introduce(one: ArchiveNodeProcess, other: ArchiveNodeProcess): Promise<void> {
   for (const [here, there] of [
     [one, other],
@@ -131,7 +131,7 @@ async function introduce(one: ArchiveNodeProcess, other: ArchiveNodeProcess): Pr
   }
 }
 
-/** Dies, and somebody sits at its port who accepts and never says a word. */
+/** Kills a peer, and replaces it with a listener that accepts connections and never responds. */
 async function becomeBlackHole(peer: ArchiveNodeProcess, cleanUp: AsyncDisposableStack): Promise<void> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -150,42 +150,42 @@ function client(node: ArchiveNodeProcess, cleanUp: AsyncDisposableStack) {
   return { calls: cleanUp.use(nodeClient(node.url, { ca: node.caPem })), token: node.token };
 }
 
-async function ask(
+async function search(
   { calls, token }: { readonly calls: NodeClient; readonly token: string },
   q: string,
   scope: "local" | "federation",
-): Promise<Asked> {
-  const beganMs = performance.now();
+): Promise<Timed> {
+  const startedMs = performance.now();
   const path = `/api/v1/search?q=${encodeURIComponent(q)}&limit=${SHOWN}&scope=${scope}`;
   const { status, json, text } = await calls.call(path, { headers: { authorization: `Bearer ${token}` } });
-  const ms = performance.now() - beganMs;
-  if (status !== 200) throw new Error(`search answered ${status}: ${text}`);
-  const { selected, answered } = (json as SearchAnswer).coverage.peers;
+  const ms = performance.now() - startedMs;
+  if (status !== 200) throw new Error(`search got status ${status}: ${text}`);
+  const { selected, answered } = (json as SearchResponse).coverage.peers;
   return { ms, selected, answered };
 }
 
-/** Begins a question at each beat, as people do, who know nothing of each other. */
-async function atPace(
+/** Starts queries at a fixed rate, independently of the responses. */
+async function atRate(
   perSecond: number,
-  questions: readonly string[],
-  askOne: (q: string) => Promise<Asked>,
+  queries: readonly string[],
+  searchOne: (q: string) => Promise<Timed>,
 ): Promise<(string | number)[]> {
-  const begun: Promise<Asked>[] = [];
-  for await (const _beat of setInterval(1_000 / perSecond)) {
-    const q = questions[begun.length];
+  const started: Promise<Timed>[] = [];
+  for await (const _tick of setInterval(1_000 / perSecond)) {
+    const q = queries[started.length];
     if (q === undefined) break;
-    begun.push(askOne(q));
+    started.push(searchOne(q));
   }
-  const asked = await Promise.all(begun);
-  const times = asked.map(({ ms }) => ms);
-  const answered = asked.reduce((sum, each) => sum + each.answered, 0) / asked.length;
+  const results = await Promise.all(started);
+  const times = results.map(({ ms }) => ms);
+  const answered = results.reduce((sum, each) => sum + each.answered, 0) / results.length;
   return [perSecond, percentile(times, 0.5), percentile(times, 0.95), percentile(times, 0.99), answered];
 }
 
-function row(name: string, asked: readonly Asked[]): (string | number)[] {
-  const times = asked.map(({ ms }) => ms);
-  const answered = asked.reduce((sum, each) => sum + each.answered, 0) / asked.length;
-  return [name, asked.length, percentile(times, 0.5), percentile(times, 0.95), Math.max(...times), answered];
+function row(name: string, results: readonly Timed[]): (string | number)[] {
+  const times = results.map(({ ms }) => ms);
+  const answered = results.reduce((sum, each) => sum + each.answered, 0) / results.length;
+  return [name, results.length, percentile(times, 0.5), percentile(times, 0.95), Math.max(...times), answered];
 }
 
 async function gauge({ metricsUrl }: ArchiveNodeProcess, series: string): Promise<number> {
@@ -199,7 +199,7 @@ async function breakers(node: ArchiveNodeProcess): Promise<string> {
   const calls = [await of('peer_breakers{state="open"}'), await of('peer_breakers{state="half_open"}')];
   const states = await Promise.all(["alive", "suspect", "dead"].map((state) => of(`gossip_peers{state="${state}"}`)));
   return (
-    `breakers of questions open ${await of("search_breakers_open")}, of calls open ${calls[0]}, half open ${calls[1]}; ` +
+    `breakers of queries open ${await of("search_breakers_open")}, of calls open ${calls[0]}, half open ${calls[1]}; ` +
     `peers alive ${states[0]}, suspect ${states[1]}, dead ${states[2]}`
   );
 }

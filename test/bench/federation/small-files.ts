@@ -1,5 +1,5 @@
 /**
- * Many small files from node to node by a policy, beside `rsync` of the same files between two folders. `rsync` flushes
+ * Many small files from node to node by a policy, compared with `rsync` of the same files between two folders. `rsync` flushes
  * nothing and indexes nothing.
  */
 import { execFile } from "node:child_process";
@@ -39,7 +39,7 @@ export async function run(): Promise<void> {
         const bytes = smallFile(at);
         await writeFile(join(source, `${at}.warc`), bytes);
         const { status } = await archive.upload(bytes);
-        if (status !== 201) throw new Error(`upload answered ${status}`);
+        if (status !== 201) throw new Error(`upload got status ${status}`);
       }
     };
     await Promise.all(Array.from({ length: UPLOADS_AT_ONCE }, (_, first) => upload(first)));
@@ -53,27 +53,37 @@ export async function run(): Promise<void> {
 
 async function copied(from: Awaited<ReturnType<typeof startArchiveNode>>) {
   await using to = await startArchiveNode({ metrics: true });
-  const tell = async (...args: readonly string[]) => {
+  const command = async (...args: readonly string[]) => {
     const { exitCode, stderr } = await runNodeCommand(...args, "--data", to.dataDir);
     if (exitCode !== 0) throw new Error(stderr);
   };
-  await tell("peer", "add", from.url, "--node-id", from.nodeId);
+  await command("peer", "add", from.url, "--node-id", from.nodeId);
   const before = await processorMs(to.pid);
-  await tell("policy", "add", "copies", "--peer", from.nodeId, "--collection", DEFAULT_COLLECTION, "--interval", "1h");
+  await command(
+    "policy",
+    "add",
+    "copies",
+    "--peer",
+    from.nodeId,
+    "--collection",
+    DEFAULT_COLLECTION,
+    "--interval",
+    "1h",
+  );
   const received = async () => {
     const text = await (await fetch(`${to.metricsUrl}/metrics`)).text();
     return Number(/^archivestream_sync_files_total\{direction="received"\} (\S+)$/m.exec(text)?.[1] ?? 0);
   };
-  const begun = performance.now();
+  const startedMs = performance.now();
   await waitUntil("all files", async () => (await received()) >= FILES, { deadlineMs: RUN_MS, everyMs: 50 });
-  const seconds = (performance.now() - begun) / 1_000;
+  const seconds = (performance.now() - startedMs) / 1_000;
   return [seconds, FILES / seconds, ((await processorMs(to.pid)) - before) / 1_000];
 }
 
 async function synced(source: string, target: string) {
   await installPackages(["rsync"]);
-  const begun = performance.now();
+  const startedMs = performance.now();
   await promisify(execFile)("rsync", ["-a", `${source}/`, target], { timeout: RUN_MS });
-  const seconds = (performance.now() - begun) / 1_000;
+  const seconds = (performance.now() - startedMs) / 1_000;
   return [seconds, FILES / seconds, "-"];
 }

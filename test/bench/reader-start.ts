@@ -1,0 +1,81 @@
+/**
+ * Bench `reader-start`: how long a new read replica takes to start from an index snapshot in a real S3 service. It works on a copy
+ * of the archive with 100,000 pages and a million captures that the bench `scale` has kept in `BENCH_SCALE_DIR`.
+ */
+import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { IndexSnapshot } from "../../node/src/contract/member-api.ts";
+import { dataFiles } from "../../node/src/platform/config/data-files.ts";
+import { archiveMembers } from "../testkit/archive-members.ts";
+import type { Place } from "../testkit/copying-nodes.ts";
+import { callFiler, startService } from "../testkit/s3-service.ts";
+import { NodeArchive } from "../testkit/uploads.ts";
+import { waitUntil } from "../testkit/wait-until.ts";
+import { processorMs } from "./processes.ts";
+import { CAPTURES_PER_PAGE, resourceUrl } from "./scale/files.ts";
+import { copyFolder, EMBEDDED } from "./scale/folders.ts";
+import { loadedPages, readProgress } from "./scale/progress.ts";
+import { makePage } from "./synthetic-pages.ts";
+import { table } from "./table.ts";
+
+const SNAPSHOT_WAIT = { deadlineMs: 3_600_000, everyMs: 500 };
+const BUCKET = "bench";
+const MB = 1e6;
+
+export async function run(): Promise<void> {
+  const source = copyFolder(process.env["BENCH_SCALE_DIR"] ?? "", Number(process.env["BENCH_READER_PAGES"] ?? 100_000));
+  const pages = loadedPages(await readProgress(source));
+  if (pages === 0)
+    throw new Error(`${source} has no archive: run the bench scale first, with the same BENCH_SCALE_DIR`);
+  await using resources = new AsyncDisposableStack();
+  const s3 = resources.adopt(await startService(), (service) => service.stop());
+  await callFiler(s3.ports.filer, "PUT", `${BUCKET}/created`, Buffer.of());
+  const { configFile, places } = resources.use(await archiveMembers(2));
+  const [primary, reader] = places as [Place, Place];
+  await addBucket(configFile, `http://127.0.0.1:${s3.ports.s3}`);
+  await cp(join(source, EMBEDDED), primary.dataDir, { recursive: true });
+  const snapshot = await firstSnapshot(primary);
+  const primaryCpuMs = await processorMs(primary.node.pid);
+
+  const startedMs = performance.now();
+  await using api = new NodeArchive(await reader.start());
+  const last = makePage(pages - 1);
+  const [captures, hits] = [await api.cdx(resourceUrl(pages - 1, 1)), await api.search(`"${last.title}"`)];
+  if (captures.length !== 1 || !hits.includes(last.url)) throw new Error("the reader lacks the last page");
+  const seconds = [performance.now() - startedMs, await processorMs(reader.node.pid), primaryCpuMs].map(
+    (ms) => ms / 1_000,
+  );
+  const parts = [snapshot.journal, snapshot.catalog, snapshot.fullText ?? [], snapshot.marks].flat();
+  const megabytes = (bytes: (part: (typeof parts)[number]) => number) =>
+    parts.reduce((sum, part) => sum + bytes(part), 0) / MB;
+  const sizes = [megabytes(({ content }) => content.bytes), megabytes(({ sizeBytes }) => sizeBytes)];
+  const head = [
+    "captures",
+    "pages",
+    "indexes MB",
+    "snapshot MB",
+    "reader serves after s",
+    "reader CPU s",
+    "primary CPU s",
+  ];
+  console.log(table(head, [[pages * CAPTURES_PER_PAGE, pages, ...sizes, ...seconds]]));
+}
+
+async function addBucket(configFile: string, endpoint: string): Promise<void> {
+  const credentials = join(configFile, "..", "s3");
+  await mkdir(credentials);
+  await writeFile(join(credentials, "access-key-id"), "archive");
+  await writeFile(join(credentials, "secret-access-key"), "archive+/secret");
+  const objectStore = { endpoint, bucket: BUCKET, credentials, freePercent: 1 };
+  await writeFile(configFile, JSON.stringify({ ...JSON.parse(await readFile(configFile, "utf8")), objectStore }));
+}
+
+/** Starts the primary as if a reader had asked for a snapshot before. It uploads all files, and then writes one. */
+async function firstSnapshot(primary: Place): Promise<IndexSnapshot> {
+  const file = dataFiles(primary.dataDir).snapshot;
+  await writeFile(file, "{}");
+  await primary.start();
+  const read = async () =>
+    (JSON.parse(await readFile(file, "utf8")) as { current?: { snapshot: IndexSnapshot } }).current;
+  return (await waitUntil("an index snapshot", read, SNAPSHOT_WAIT)).snapshot;
+}

@@ -1,0 +1,86 @@
+/** A node with a kept data folder, and the requests that the benches send to it. */
+import { mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import type { OpenSearchServer } from "../../testkit/opensearch-server.ts";
+import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { processorMs } from "../processes.ts";
+import { PAGES_PER_FILE } from "./files.ts";
+
+const INDEXED_MS = 6 * 3_600_000;
+const POLL_MS = 500;
+
+export interface SearchResult {
+  readonly ms: number;
+  /** Of the first ten hits. */
+  readonly urls: string;
+}
+
+export interface BenchArchive extends AsyncDisposable {
+  readonly node: ArchiveNodeProcess;
+  readonly api: NodeArchive;
+  /** From the start of the process until it is ready. */
+  readonly start: { readonly ms: number; readonly cpuMs: number };
+  /**
+   * Uploads the files of the pages `from` to `to`, and waits until they are searchable.
+   *
+   * @returns false if the archive already had one of them
+   */
+  load(makeFile: (first: number) => Buffer, from: number, to: number): Promise<boolean>;
+  /** Asks for 20 hits with snippets, total and facets. */
+  search(query: string): Promise<SearchResult>;
+}
+
+/** @param name - of the data folder below `folder`, and of the index in OpenSearch */
+export async function startBenchArchive(
+  folder: string,
+  name: string,
+  server?: OpenSearchServer,
+): Promise<BenchArchive> {
+  const dataDir = join(folder, name);
+  const configFile = `${dataDir}.json`;
+  const { files: _files, ...config } = embeddedConfig(dataDir);
+  const openSearch = server && { endpoints: [server.url], index: name, embeddedIndex: "Delete" };
+  await mkdir(folder, { recursive: true });
+  await writeFile(configFile, JSON.stringify({ ...config, openSearch }));
+  const startedMs = performance.now();
+  const node = await startArchiveNode({ dataDir, args: ["--config", configFile] });
+  const start = { ms: performance.now() - startedMs, cpuMs: await processorMs(node.pid) };
+  const api = new NodeArchive(node);
+  return {
+    node,
+    api,
+    start,
+    load: async (makeFile, from, to) => {
+      let isNew = true;
+      let last: Buffer = Buffer.alloc(0);
+      for (let first = from; first < to; first += PAGES_PER_FILE) {
+        last = makeFile(first);
+        const { status, text } = await api.upload(last);
+        if (status !== 200 && status !== 201) throw new Error(`an upload got status ${status}: ${text}`);
+        isNew &&= status === 201;
+      }
+      const hash = sha256Of(last);
+      await waitUntil("all files to be searchable", async () => (await api.state(hash)) === "searchable", {
+        deadlineMs: INDEXED_MS,
+        everyMs: POLL_MS,
+      });
+      return isNew;
+    },
+    search: async (query) => {
+      const sentMs = performance.now();
+      const { status, json, text } = await api.get(
+        `/api/v1/search?q=${encodeURIComponent(query)}&scope=local&limit=20&timeout_ms=10000`,
+      );
+      if (status !== 200) throw new Error(`a search got status ${status}: ${text}`);
+      const hits = (json as { hits: readonly { url: string }[] }).hits.slice(0, 10);
+      return { ms: performance.now() - sentMs, urls: hits.map(({ url }) => url).join(" ") };
+    },
+    [Symbol.asyncDispose]: async () => {
+      await api[Symbol.asyncDispose]();
+      await node.stop();
+    },
+  };
+}

@@ -1,0 +1,101 @@
+/** Measures restart, CDX and search latency over HTTPS, at each size that the kept folder has. It needs an idle machine. */
+import { processorMs, threadProcessorMs } from "../processes.ts";
+import { QUERY_KINDS } from "../search-queries.ts";
+import { randomNumbers } from "../synthetic-pages.ts";
+import { percentile, table } from "../table.ts";
+import { type BenchArchive, type SearchResult, startBenchArchive } from "./bench-archive.ts";
+import { CAPTURES_PER_PAGE, resourceUrl } from "./files.ts";
+import { COPIED_AT, copyFolder, currentFolder, EMBEDDED, EXPORTER, pidOf, setting, startServerIn } from "./folders.ts";
+import { loadedPages, readProgress } from "./progress.ts";
+
+const KINDS = QUERY_KINDS.filter(({ name }) => ["two words", "one common word", "phrase", "prefix"].includes(name));
+const LOOKUPS = 2_000;
+/** Each kind ends at whichever comes first. */
+const PER_KIND = { queries: 100, ms: 1_000 * setting("KIND_SECONDS", 4) };
+/** The JVM needs thousands of queries to compile its hot code; the node needs far fewer. */
+const WARM_UP_MS = 1_000 * setting("WARM_UP_SECONDS", 30);
+const EMBEDDED_WARM_UP_MS = WARM_UP_MS / 6;
+
+type Row = (string | number)[];
+
+interface Measured {
+  readonly results: readonly SearchResult[];
+  readonly cpuMsPerQuery: number;
+}
+
+export async function latencyTables(root: string): Promise<string> {
+  const lookupRows: Row[] = [];
+  const searchRows: Row[] = [];
+  let previous = 0;
+  for (const folder of [...COPIED_AT.map((pages) => copyFolder(root, pages)), currentFolder(root)]) {
+    const pages = loadedPages(await readProgress(folder));
+    if (pages <= previous) continue;
+    previous = pages;
+    const embedded = await measureEmbedded(folder, pages);
+    const remote = await measureOpenSearch(folder, pages);
+    lookupRows.push(embedded.lookupRow);
+    for (const [kind, { name }] of KINDS.entries()) {
+      const [own, other] = [embedded.kinds[kind], remote[kind]];
+      if (own && other) searchRows.push([pages, name, ...cells(own), ...cells(other), sameShare(own, other)]);
+    }
+  }
+  const engines = ["embedded", "OpenSearch"].flatMap((engine) => [`${engine} p50 ms`, "p95", "CPU ms"]);
+  return [
+    table(["captures", "restart s", "CDX p50 ms", "p99"], lookupRows),
+    table(["pages", "query", ...engines, "same top 10 %"], searchRows),
+  ].join("\n\n");
+}
+
+function cells({ results, cpuMsPerQuery }: Measured): number[] {
+  const times = results.map(({ ms }) => ms);
+  return [percentile(times, 0.5), percentile(times, 0.95), cpuMsPerQuery];
+}
+
+function sameShare(own: Measured, other: Measured): number {
+  const compared = own.results.slice(0, other.results.length);
+  return (100 * compared.filter(({ urls }, at) => urls === other.results[at]?.urls).length) / compared.length;
+}
+
+async function measureEmbedded(folder: string, pages: number) {
+  await using archive = await startBenchArchive(folder, EMBEDDED);
+  const kinds = await searches(archive, pages, EMBEDDED_WARM_UP_MS, () => processorMs(archive.node.pid));
+  const random = randomNumbers(1);
+  const times: number[] = [];
+  // The first half warms up.
+  while (times.length < 2 * LOOKUPS) {
+    const url = resourceUrl(Math.floor(random() * pages), 1);
+    const startedMs = performance.now();
+    if ((await archive.api.cdx(url)).length !== 1) throw new Error(`not found: ${url}`);
+    times.push(performance.now() - startedMs);
+  }
+  const percentiles = [0.5, 0.99].map((share) => percentile(times.slice(LOOKUPS), share));
+  return { kinds, lookupRow: [pages * CAPTURES_PER_PAGE, archive.start.ms / 1_000, ...percentiles] };
+}
+
+async function measureOpenSearch(folder: string, pages: number): Promise<readonly Measured[]> {
+  await using server = await startServerIn(folder);
+  await using archive = await startBenchArchive(folder, EXPORTER, server);
+  // Without the threads of the JIT compiler, which are still busy after the warm-up.
+  const cpuMs = async () =>
+    (await processorMs(archive.node.pid)) + (await threadProcessorMs(pidOf(server), "opensearch"));
+  return await searches(archive, pages, WARM_UP_MS, cpuMs);
+}
+
+async function searches(archive: BenchArchive, pages: number, warmUpMs: number, cpuMs: () => Promise<number>) {
+  const forWarmUp = randomNumbers(0);
+  for (const endMs = performance.now() + warmUpMs; performance.now() < endMs; ) {
+    for (const { make } of KINDS) await archive.search(make(forWarmUp, pages));
+  }
+  const kinds: Measured[] = [];
+  for (const [kind, { make }] of KINDS.entries()) {
+    const random = randomNumbers(kind + 1);
+    const results: SearchResult[] = [];
+    const beforeMs = await cpuMs();
+    const endMs = performance.now() + PER_KIND.ms;
+    while (results.length < PER_KIND.queries && performance.now() < endMs) {
+      results.push(await archive.search(make(random, pages)));
+    }
+    kinds.push({ results, cpuMsPerQuery: ((await cpuMs()) - beforeMs) / results.length });
+  }
+  return kinds;
+}
