@@ -12,8 +12,10 @@ import { testAuthority } from "./certificate-authority.ts";
 export interface OpenSearchGate extends AsyncDisposable {
   readonly url: string;
   readonly caPem: string;
-  /** `USER METHOD PATH` of each request that was let through. */
+  /** `USER METHOD PATH` of each request that was forwarded. */
   readonly passed: readonly string[];
+  /** The most searches that were running at once. */
+  mostSearches: number;
   /** While it returns true, a request reaches OpenSearch, but its response is withheld. */
   withhold: (path: string) => boolean;
 }
@@ -26,6 +28,7 @@ export async function openSearchGate(
   const authority = await testAuthority();
   const pair = await authority.issue({ commonName: "localhost", usage: "serverAuth" });
   const passed: string[] = [];
+  let searches = 0;
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method, url: path = "", headers } = request;
     const body = await text(request).catch(() => "");
@@ -36,10 +39,14 @@ export async function openSearchGate(
         ? Array.from(body.matchAll(/"(?:index|alias)":"([^"]*)"/g), ([, name = ""]) => name)
         : [path.slice(1)];
     if (!named.every((name) => name.startsWith(`${user}.`))) return void response.writeHead(403).end("Forbidden");
-    const sent = forward(`${target}${path}`, { method, headers }, (answer) => {
+    const isSearch = /\.search\/_m?search/.test(path);
+    if (isSearch) searches += 1;
+    gate.mostSearches = Math.max(gate.mostSearches, searches);
+    const sent = forward(`${target}${path}`, { method, headers }, (upstream) => {
+      if (isSearch) searches -= 1;
       passed.push(`${user} ${method} ${path}`);
-      if (gate.withhold(path)) answer.resume();
-      else answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      if (gate.withhold(path)) upstream.resume();
+      else upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
     });
     sent.on("error", () => response.destroy()).end(body);
   };
@@ -49,6 +56,7 @@ export async function openSearchGate(
     url: `https://localhost:${(server.address() as AddressInfo).port}`,
     caPem: authority.ca,
     passed,
+    mostSearches: 0,
     withhold: () => false,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();

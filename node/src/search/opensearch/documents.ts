@@ -11,7 +11,7 @@ import { typeNames } from "../query/doc-filter.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 
 /** Changes with the fields. The index is then rebuilt. */
-export const FORMAT = `1:${ANALYZER}`;
+export const FORMAT = `2:${ANALYZER}`;
 
 /** Lucene refuses terms of more than 32,766 bytes. Longer keys are compared by their prefix. */
 export const KEY_CHARS = 8_000;
@@ -30,7 +30,11 @@ export const PROPERTIES = {
   /** Four values: the terms of title, URL and body in their order, and terms that have no position. */
   text: WORDS,
   title_text: WORDS,
+  /** Stored separately, so that thousands of titles can be read without their sources. */
+  title: { type: "keyword", index: false, doc_values: false, store: true },
   impacts: { type: "rank_features" },
+  /** Size of the fields that never change. */
+  text_bytes: LISTED,
   doc: { type: "long" },
   page: { type: "long" },
   collection: { type: "keyword" },
@@ -60,11 +64,16 @@ export const PROPERTIES = {
 
 /** The stored fields that searches read. */
 export interface StoredDocument {
+  readonly doc: number;
+  readonly collection: string;
+  readonly keys: readonly string[];
+  readonly times: readonly number[];
+  readonly captured: readonly number[];
   readonly text: readonly [title: string, url: string, body: string, unplaced: string];
   readonly url: string;
   readonly title: string;
   readonly mime: string;
-  readonly language?: string;
+  readonly language?: string | undefined;
   readonly passages: IndexDocument["passages"];
   /** Oldest first. */
   readonly sightings: readonly { readonly timestamp: number; readonly file: string }[];
@@ -149,7 +158,7 @@ export function bulkLines({ rev, doc, document }: Change): Buffer {
   const captures = captureMembers(document, rev);
   const { json, page, collection, tie } = document;
   if (json === undefined) return Buffer.concat([line({ update: { _id: String(doc) } }), line({ doc: captures })]);
-  const place = { doc, page, collection, tie, is_repeat: document.isRepeat };
+  const place = { doc, page, collection, tie, is_repeat: document.isRepeat, text_bytes: json.length };
   const keys = { urlkey: keyOf(document.urlkey), keys: keysOf(document), digest: keywordOf(document.digest) };
   // Two JSON objects are joined into one.
   const more = line({ ...place, ...keys, ...captures }).subarray(1);

@@ -9,6 +9,7 @@ import type { TimeFields } from "./counts.ts";
 import type { StoredDocument } from "./documents.ts";
 import { visibleDocuments, visibleTimes } from "./filters.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
+import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 
 /** Texts of pages that are read in one request for their capture times. */
 const TEXTS_PER_REQUEST = 5_000;
@@ -18,8 +19,17 @@ interface Positions {
   readonly titleWords: number;
 }
 
-type ShownHit = Hit<StoredDocument, { doc: [number]; collection: [string]; keys: string[] }>;
-type PageTimes = TimeFields & { readonly captured?: readonly number[] };
+/** Without the terms, which take most of the memory. */
+type ReadDocument = Omit<StoredDocument, "text"> & Positions;
+type PageTimes = Pick<TimeFields, "times"> & { readonly captured?: readonly number[] };
+
+interface Matches {
+  /** The terms of each word of the query. */
+  readonly units: readonly (readonly string[])[];
+  readonly matches: readonly DocumentRef[];
+  /** Whether any page has several texts. */
+  readonly hasRepeats: boolean;
+}
 
 export class HitReader {
   readonly #session: SearchSession;
@@ -28,9 +38,13 @@ export class HitReader {
   readonly #visible: Query;
   readonly #units: number;
   readonly #unitOfTerm = new Map<string, number>();
-  readonly #positions = new Map<number, Positions>();
+  readonly #matches: readonly DocumentRef[];
+  readonly #hasRepeats: boolean;
+  readonly #documents = new Map<number, ReadDocument>();
 
-  constructor(session: SearchSession, question: Question, units: readonly (readonly string[])[]) {
+  constructor(session: SearchSession, question: Question, { units, matches, hasRepeats }: Matches) {
+    this.#matches = matches;
+    this.#hasRepeats = hasRepeats;
     this.#session = session;
     this.#question = question;
     this.#visible = visibleDocuments({ scopes: question.scopes, from: undefined, to: undefined });
@@ -40,44 +54,37 @@ export class HitReader {
       for (const term of terms) this.#unitOfTerm.set(term, unit);
   }
 
-  /** Reads where the words of the query are in these documents. */
-  async readPositions(docs: readonly number[]): Promise<void> {
-    const unread = docs.filter((doc) => !this.#positions.has(doc));
-    if (unread.length === 0 || this.#units === 0) return;
-    for (const { fields, _source } of await this.#read(unread, ["text"])) {
-      this.#positions.set(fields.doc[0], this.#positionsIn(_source.text));
+  /** Reads these documents, and finds the words of the query in them. */
+  async read(docs: readonly number[]): Promise<void> {
+    const wanted = new Set(docs);
+    const unread = this.#matches.filter(({ doc }) => wanted.has(doc) && !this.#documents.has(doc));
+    for await (const stored of readDocuments(this.#session, unread, this.#visible)) {
+      const { doc, collection, keys, times, captured, url, title, mime, language, passages, sightings } = stored;
+      const shown = { url, title, mime, language, passages, sightings };
+      this.#documents.set(doc, { doc, collection, keys, times, captured, ...shown, ...this.#positionsIn(stored.text) });
     }
   }
 
-  /** `undefined` when its positions were not read. */
+  /** `undefined` when the document was not read, or the query has no words. */
   look(doc: number): CloseLook | undefined {
-    const positions = this.#positions.get(doc);
-    return positions && closeLook(positions.placed, this.#units, positions.titleWords);
+    const document = this.#units === 0 ? undefined : this.#documents.get(doc);
+    return document && closeLook(document.placed, this.#units, document.titleWords);
   }
 
   /** In the given order. Documents that were removed meanwhile are left out. */
   async present(candidates: readonly Candidate[]): Promise<PresentedDocument[]> {
     if (candidates.length === 0) return [];
-    const docs = candidates.map(({ doc }) => doc);
-    const [hits, timelines] = await Promise.all([
-      this.#read(docs, ["url", "title", "mime", "language", "passages", "sightings"]),
-      this.#readTimes(candidates.map(({ page }) => page)),
-      this.readPositions(docs),
-    ]);
-    const byDoc = new Map(hits.map((hit) => [hit.fields.doc[0], hit]));
-    return candidates.flatMap((candidate) => {
-      const hit = byDoc.get(candidate.doc);
-      return (hit && this.#presented(candidate, hit, timelines.get(candidate.page) ?? [])) ?? [];
+    await this.read(candidates.map(({ doc }) => doc));
+    const timelines = this.#hasRepeats ? await this.#readTimes(candidates.map(({ page }) => page)) : undefined;
+    return candidates.flatMap(({ doc, page, host }) => {
+      const document = this.#documents.get(doc);
+      return (document && this.#presented(document, host, timelines?.get(page) ?? [document])) ?? [];
     });
   }
 
-  #presented(
-    { doc, host }: Candidate,
-    { _source, fields }: ShownHit,
-    texts: readonly PageTimes[],
-  ): PresentedDocument | undefined {
-    const { url, title, mime, language, passages, sightings } = _source;
-    const page = { collection: fields.collection[0], keys: fields.keys };
+  #presented(document: ReadDocument, host: string, texts: readonly PageTimes[]): PresentedDocument | undefined {
+    const { doc, url, title, mime, language, passages, sightings, collection, keys, placed } = document;
+    const page = { collection, keys };
     const isAsked = visibleTimes(this.#question, page);
     const timestamp = sightings.findLast((sighting) => isAsked(sighting.timestamp))?.timestamp;
     if (timestamp === undefined) return undefined;
@@ -89,29 +96,20 @@ export class HitReader {
       host,
       mime,
       language,
-      collection: page.collection,
+      collection,
       timestamp,
       file: sightings.find((sighting) => sighting.timestamp === timestamp)?.file,
       captures: capturesOf(texts, timestamp, isVisible),
-      snippet: snippetOf(passages, bodyMarks(this.#positions.get(doc)?.placed ?? [])),
+      snippet: snippetOf(passages, bodyMarks(placed)),
     };
-  }
-
-  async #read(docs: readonly number[], members: readonly (keyof StoredDocument)[]): Promise<readonly ShownHit[]> {
-    const { hits } = await this.#session.search<ShownHit>({
-      query: all([{ terms: { doc: docs } }, this.#visible]),
-      size: docs.length,
-      _source: members,
-      docvalue_fields: ["doc", "collection", "keys"],
-    });
-    return hits.hits;
   }
 
   /** The times of all texts of these pages, also of those that do not match. */
   async #readTimes(pages: readonly number[]): Promise<ReadonlyMap<number, readonly PageTimes[]>> {
-    const texts: PageTimes[] = [];
+    type Text = PageTimes & Pick<TimeFields, "page">;
+    const texts: Text[] = [];
     for (let after: readonly number[] | undefined = [0]; after !== undefined; ) {
-      const { hits }: { hits: { hits: readonly Hit<never, PageTimes>[] } } = await this.#session.search({
+      const { hits }: { hits: { hits: readonly Hit<never, Text>[] } } = await this.#session.search({
         query: all([{ terms: { page: pages } }, this.#visible]),
         size: TEXTS_PER_REQUEST,
         sort: ["doc"],

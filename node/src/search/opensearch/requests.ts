@@ -1,6 +1,6 @@
 /** The shape of search requests and responses, and how they are sent. */
 import type { OpenSearchConfig } from "../../contract/opensearch.ts";
-import type { OpenSearchClient } from "./client.ts";
+import type { OpenSearchClient, OpenSearchRequest } from "./client.ts";
 import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
 
 /** A query of the DSL. User text gets into one only as terms of the node's analyser, or as the value of an exact match. */
@@ -48,7 +48,7 @@ export function shardError({ total, successful, failures = [] }: Shards): OpenSe
 export interface Hit<Source = never, Fields = never> {
   readonly _source: Source;
   readonly _score: number | null;
-  /** Doc values. A field without a value is absent. */
+  /** Doc values and stored fields. A field without a value is absent. */
   readonly fields: Fields;
   readonly sort: readonly number[];
   readonly matched_queries?: Readonly<Record<string, number>>;
@@ -65,12 +65,13 @@ export interface Buckets<More = unknown> {
   readonly buckets: readonly ({ readonly key: string | number; readonly doc_count: number } & More)[];
 }
 
-/** The requests of one search. */
+/** The requests of one search. They run one after another, so that no query can occupy several threads for a shard. */
 export class SearchSession {
   readonly #client: OpenSearchClient;
   readonly #alias: string;
   readonly #softEndMs: number;
   readonly #hardEndMs: number;
+  #previous: Promise<unknown> = Promise.resolve();
   /** Whether any request timed out or missed a shard. */
   isCut = false;
 
@@ -96,19 +97,26 @@ export class SearchSession {
     query: Readonly<Record<string, string>> = {},
   ): Promise<SearchResponse<H, A>> {
     const request = { method: "POST", path: `/${this.#alias}/_search`, query, body } as const;
-    return this.#noted(await this.#client.request<SearchResponse<H, A>>(request, this.#leftMs));
+    return this.#noted(await this.#send<SearchResponse<H, A>>(request));
   }
 
   async searchEach<H = never, A = never>(bodies: readonly object[]): Promise<readonly SearchResponse<H, A>[]> {
     if (bodies.length === 0) return [];
     const lines = Buffer.from(bodies.map((body) => `{}\n${JSON.stringify(body)}\n`).join(""));
-    const { responses } = await this.#client.request<{
+    const { responses } = await this.#send<{
       readonly responses: readonly (SearchResponse<H, A> & { readonly status: number; readonly error?: ErrorBody })[];
-    }>({ method: "POST", path: `/${this.#alias}/_msearch`, lines }, this.#leftMs);
+    }>({ method: "POST", path: `/${this.#alias}/_msearch`, query: { max_concurrent_searches: "1" }, lines });
     return responses.map((response) => {
       if (response.error !== undefined) throw responseError(response.status, response.error);
       return this.#noted(response);
     });
+  }
+
+  /** After a failure, the waiting requests fail too without being sent. */
+  #send<T>(request: OpenSearchRequest): Promise<T> {
+    const response = this.#previous.then(() => this.#client.request<T>(request, this.#leftMs));
+    this.#previous = response;
+    return response;
   }
 
   get #leftMs(): number {

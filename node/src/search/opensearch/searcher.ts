@@ -24,21 +24,21 @@ import { CLOSE_LOOKS, rankHits, type Statistics, weightsOf } from "../query/rank
 import { ENOUGH_MATCHES, levelsOf } from "../query/relaxation.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
-import { keyOf, type StoredDocument } from "./documents.ts";
+import { keyOf } from "./documents.ts";
 import { permittedDocuments, visibleDocuments } from "./filters.ts";
 import { HitReader } from "./presentation.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
-import { countedDocuments, frequenciesOf, Overviews } from "./statistics.ts";
+import { countedDocuments, frequenciesOf, lastDocumentOf, type Overview, Overviews } from "./statistics.ts";
 import { matchingAt, type ResolvedWords, resolveWords } from "./words.ts";
 
 /** OpenSearch computes with 32-bit floats. */
 const ROUNDING = 1 + 1e-6;
 const TITLES_PER_REQUEST = 5_000;
 
-const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b"] as const;
+const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes"] as const;
 const TEXTS = ["urlkey", "digest", "host"] as const;
 type RankedFields = Record<(typeof NUMBERS)[number], [number]> & Record<(typeof TEXTS)[number], [string]>;
-type Match = Omit<Candidate, "score" | "look"> & { readonly tie: number };
+type Match = Omit<Candidate, "score" | "look"> & { readonly tie: number; readonly sizeBytes: number };
 
 export interface TitlesInput extends Pick<CollectionScope, "withdrawnFiles"> {
   readonly collection: string;
@@ -64,13 +64,13 @@ export class Searcher {
   readonly #overviews = new Overviews();
 
   async match(session: SearchSession, question: Question, { offset, limit }: PageRange): Promise<MatchAnswer> {
-    const upTo = question.upTo ?? (await lastDocument(session));
+    const overview = await this.#overviews.of(session, countedDocuments(question.scopes));
+    const upTo = question.upTo ?? (await lastDocumentOf(session, overview));
     const size = Math.max(WINDOW, offset + limit);
-    const { candidates, levels, statistics, reader, languages } = await this.#evaluate(
+    const { candidates, levels, statistics, reader, languages } = await evaluate(
       session,
       { ...question, upTo },
-      size,
-      SHOWN_VALUES,
+      { overview, size, values: SHOWN_VALUES },
     );
     const shown = diversify(candidates, offset + limit).slice(offset, offset + limit);
     const terms = new Set(statistics.units.flat().map(({ term }) => term));
@@ -95,12 +95,12 @@ export class Searcher {
   }
 
   async candidates(session: SearchSession, question: Question, range: CandidateRange): Promise<CandidateAnswer> {
-    const { reader, levels, statistics, rest, ...found } = await this.#evaluate(
-      session,
-      question,
-      range.limit,
-      ADDED_VALUES,
-    );
+    const overview = await this.#overviews.of(session, countedDocuments(question.scopes));
+    const { reader, levels, statistics, rest, ...found } = await evaluate(session, question, {
+      overview,
+      size: range.limit,
+      values: ADDED_VALUES,
+    });
     const candidates = found.candidates.filter(isSeenMatch);
     const shown = await reader.present(chooseShown({ candidates, levels }, range));
     return { candidates, shown, levels, statistics, rest, isCut: session.isCut, leftOut: [] };
@@ -131,62 +131,65 @@ export class Searcher {
     });
     for (let from = 0; from < urlkeys.length; from += TITLES_PER_REQUEST) {
       const urlkey = urlkeys.slice(from, from + TITLES_PER_REQUEST).map(keyOf);
-      const { hits } = await session.search<Hit<Pick<StoredDocument, "title">, Pick<RankedFields, "urlkey">>>({
+      const { hits } = await session.search<Hit<never, Record<"urlkey" | "title", [string]>>>({
         query: all([visible, { terms: { urlkey } }, { term: { has_title: true } }]),
         size: urlkey.length,
         collapse: { field: "urlkey" },
         sort: [{ times: { order: "asc", mode: "min" } }],
-        _source: ["title"],
+        stored_fields: ["title"],
       });
-      for (const { fields, _source } of hits.hits) titles.set(fields.urlkey[0], _source.title);
+      for (const { fields } of hits.hits) titles.set(fields.urlkey[0], fields.title[0]);
     }
     return titles;
   }
+}
 
-  async #evaluate(session: SearchSession, question: Question, size: number, values: number): Promise<Evaluated> {
-    const counted = countedDocuments(question.scopes);
-    const overview = await this.#overviews.of(session, counted);
-    const languages = [...new Set([...overview.allLanguages, ...(question.languages ?? [])])];
-    const visible = visibleDocuments({ scopes: question.scopes, from: undefined, to: undefined });
-    const words = await resolveWords(question, { session, languages, visible });
-    const statistics = await frequenciesOf(session, words, { counted, overview });
-    const ranking = {
-      documents: countOf(statistics.samples.documents),
-      frequencies: statistics.samples.units.map(countOf),
-    };
-    const counting = { bounds: question, values, hasRepeats: overview.hasRepeats };
-    const search = { words, ranking, size, counting, permitted: permittedDocuments(question) };
-    const tried: LevelResult[] = [];
-    for (const level of levelsOf(words)) {
-      const result = await searchLevel(session, level, search);
-      // A looser level has all matches of a stricter one, unless its time ran out.
-      if (result.documents < (tried.at(-1)?.documents ?? 0)) break;
-      tried.push(result);
-      if (result.documents >= ENOUGH_MATCHES) break;
-    }
-    const reader = new HitReader(session, question, words.units);
-    const candidates = await rank(onePerPage(tried), ranking, reader);
-    const { isCut } = session;
-    const levels = tried.map(({ level, counts }) => ({
-      level,
-      ...counts,
-      totalIsLowerBound: counts.totalIsLowerBound || isCut,
-    }));
-    const rest = isCut || words.isSampled ? undefined : tried.at(-1)?.rest;
-    return { candidates, levels, statistics, rest, reader, languages };
+interface Evaluation {
+  readonly overview: Overview;
+  /** Numbers of candidates, and of values per facet. */
+  readonly size: number;
+  readonly values: number;
+}
+
+async function evaluate(
+  session: SearchSession,
+  question: Question,
+  { overview, size, values }: Evaluation,
+): Promise<Evaluated> {
+  const counted = countedDocuments(question.scopes);
+  const languages = [...new Set([...overview.allLanguages, ...(question.languages ?? [])])];
+  const visible = visibleDocuments({ scopes: question.scopes, from: undefined, to: undefined });
+  const words = await resolveWords(question, { session, languages, visible });
+  const statistics = await frequenciesOf(session, words, { counted, overview });
+  const ranking = {
+    documents: countOf(statistics.samples.documents),
+    frequencies: statistics.samples.units.map(countOf),
+  };
+  const counting = { bounds: question, values, hasRepeats: overview.hasRepeats };
+  const search = { words, ranking, size, counting, permitted: permittedDocuments(question) };
+  const tried: LevelResult[] = [];
+  for (const level of levelsOf(words)) {
+    const result = await searchLevel(session, level, search);
+    // A looser level has all matches of a stricter one, unless its time ran out.
+    if (result.documents < (tried.at(-1)?.documents ?? 0)) break;
+    tried.push(result);
+    if (result.documents >= ENOUGH_MATCHES) break;
   }
+  const matches = onePerPage(tried);
+  const reader = new HitReader(session, question, { units: words.units, matches, hasRepeats: overview.hasRepeats });
+  const candidates = await rank(matches, ranking, reader);
+  const { isCut } = session;
+  const levels = tried.map(({ level, counts }) => ({
+    level,
+    ...counts,
+    totalIsLowerBound: counts.totalIsLowerBound || isCut,
+  }));
+  const rest = isCut || words.isSampled ? undefined : tried.at(-1)?.rest;
+  return { candidates, levels, statistics, rest, reader, languages };
 }
 
 const NO_FACETS = { host: [], type: [], language: [], year: [], collection: [] };
 const NO_MATCHES = { level: 0, total: 0, totalIsLowerBound: true, facets: NO_FACETS };
-
-async function lastDocument(session: SearchSession): Promise<number> {
-  const { aggregations } = await session.search<never, { last: { value: number | null } }>({
-    size: 0,
-    aggs: { last: { max: { field: "doc" } } },
-  });
-  return aggregations.last.value ?? 0;
-}
 
 interface LevelSearch {
   readonly words: ResolvedWords;
@@ -238,6 +241,7 @@ function matchOf({ fields, matched_queries }: Hit<never, RankedFields>, level: L
     doc: fields.doc[0],
     page: fields.page[0],
     tie: fields.tie[0],
+    sizeBytes: fields.text_bytes[0],
     depth: fields.depth[0],
     urlkey: fields.urlkey[0],
     digest: fields.digest[0],
@@ -268,10 +272,11 @@ async function rank(
       look: ({ doc }) => reader.look(doc),
     });
   // The first pass has no positions yet, so it orders by rough scores.
-  await reader.readPositions(
-    ranked()
-      .slice(0, CLOSE_LOOKS)
-      .map(({ hit }) => hit.doc),
-  );
-  return ranked().map(({ hit: { tie: _tie, ...match }, score }) => ({ ...match, score, look: reader.look(match.doc) }));
+  const rescored = statistics.frequencies.length === 0 ? [] : ranked().slice(0, CLOSE_LOOKS);
+  await reader.read(rescored.map(({ hit }) => hit.doc));
+  return ranked().map(({ hit: { tie: _tie, sizeBytes: _size, ...match }, score }) => ({
+    ...match,
+    score,
+    look: reader.look(match.doc),
+  }));
 }

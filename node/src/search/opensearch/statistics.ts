@@ -10,7 +10,10 @@ import { visibleDocuments } from "./filters.ts";
 import { all, type Buckets, type Query, type SearchSession } from "./requests.ts";
 import type { ResolvedWords } from "./words.ts";
 
-/** An overview reads every document. With more documents than this it is reused for a while, and rankings are marked approximate. */
+/**
+ * An overview reads every document, so it is reused until the index changes. With more documents than this it is reused for
+ * a while even then, and rankings are marked approximate.
+ */
 const CACHED_FROM = 1_000_000;
 const CACHED_MS = 60_000;
 const CACHED_RULES = 8;
@@ -26,11 +29,12 @@ export interface Overview {
   readonly allLanguages: readonly string[];
   /** Whether any page has several texts. */
   readonly hasRepeats: boolean;
+  /** The highest document id; `undefined` if the index may have changed since the overview was made. */
+  readonly lastDocument: number | undefined;
   /** The remaining fields cover only visible documents. */
   readonly documents: number;
   readonly languages: readonly string[];
   readonly sample: Uint32Array;
-  readonly isCached: boolean;
 }
 
 const sampleIn = ({ sample }: Sampled): Uint32Array => Uint32Array.from(sample.buckets, ({ key }) => key.tie);
@@ -42,39 +46,75 @@ export function countedDocuments(scopes: readonly CollectionScope[]): Query {
   return visibleDocuments({ scopes: rounded, from: undefined, to: undefined });
 }
 
+interface WholeIndex {
+  readonly languages: Buckets;
+  readonly repeats: { readonly doc_count: number };
+  readonly last: { readonly value: number | null };
+  readonly checksum: { readonly value: number };
+}
+
+const LAST_DOCUMENT = { max: { field: "doc" } };
+/** OpenSearch caches the response until the index changes. */
+const WHOLE_INDEX = {
+  size: 0,
+  track_total_hits: true,
+  aggs: {
+    languages: LANGUAGES,
+    repeats: { filter: { term: { is_repeat: true } } },
+    last: LAST_DOCUMENT,
+    checksum: { sum: { field: "checksum" } },
+  },
+};
+
+interface CachedOverview {
+  readonly overview: Overview;
+  /** Identifies the content of the index. */
+  readonly version: string;
+  /** Until then it is used without checking the version. */
+  readonly untilMs: number;
+}
+
 export class Overviews {
-  readonly #cached = new Map<string, { readonly overview: Overview; readonly untilMs: number }>();
+  readonly #cached = new Map<string, CachedOverview>();
 
   async of(session: SearchSession, counted: Query): Promise<Overview> {
     const key = JSON.stringify(counted);
     const cached = this.#cached.get(key);
-    if (cached !== undefined && performance.now() < cached.untilMs) return cached.overview;
-    const [whole, visible] = await Promise.all([
-      session.search<never, { languages: Buckets; repeats: { doc_count: number } }>({
-        size: 0,
-        aggs: { languages: LANGUAGES, repeats: { filter: { term: { is_repeat: true } } } },
-      }),
-      session.search<never, Sampled & { languages: Buckets }>({
-        size: 0,
-        track_total_hits: true,
-        query: counted,
-        aggs: { sample: SAMPLE, languages: LANGUAGES },
-      }),
-    ]);
-    const overview = {
-      allLanguages: keysIn(whole.aggregations.languages),
-      hasRepeats: whole.aggregations.repeats.doc_count > 0,
-      documents: visible.hits.total.value,
-      languages: keysIn(visible.aggregations.languages).sort().slice(0, SEARCH_LIMITS.languages),
-      sample: sampleIn(visible.aggregations),
-      isCached: false,
-    };
-    if (overview.documents >= CACHED_FROM && !session.isCut) {
-      if (this.#cached.size >= CACHED_RULES) this.#cached.clear();
-      this.#cached.set(key, { overview: { ...overview, isCached: true }, untilMs: performance.now() + CACHED_MS });
+    if (cached !== undefined && performance.now() < cached.untilMs) {
+      return { ...cached.overview, lastDocument: undefined };
     }
+    const { hits, aggregations: whole } = await session.search<never, WholeIndex>(WHOLE_INDEX);
+    const version = [hits.total.value, whole.last.value, whole.checksum.value].join(" ");
+    const overview = version === cached?.version ? cached.overview : await overviewOf(session, counted, whole);
+    if (session.isCut) return overview;
+    if (cached === undefined && this.#cached.size >= CACHED_RULES) this.#cached.clear();
+    const untilMs = overview.documents >= CACHED_FROM ? performance.now() + CACHED_MS : 0;
+    this.#cached.set(key, { overview, version, untilMs });
     return overview;
   }
+}
+
+async function overviewOf(session: SearchSession, counted: Query, whole: WholeIndex): Promise<Overview> {
+  const { hits, aggregations } = await session.search<never, Sampled & { languages: Buckets }>({
+    size: 0,
+    track_total_hits: true,
+    query: counted,
+    aggs: { sample: SAMPLE, languages: LANGUAGES },
+  });
+  return {
+    allLanguages: keysIn(whole.languages),
+    hasRepeats: whole.repeats.doc_count > 0,
+    lastDocument: whole.last.value ?? 0,
+    documents: hits.total.value,
+    languages: keysIn(aggregations.languages).sort().slice(0, SEARCH_LIMITS.languages),
+    sample: sampleIn(aggregations),
+  };
+}
+
+export async function lastDocumentOf(session: SearchSession, overview: Overview): Promise<number> {
+  if (overview.lastDocument !== undefined) return overview.lastDocument;
+  const request = { size: 0, aggs: { last: LAST_DOCUMENT } };
+  return (await session.search<never, Pick<WholeIndex, "last">>(request)).aggregations.last.value ?? 0;
 }
 
 export async function frequenciesOf(
@@ -92,7 +132,7 @@ export async function frequenciesOf(
       },
     })),
   );
-  const { documents, languages, sample, isCached } = overview;
+  const { documents, languages, sample, lastDocument } = overview;
   return {
     documents,
     languages,
@@ -103,6 +143,6 @@ export async function frequenciesOf(
         .filter(({ df }) => df > 0),
     ),
     samples: { documents: sample, units: responses.map(({ aggregations }) => sampleIn(aggregations)) },
-    estimated: isSampled || isCached || session.isCut,
+    estimated: isSampled || lastDocument === undefined || session.isCut,
   };
 }

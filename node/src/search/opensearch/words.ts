@@ -4,8 +4,9 @@ import { plainGroupsAt } from "../query/relaxation.ts";
 import { PREFIX_TERMS } from "../query/term-lists.ts";
 import { analyse, queryForms } from "../text/analyzer.ts";
 import { foldWord } from "../text/tokens.ts";
-import { type StoredDocument, tokenOf } from "./documents.ts";
+import { tokenOf } from "./documents.ts";
 import { all, any, type Hit, type Query, type SearchSession } from "./requests.ts";
+import { readDocuments } from "./stored-documents.ts";
 
 /** The terms that a prefix expands to are taken from a few samples of this many documents. */
 const SAMPLED_DOCUMENTS = 30;
@@ -99,16 +100,18 @@ async function expand(prefix: string, { session, visible }: Lookup) {
   const documents = new Map<string, number>();
   let isAll = prefix === "";
   for (let round = 0; round < SAMPLING_ROUNDS && !isAll && documents.size < PREFIX_TERMS; round += 1) {
-    const { hits } = await session.search<Hit<Pick<StoredDocument, "text">>>({
+    const { hits } = await session.search<Hit<never, { doc: [number]; text_bytes: [number] }>>({
       query: all([visible, otherTerms(prefix, [...documents.keys()])]),
       size: SAMPLED_DOCUMENTS,
       track_total_hits: SAMPLED_DOCUMENTS + 1,
       sort: ["tie"],
-      _source: ["text"],
+      stored_fields: "_none_",
+      docvalue_fields: ["doc", "text_bytes"],
       ...session.timeout,
     });
-    for (const { _source } of hits.hits) {
-      const terms = _source.text.flatMap((field) => field.split(" ")).filter((term) => term.startsWith(prefix));
+    const found = hits.hits.map(({ fields }) => ({ doc: fields.doc[0], sizeBytes: fields.text_bytes[0] }));
+    for await (const { text } of readDocuments(session, found, visible)) {
+      const terms = text.flatMap((field) => field.split(" ")).filter((term) => term.startsWith(prefix));
       for (const term of new Set(terms)) documents.set(term, (documents.get(term) ?? 0) + 1);
     }
     isAll = hits.total.value <= SAMPLED_DOCUMENTS;

@@ -6,7 +6,9 @@ import { expect, test } from "vitest";
 import { ensureLocalIdentity, localNodeId } from "../../../../node/src/federation/identity/local-identity.ts";
 import { dataFiles } from "../../../../node/src/platform/config/data-files.ts";
 import { archiveMembers } from "../../../testkit/archive-members.ts";
+import { temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
 import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
+import { tempDir } from "../../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../../../testkit/uploads.ts";
 import {
   IS_FULL,
@@ -56,6 +58,24 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     const mapping = async () => JSON.stringify(await server().call("GET", `/${ofFirst}.search/_mapping`));
     await expect.poll(mapping, PATIENTLY).toContain(nodeId);
     await expect.poll(first.status, PATIENTLY).toEqual({ phase: "Serving", embeddedIndex: "Current" });
+  });
+
+  test("a search sends one request at a time, and needs four while the index is unchanged", async () => {
+    const { index } = newIndex();
+    await using folder = await tempDir("credentials");
+    await using gate = await openSearchGate(server().url, { [index]: "secret" });
+    const openSearch = await throughGate(gate, folder.path, index, "secret");
+    await using archive = await temporaryFullTextArchive({ openSearch, readers: 1 });
+    const text = "<p>apples pears plums";
+    await archive.add([{ url: "https://example.org/", timestamp: "20200101000000", digest: "a", text }]);
+    expect((await archive.ask("app* pea* plu*")).total).toBe(1);
+    expect(gate.mostSearches).toBe(1);
+
+    const before = gate.passed.length;
+    expect((await archive.ask("apples")).hits).toHaveLength(1);
+    const searches = gate.passed.slice(before).filter((request) => request.includes(".search/"));
+    expect(searches).toHaveLength(4);
+    expect(searches).toContain(`${index} POST /${index}.search/_msearch?max_concurrent_searches=1`);
   });
 
   test("a read replica searches OpenSearch without an index of its own, also while the primary is down", async () => {
