@@ -38,7 +38,7 @@ export async function run(): Promise<void> {
   await using small = await startBenchArchive(folder.path, "small", server);
   await using busy = await startBenchArchive(folder.path, "busy", server);
   await Promise.all([small.load(pagesFile, 0, PAGES.small), busy.load(pagesFile, 0, PAGES.busy)]);
-  await Promise.all([small, busy].map((archive) => clients(archive, 1)(AbortSignal.timeout(WARM_UP_MS))));
+  await Promise.all([small, busy].map((archive) => archive.warmUp(() => usualWords(random, 2), WARM_UP_MS)));
   const sharedPids = [process.pid, small.node.pid, busy.node.pid];
   await pin([pidOf(server)], 0);
   await pin(sharedPids, 1);

@@ -10,6 +10,7 @@ import { processorMs } from "../processes.ts";
 import { PAGES_PER_FILE } from "./files.ts";
 
 const INDEXED_MS = 6 * 3_600_000;
+const FIRST_SEARCH_MS = 120_000;
 const POLL_MS = 500;
 
 export interface SearchResult {
@@ -31,6 +32,8 @@ export interface BenchArchive extends AsyncDisposable {
   load(makeFile: (first: number) => Buffer, from: number, to: number): Promise<boolean>;
   /** Asks for 20 hits with snippets, total and facets. */
   search(query: string): Promise<SearchResult>;
+  /** Searches for this long, and ignores failures: a server that has just started may time out. */
+  warmUp(nextQuery: () => string, ms: number): Promise<void>;
 }
 
 /** @param name - of the data folder below `folder`, and of the index in OpenSearch */
@@ -49,7 +52,7 @@ export async function startBenchArchive(
   const node = await startArchiveNode({ dataDir, args: ["--config", configFile] });
   const start = { ms: performance.now() - startedMs, cpuMs: await processorMs(node.pid) };
   const api = new NodeArchive(node);
-  return {
+  const archive: BenchArchive = {
     node,
     api,
     start,
@@ -78,9 +81,15 @@ export async function startBenchArchive(
       const hits = (json as { hits: readonly { url: string }[] }).hits.slice(0, 10);
       return { ms: performance.now() - sentMs, urls: hits.map(({ url }) => url).join(" ") };
     },
+    warmUp: async (nextQuery, ms) => {
+      const endMs = performance.now() + ms;
+      await waitUntil("a first search", () => archive.search(nextQuery()), { deadlineMs: FIRST_SEARCH_MS });
+      while (performance.now() < endMs) await archive.search(nextQuery()).catch(() => {});
+    },
     [Symbol.asyncDispose]: async () => {
       await api[Symbol.asyncDispose]();
       await node.stop();
     },
   };
+  return archive;
 }

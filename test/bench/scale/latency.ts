@@ -83,9 +83,7 @@ async function measureOpenSearch(folder: string, pages: number): Promise<readonl
 
 async function searches(archive: BenchArchive, pages: number, warmUpMs: number, cpuMs: () => Promise<number>) {
   const forWarmUp = randomNumbers(0);
-  for (const endMs = performance.now() + warmUpMs; performance.now() < endMs; ) {
-    for (const { make } of KINDS) await archive.search(make(forWarmUp, pages));
-  }
+  await archive.warmUp(() => KINDS[Math.floor(forWarmUp() * KINDS.length)]?.make(forWarmUp, pages) ?? "", warmUpMs);
   const kinds: Measured[] = [];
   for (const [kind, { make }] of KINDS.entries()) {
     const random = randomNumbers(kind + 1);
