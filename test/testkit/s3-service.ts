@@ -77,7 +77,7 @@ export async function setup({ provide }: TestProject): Promise<() => Promise<voi
   };
 }
 
-async function startService() {
+export async function startService() {
   if (S3_PROGRAM === undefined) throw new Error("there is no S3 server: skip the test without S3_PROGRAM");
   const folder = await tempDir("s3");
   const at = (name: string) => join(folder.path, name);
