@@ -1,13 +1,12 @@
-/** Each alert fires for the fault that it is meant for, and for nothing else, as Prometheus evaluates it. */
-import { execFile } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { promisify } from "node:util";
+/**
+ * The thresholds and durations of the alerts, with hand-written series. `test/alerts` causes the real faults, in
+ * `npm run test:full`.
+ */
+import { readFile } from "node:fs/promises";
 import { expect, it } from "vitest";
-import { parse, stringify } from "yaml";
-import { promtool } from "../../test/cluster/promtool.mjs";
-import { type Manifest, renderIn } from "../../test/testkit/chart.ts";
-import { tempDir } from "../../test/testkit/temp-dir.ts";
+import { parse } from "yaml";
+import { failureOf, renderedRules } from "../../test/alerts/promtool.ts";
+import { SCENARIOS } from "../../test/alerts/scenarios/all.ts";
 
 interface Case {
   /** Series and their values, one a minute, as promtool writes them. */
@@ -35,6 +34,10 @@ const leader = (namespace: string) =>
 const volume = (state: string) => `archivestream_volume_bytes{state="${state}",${POD}}`;
 const missing = (reason: string) => `archivestream_sync_missing_files{reason="${reason}",${POD}}`;
 const controller = (metric: string, name: string) => `${metric}{controller="${name}",${OPERATOR}}`;
+const reconciles = (failed: string, all: string) => ({
+  [controller("controller_runtime_reconcile_errors_total", "archive-node")]: failed,
+  [controller("controller_runtime_reconcile_total", "archive-node")]: all,
+});
 
 const CASES: Readonly<Record<string, Case>> = {
   // Another installation of the operator, which has a leader, does not hide that this one has none.
@@ -90,12 +93,12 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   ArchiveSourceFails: over(`archivestream_source_up{source="crawler",${POD}}`, "0x200", "1x200", 121),
   ArchiveOperatorHotLoop: over(controller("archivestream_hotloop_total", "archive-node"), "0 0 1 2 3 4", "0x10", 5),
-  ArchiveOperatorReconcileErrors: over(
-    controller("controller_runtime_reconcile_errors_total", "archive-node"),
-    "0+60x60",
-    "0x60",
-    32,
-  ),
+  // One failure in five minutes: alone, and among many successful reconciles.
+  ArchiveOperatorReconcileErrors: {
+    fault: reconciles("0+0.2x60", "0+0.2x60"),
+    healthy: reconciles("0+0.2x60", "0+10x60"),
+    after: 26,
+  },
   ArchiveOperatorPanics: over(
     controller("controller_runtime_reconcile_panics_total", "archive-node"),
     "0 0 1 2 3 4",
@@ -122,17 +125,14 @@ const CASES: Readonly<Record<string, Case>> = {
   ),
 };
 
-async function groups(): Promise<readonly { readonly rules: readonly { readonly alert: string }[] }[]> {
-  const manifests = await renderIn("archive-system", ["metrics.alerts.enabled=true"]);
-  const rule = manifests.find(({ kind }) => kind === "PrometheusRule") as Manifest & {
-    readonly spec: { readonly groups: readonly { readonly rules: readonly { readonly alert: string }[] }[] };
-  };
-  return rule.spec.groups;
-}
+it("each alert has a scenario in test/alerts/scenarios that causes its fault", async () => {
+  const rules = await renderedRules("archive-system");
+  expect(Object.keys(SCENARIOS).sort()).toEqual(rules.map(({ alert }) => alert).sort());
+});
 
-it("each alert fires for its fault alone", async () => {
-  const rules = await groups();
-  expect(Object.keys(CASES).sort()).toEqual(rules.flatMap((group) => group.rules.map(({ alert }) => alert)).sort());
+it("each alert fires beyond its threshold, and not below it", async () => {
+  const rules = await renderedRules("archive-system");
+  expect(Object.keys(CASES).sort()).toEqual(rules.map(({ alert }) => alert).sort());
   const tests = Object.entries(CASES).flatMap(([alert, { fault, healthy, after }]) =>
     [fault, healthy].map((series, index) => ({
       name: `${alert} ${index === 0 ? "fires" : "stays silent"}`,
@@ -147,18 +147,7 @@ it("each alert fires for its fault alone", async () => {
       ],
     })),
   );
-  await using folder = await tempDir("alerts");
-  await writeFile(join(folder.path, "rules.yaml"), stringify({ groups: rules }));
-  await writeFile(
-    join(folder.path, "tests.yaml"),
-    stringify({ rule_files: ["rules.yaml"], evaluation_interval: "1m", tests }),
-  );
-  const run = promisify(execFile)(await promtool(), ["test", "rules", "tests.yaml"], { cwd: folder.path });
-  const printed = await run.then(
-    ({ stdout }) => stdout,
-    (error: { readonly stdout: string; readonly stderr: string }) => `${error.stdout}${error.stderr}`,
-  );
-  expect(printed).toContain("SUCCESS");
+  expect(await failureOf(rules, tests)).toBeUndefined();
 });
 
 it("the rules that are used without the Prometheus operator watch every installation", async () => {

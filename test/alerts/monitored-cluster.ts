@@ -1,0 +1,76 @@
+/** An API server, the operator, and a kubelet that runs real archive nodes. All of them can be scraped. */
+import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
+import { type ApiServerProxy, startApiServerProxy } from "../testkit/api-server-proxy.ts";
+import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
+import { grantHome, OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
+import { installKinds, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
+import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { DEADLINE_MS } from "./deadline.ts";
+import { type OperatorPod, startOperatorPod } from "./operator-pod.ts";
+import { Kubelet } from "./pods/kubelet.ts";
+import { type Samples, type Service, type ServiceMonitor, scrape, targetsOf } from "./scrape.ts";
+
+export interface MonitoredCluster extends AsyncDisposable {
+  readonly world: ArchiveWorld;
+  readonly kubelet: Kubelet;
+  /** Manages all archives without a class. It holds no Lease, so that it can skip time. */
+  readonly operator: OperatorPod;
+  /** Between that operator and the API server. */
+  readonly proxy: ApiServerProxy;
+  /** Starts a further installation, with leader election and the permissions of the chart. */
+  install(namespace: string, className: string): Promise<OperatorPod>;
+  /** Scrapes all operators, and the archives of one namespace. */
+  scrape(namespace?: string): Promise<Samples>;
+  /** Speeds up the time of `operator` while it is called repeatedly, by however many callers. */
+  hurry(): void;
+}
+
+/** Per second. Less than the deadline of a request to the API server. */
+const SKIPPED_MS = 5_000;
+const RUN_MS = 3_600_000;
+
+export async function startMonitoredCluster(): Promise<MonitoredCluster> {
+  await using stack = new AsyncDisposableStack();
+  const options = { namespace: "archives", deadlineMs: DEADLINE_MS, lifetimeMs: RUN_MS };
+  const world = stack.use(await archiveWorldAlone(options));
+  const { admin, server, signal } = world;
+  await installKinds(admin, signal, SERVICE_MONITOR_KIND);
+  const kubelet = stack.use(new Kubelet(admin, stack.use(await tempDir("pods")).path));
+  const proxy = stack.use(await startApiServerProxy(server));
+  const operator = stack.use(
+    await startOperatorPod({
+      namespace: OPERATOR_NAMESPACE,
+      kubeconfig: await proxiedKubeconfig(server, proxy.url),
+      environment: { LEADER_ELECTION: "false" },
+    }),
+  );
+  const operators = [operator];
+  let hurriedMs = 0;
+  const started = stack.move();
+  return {
+    world,
+    kubelet,
+    operator,
+    proxy,
+    hurry: () => {
+      if (performance.now() - hurriedMs < 1_000) return;
+      hurriedMs = performance.now();
+      operator.skip(SKIPPED_MS);
+    },
+    install: async (namespace, className) => {
+      await grantHome(admin, namespace, signal);
+      const kubeconfig = await server.userKubeconfig(world.installation.user, []);
+      const pod = await startOperatorPod({ namespace, kubeconfig, environment: { CLASS_NAME: className } });
+      operators.push(pod);
+      return pod;
+    },
+    scrape: async (namespace = world.namespace) => {
+      const monitors = await admin.list<ServiceMonitor>(RESOURCES.ServiceMonitor, { namespace }, signal);
+      const services = await admin.list<Service>(RESOURCES.Service, { namespace }, signal);
+      const archives = monitors.items.flatMap((monitor) => targetsOf(monitor, services.items, kubelet.pods));
+      return scrape([...operators.flatMap(({ targets }) => targets), ...archives]);
+    },
+    [Symbol.asyncDispose]: () => started.disposeAsync(),
+  };
+}

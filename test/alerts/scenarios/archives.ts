@@ -1,0 +1,123 @@
+/** Faults of an archive's pods, volumes and certificates. */
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { SCRUB_PACE } from "../../../node/src/federation/sync/repair/scrub.ts";
+import { testAuthority } from "../../testkit/certificate-authority.ts";
+import { put } from "../../testkit/operator-installation.ts";
+import { sampleFile } from "../../testkit/uploads.ts";
+import type { MonitoredCluster } from "../monitored-cluster.ts";
+import type { Scenarios } from "./scenario.ts";
+
+function putStorageClass({ world }: MonitoredCluster, name: string, allowVolumeExpansion: boolean): Promise<void> {
+  const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name } };
+  const settings = { provisioner: "example.test/none", allowVolumeExpansion };
+  return put(world.admin, { ...storageClass, ...settings } as KubeObject, world.signal);
+}
+
+export const ARCHIVE_FAULTS: Scenarios = {
+  ArchiveNodesStalled: async ({ alert, cluster, place }) => {
+    await putStorageClass(cluster, "fixed", false);
+    await place.archive("alpha", { storage: { size: "1Gi", className: "fixed" } });
+    await alert.isSilent();
+    await place.change("alpha", { storage: { size: "2Gi" } });
+    await place.reason("alpha", "Stalled", "StorageNotExpandable");
+    await alert.fires({ node: `${place.namespace}/alpha` });
+    await putStorageClass(cluster, "fixed", true);
+    await place.becomes("alpha", "Ready", "True");
+    await alert.resolves();
+  },
+
+  ArchiveNodesNotReady: async ({ alert, place }) => {
+    await place.archive("alpha");
+    await alert.isSilent();
+    const pod = place.pod("alpha-0");
+    pod.isDown = true;
+    await pod.stop();
+    await alert.fires({ node: `${place.namespace}/alpha` });
+    pod.isDown = false;
+    await place.becomes("alpha", "Ready", "True");
+    await alert.resolves();
+  },
+
+  ArchiveCertificatesInvalid: async ({ alert, place }) => {
+    const authority = await testAuthority();
+    const issue = async (days: number) => {
+      const { cert, key } = await authority.issue({ commonName: "archive.example.org", usage: "serverAuth", days });
+      await place.secret("web", { "tls.crt": cert, "tls.key": key }, "kubernetes.io/tls");
+    };
+    await issue(30);
+    await place.archive("alpha", { tls: { secretRef: { name: "web" } } });
+    await alert.isSilent();
+    await issue(-1);
+    await alert.fires({ node: `${place.namespace}/alpha` });
+    await issue(30);
+    await place.becomes("alpha", "CertificateValid", "True");
+    await alert.resolves();
+  },
+
+  ArchiveReplicasNotFollowing: async ({ alert, place }) => {
+    await place.archive("alpha", { replicas: 2 });
+    const [primary, replica] = [place.pod("alpha-0"), place.pod("alpha-1")];
+    const file = sampleFile({ name: "before", pages: 1 });
+    await place.upload("alpha", file);
+    await place.eventually("the replica to have the file", () => isStored(replica.volume.path, file.sha256));
+    await place.becomes("alpha", "ReplicasSynced", "True");
+    await alert.isSilent();
+
+    // The primary would recover from the replica, unless it accepts other files while that is down.
+    replica.isDown = true;
+    await replica.stop();
+    await primary.loseVolume();
+    primary.isDown = false;
+    await place.eventually("the primary to serve", () => primary.isReady());
+    await place.upload("alpha", sampleFile({ name: "after", pages: 1 }));
+    replica.isDown = false;
+    await place.becomes("alpha", "ReplicasSynced", "False");
+    await alert.fires({ node: `${place.namespace}/alpha` });
+
+    await replica.loseVolume();
+    replica.isDown = false;
+    await place.becomes("alpha", "ReplicasSynced", "True");
+    await alert.resolves();
+  },
+
+  ArchiveVolumeNearlyFull: async ({ alert, cluster, place }) => {
+    await putStorageClass(cluster, "growing", true);
+    await place.archive("alpha", { storage: { size: "1Gi", className: "growing" } });
+    const { volume } = place.pod("alpha-0");
+    const removeBallast = await volume.fill(0.12 * 2 ** 30);
+    await alert.isSilent();
+    await removeBallast();
+    await volume.fill(0.08 * 2 ** 30);
+    await alert.fires({ namespace: place.namespace, pod: "alpha-0" });
+    await place.change("alpha", { storage: { size: "2Gi" } });
+    await alert.resolves();
+  },
+
+  ArchiveFilesDamaged: async ({ alert, place }) => {
+    await place.archive("alpha");
+    const pod = place.pod("alpha-0");
+    const file = sampleFile({ name: "precious", pages: 1 });
+    await place.upload("alpha", file);
+    await alert.isSilent();
+    {
+      await using stored = await open(storedPath(pod.volume.path, file.sha256), "r+");
+      await stored.write("damage", 100);
+    }
+    await pod.skip(SCRUB_PACE.restMs);
+    await alert.fires({ namespace: place.namespace, pod: "alpha-0" });
+    await place.upload("alpha", file);
+    await pod.skip(SCRUB_PACE.againMs);
+    await alert.resolves();
+  },
+};
+
+function storedPath(dataDir: string, hash: string): string {
+  return join(dataDir, "blobs", "sha256", hash.slice(0, 2), hash.slice(2, 4), hash);
+}
+
+async function isStored(dataDir: string, hash: string): Promise<boolean> {
+  await using file = await open(storedPath(dataDir, hash));
+  return (await file.stat()).isFile();
+}
