@@ -1,13 +1,13 @@
 # Alerts of the PrometheusRule, as Prometheus rules. Every replica shows counts of objects, so alerts take the maximum.
-# A test proves that each metric named here exists in a running operator or node.
+# Each alert has a scenario in test/alerts that causes its fault.
 - alert: ArchiveOperatorDown
   expr: absent(leader_election_master_status{name=~"archive-operator.*"} == 1)
   for: 5m
   labels: { severity: critical }
   annotations:
-    summary: No archive operator leads
+    summary: The archive operator has no leader
     description: >-
-      Archives go on serving, but nothing is repaired and no key is renewed. Look at the pods of the operator and at its Lease.
+      Archives keep serving, but nothing is repaired and no key is renewed. Check the operator's pods and its Lease.
 - alert: ArchiveOperatorsOfOneClass
   expr: max(archivestream_rival_operators) > 0
   for: 2m
@@ -15,13 +15,13 @@
   annotations:
     summary: Two installations of the operator serve the same class
     description: >-
-      The one that led first goes on, the other stands by and is not ready. Uninstall one of them, or give one another className.
+      The one that became leader first continues; the other is on standby and not ready. Uninstall one of them, or give one another className.
 - alert: ArchiveNodesStalled
   expr: max by (node) (archivestream_node_trouble{type="Stalled"}) > 0
   for: 10m
   labels: { severity: warning }
   annotations:
-    summary: ArchiveNode {{ $labels.node }} waits for a person
+    summary: ArchiveNode {{ $labels.node }} needs manual intervention
     description: >-
       kubectl describe archivenode shows the condition Stalled, whose message says what to do.
 - alert: ArchiveNodesNotReady
@@ -45,7 +45,7 @@
   for: 3h
   labels: { severity: warning }
   annotations:
-    summary: ArchiveNode {{ $labels.node }} is not backed up as its spec asks
+    summary: ArchiveNode {{ $labels.node }} has no successful recent backup
     description: >-
       The condition BackupHealthy says why and what to do; status.backup.lastSuccessTime says how old the last good backup is.
 - alert: ArchiveObjectStoreFailed
@@ -98,25 +98,25 @@
   for: 10m
   labels: { severity: critical }
   annotations:
-    summary: Pods of {{ $labels.node }} do not have the trust document in force
+    summary: Pods of {{ $labels.node }} do not have the current trust document
     description: >-
-      A revoked peer may still be let in there. Look at the pods of the node, and whether the operator reaches their admin port.
+      A revoked peer may still have access. Check the archive's pods, and whether the operator reaches their admin port.
 - alert: ArchivePeersWaitForApproval
   expr: max(sum without (ready) (archivestream_peers{origin="Discovered",admission="Pending"})) > 0
   for: 1h
   labels: { severity: info }
   annotations:
-    summary: "{{ $value }} archives want to peer and wait for a person"
+    summary: "{{ $value }} discovered peers are waiting for approval"
     description: >-
-      kubectl get federationpeers -A shows them. Compare the node id with what its people say, then set spec.admission to
+      kubectl get federationpeers -A shows them. Verify the node id with the peer's administrators, then set spec.admission to
       Approved, or to Blocked.
 - alert: ArchivePeerIsNotWhoItShouldBe
   expr: sum by (namespace, pod) (increase(archivestream_handshakes_total{direction="out",result=~"identity_mismatch|pin_mismatch"}[1h])) > 0
   labels: { severity: warning }
   annotations:
-    summary: Somebody else answers at the address of a peer of {{ $labels.pod }}
+    summary: A peer of {{ $labels.pod }} has an unexpected identity
     description: >-
-      Nothing was told to it. kubectl get federationpeers -A shows which peer is not reachable; its condition Reachable names the node
+      The connection was rejected. kubectl get federationpeers -A shows which peer is not reachable; its condition Reachable names the node
       id that was found. Correct the node id, the pins or the address.
 - alert: ArchiveFilesNotCopied
   expr: >-
@@ -126,16 +126,16 @@
   annotations:
     summary: "{{ $value }} files are not copied to {{ $labels.pod }}: {{ $labels.reason }}"
     description: >-
-      It stays so until somebody changes something. kubectl describe the SyncPolicies of the namespace: their status names
+      This does not resolve by itself. kubectl describe the SyncPolicies of the namespace: their status names
       collection, peer and what to do.
 - alert: ArchiveFilesDamaged
   expr: max by (namespace, pod) (archivestream_damaged_files) > 0
   for: 5m
   labels: { severity: critical }
   annotations:
-    summary: "{{ $value }} stored files of {{ $labels.pod }} are damaged, and no peer could mend them"
+    summary: "{{ $value }} stored files of {{ $labels.pod }} are damaged, and could not be repaired from a peer"
     description: >-
-      Send them again, or restore them from a backup. The condition FilesDamaged of the ArchiveNode has the command that names them.
+      Upload them again, or restore them from a backup. The condition FilesDamaged of the ArchiveNode has the command that names them.
 - alert: ArchiveCopiesTooFew
   expr: max by (namespace, pod) (archivestream_sync_late_copies) > 0
   for: 15m
@@ -152,45 +152,48 @@
   annotations:
     summary: The source {{ $labels.source }} of {{ $labels.pod }} cannot be read
     description: >-
-      New files there do not come into the archive. The condition Available of the ArchiveNode says why.
+      Its new files are not imported. The condition Available of the ArchiveNode says why.
 - alert: ArchiveOperatorHotLoop
   expr: sum by (controller) (increase(archivestream_hotloop_total[1h])) > 0
   labels: { severity: warning }
   annotations:
-    summary: The controller {{ $labels.controller }} keeps waking itself by its own writes
+    summary: The controller {{ $labels.controller }} is in a loop triggered by its own writes
     description: >-
-      A mistake of the operator, which slows itself down. Please report it with the operator's log, which names the object.
+      The operator throttles the object, which its log names. Check for an admission webhook that changes what the operator writes;
+      otherwise please report a bug.
+# More than a tenth of the reconciles fail, or more than one in ten seconds. A failing object is retried only every five minutes.
 - alert: ArchiveOperatorReconcileErrors
   expr: >-
-    sum by (controller) (rate(controller_runtime_reconcile_errors_total{controller=~"archive-node|node-identity|federation-peer|sync-policy|discovery"}[15m])) > 0.1
+    sum by (controller) (rate(controller_runtime_reconcile_errors_total{controller=~"archive-node|node-identity|federation-peer|sync-policy|discovery"}[10m]))
+    > 0.1 * clamp_max(sum by (controller) (rate(controller_runtime_reconcile_total{controller=~"archive-node|node-identity|federation-peer|sync-policy|discovery"}[10m])), 1)
   for: 15m
   labels: { severity: warning }
   annotations:
     summary: Reconciles of {{ $labels.controller }} keep failing
-    description: The operator's log at debug level names objects and errors; rest_client_requests_total shows what the API server answers.
+    description: The operator's log at debug level names objects and errors; rest_client_requests_total shows the API server's responses.
 - alert: ArchiveOperatorPanics
   expr: sum by (controller) (increase(controller_runtime_reconcile_panics_total{controller=~"archive-node|node-identity|federation-peer|sync-policy|discovery"}[1h])) > 0
   labels: { severity: warning }
   annotations:
-    summary: The controller {{ $labels.controller }} met a mistake of its own
+    summary: The controller {{ $labels.controller }} had an unexpected exception
     description: Please report it with the stack in the operator's log.
 - alert: ArchiveOperatorWatchStale
   expr: max by (kind) (archivestream_reflector_last_event_age_seconds) > 900
   for: 5m
   labels: { severity: warning }
   annotations:
-    summary: The operator has heard nothing about {{ $labels.kind }} for a quarter of an hour
+    summary: The operator has had no watch response for {{ $labels.kind }} in 15 minutes
     description: A watch ends after ten minutes at most, so this one is dead. /readyz of the operator says more.
 - alert: ArchiveOperatorMissedEvents
   expr: sum by (kind) (increase(archivestream_cache_missed_events_total[1h])) > 100
   labels: { severity: info }
   annotations:
-    summary: Relists showed {{ $value }} changes of {{ $labels.kind }} that no watch had brought
-    description: Usually an API server that was restarted. Often means that something between it and the operator breaks watches.
+    summary: Watches missed {{ $value }} changes of {{ $labels.kind }}
+    description: Usually the API server was restarted. If this recurs, something between it and the operator breaks watches.
 - alert: ArchiveOperatorEventLoopSlow
   expr: max by (pod) (nodejs_eventloop_delay_seconds{quantile="0.99"}) > 0.25
   for: 15m
   labels: { severity: warning }
   annotations:
     summary: The operator {{ $labels.pod }} is too busy to renew its Lease in time
-    description: A leader that cannot renew its Lease ends. Give the operator more CPU, or fewer workers.
+    description: A leader that cannot renew its Lease exits. Give the operator more CPU, or fewer workers.
