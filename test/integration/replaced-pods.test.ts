@@ -1,23 +1,35 @@
 /**
- * Pods that others have replaced or that crash, while their StatefulSet changes. The controller of StatefulSets behaves as in Kubernetes
- * 1.35.0 to 1.35.3 here: it replaces no pod while one fails.
+ * Pods that others have replaced or that crash, while their StatefulSet changes, under the StatefulSet controller of
+ * Kubernetes 1.35.0 to 1.35.3: it replaces no pod while one is unavailable.
+ *
+ * These releases turn the feature gate MaxUnavailableStatefulSet on by default, and 1.35.4 turns it off again. The code
+ * behind the gate (`updateStatefulSetAfterInvariantEstablished` in pkg/controller/statefulset) decides the same way in
+ * 1.34, so the test turns it on. The first test fails if the controller behaves differently.
  */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
+import { createAndCorrect, reportOutOfMemory, WRONG_IMAGE } from "../testkit/mistaken-archives.ts";
 import { put } from "../testkit/operator-installation.ts";
+import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
+
+type StatefulSet = KubeObject & {
+  readonly status?: { readonly observedGeneration?: number; readonly currentReplicas?: number };
+};
 
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = "replaced";
 const cleanUp = new AsyncDisposableStack();
 let world: ArchiveWorld;
+let operator: RunningOperator;
 
 beforeAll(async () => {
-  const controllerManagerFlags = ["--feature-gates=MaxUnavailableStatefulSet=true"];
-  world = cleanUp.use(await archiveWorldAlone({ namespace: NAMESPACE, ...WAIT, controllerManagerFlags }));
-  await world.startOperator();
+  // With the gate, the API server also gives StatefulSets a default for maxUnavailable.
+  const gate = ["--feature-gates=MaxUnavailableStatefulSet=true"];
+  const flags = { apiServerFlags: gate, controllerManagerFlags: gate };
+  world = cleanUp.use(await archiveWorldAlone({ namespace: NAMESPACE, ...WAIT, ...flags }));
+  operator = await world.startOperator();
   const growing = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
@@ -35,27 +47,27 @@ const uidOf = async (kind: "Pod" | "StatefulSet", name: string) => (await world.
 const another = (kind: "Pod" | "StatefulSet", name: string, than: string | undefined) =>
   waitUntil(`another ${kind} ${name}`, async () => ![undefined, than].includes(await uidOf(kind, name)), WAIT);
 
-/** As the kubelet says of a container that ends again and again. */
-async function crash(name: string): Promise<void> {
-  const lastTransitionTime = new Date(Date.now() + 5_000).toISOString().replace(/\.\d+/, "");
-  const container = {
-    name: "archive-node",
-    image: "",
-    imageID: "",
-    ready: false,
-    restartCount: 5,
-    state: { waiting: { reason: "CrashLoopBackOff" } },
-    lastState: { terminated: { reason: "OOMKilled", exitCode: 137 } },
+test("the controller does not replace an unavailable pod when its StatefulSet changes", async () => {
+  const labels = { app: "plain" };
+  const apply = (image: string) => {
+    const template = { metadata: { labels }, spec: { containers: [{ name: "plain", image }] } };
+    const spec = { podManagementPolicy: "Parallel", selector: { matchLabels: labels }, template };
+    const metadata = { namespace: NAMESPACE, name: "plain" };
+    return put(world.admin, { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec } as KubeObject, world.signal);
   };
-  const types = ["PodScheduled", "Initialized", "ContainersReady", "Ready"];
-  const conditions = types.map((type, place) => ({ type, status: place < 2 ? "True" : "False", lastTransitionTime }));
-  await world.admin.patch(
-    { resource: RESOURCES.Pod, key: { namespace: NAMESPACE, name } },
-    { status: { containerStatuses: [container], conditions } },
-    { subresource: "status", contentType: "application/merge-patch+json", fieldManager: "test" },
-    world.signal,
-  );
-}
+  await apply("example.test/wrong");
+  const before = await waitUntil("the pod", () => uidOf("Pod", "plain-0"), WAIT);
+  const status = async () => (await world.get<StatefulSet>("StatefulSet", "plain"))?.status;
+  await waitUntil("the controller to see the pod", async () => (await status())?.currentReplicas === 1, WAIT);
+  await apply("example.test/corrected");
+  // The controller writes the status after it has deleted pods.
+  await waitUntil("the controller to see the change", async () => (await status())?.observedGeneration === 2, WAIT);
+  expect(await uidOf("Pod", "plain-0")).toBe(before);
+});
+
+test("the operator replaces all pods that never started, highest ordinal first, when the spec is corrected", async () => {
+  expect(await createAndCorrect(world, operator.standIn, WRONG_IMAGE)).toEqual(["image-2", "image-1", "image-0"]);
+});
 
 test("a volume grows after kubectl rollout restart without a second restart", async () => {
   await world.create("alpha", { storage: { size: "1Gi", className: "growing" } });
@@ -82,7 +94,7 @@ test("a pod that crashes gets the memory and the larger volume that it lacked", 
   await world.ready("beta");
   const before = await uidOf("Pod", "beta-0");
   const set = await uidOf("StatefulSet", "beta");
-  await crash("beta-0");
+  await reportOutOfMemory(world, "beta-0");
   const isNoticed = async () => (await world.condition("beta", "Available"))?.message.includes("OOMKilled");
   await waitUntil("the status to say so", isNoticed, WAIT);
   const resources = { requests: { memory: "1Gi" } };

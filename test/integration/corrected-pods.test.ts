@@ -1,0 +1,25 @@
+/** An archive of several pods that was created with a wrong image or memory limit starts when that is corrected. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { createAndCorrect, WRONG_IMAGE, WRONG_MEMORY_LIMIT } from "../testkit/mistaken-archives.ts";
+import type { RunningOperator } from "../testkit/running-operator.ts";
+
+const cleanUp = new AsyncDisposableStack();
+let world: ArchiveWorld;
+let operator: RunningOperator;
+
+beforeAll(async () => {
+  world = cleanUp.use(await archiveWorld({ namespace: freshName("corrected") }));
+  operator = await world.startOperator();
+});
+afterAll(async () => {
+  await cleanUp.disposeAsync();
+});
+
+test.each([WRONG_IMAGE, WRONG_MEMORY_LIMIT])("all pods are replaced when the $name is corrected", async (mistake) => {
+  const { name } = mistake;
+  const deleted = await createAndCorrect(world, operator.standIn, mistake);
+  // The StatefulSet controller replaces the last pod itself, unless the operator is faster.
+  expect(deleted.slice(-2)).toEqual([`${name}-1`, `${name}-0`]);
+  expect((await world.node(name))?.status?.readyReplicas).toBe(3);
+});
