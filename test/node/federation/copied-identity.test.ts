@@ -1,0 +1,37 @@
+/** A node notices that a copy of its data folder runs too. */
+import { cp } from "node:fs/promises";
+import { afterEach, expect, test } from "vitest";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { COPYING_MS, endNodes, pair } from "../../testkit/copying-nodes.ts";
+import { peersOf } from "../../testkit/running-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+
+/** The finding takes rounds of gossip, which are ten seconds apart. */
+const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+const FINDING = "another node runs with the same identity";
+const WAIT = { deadlineMs: COPYING_MS, everyMs: 250 };
+
+afterEach(endNodes);
+
+test.runIf(IS_FULL)("a node reports the address of a running copy of its data folder, and the remedy", async () => {
+  const { a: original, b: peer } = await pair();
+  const isAlive = async () => (await peersOf(peer)).some(({ state }) => state === "alive");
+  await waitUntil("the peers to meet", isAlive, WAIT);
+  await original.end();
+  await using folder = await tempDir("copy");
+  await cp(original.dataDir, folder.path, { recursive: true });
+  await original.start();
+  await using copy = await startArchiveNode({ dataDir: folder.path });
+  expect(copy.nodeId).toBe(original.node.nodeId);
+
+  const finding = () =>
+    original.node
+      .log()
+      .split("\n")
+      .find((line) => line.includes(FINDING));
+  const line = await waitUntil("the finding in the log", finding, WAIT);
+  expect(line).toContain(`:${new URL(copy.url).port}`);
+  expect(line).toContain("keys/");
+  expect(peer.node.log()).not.toContain(FINDING);
+});

@@ -1,0 +1,51 @@
+/** Two real nodes: what an archive withdrew or excluded is not served from the copy of a peer. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterEach, expect, test } from "vitest";
+import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
+import { COPYING_MS, endNodes, place, upload } from "../../testkit/copying-nodes.ts";
+import { nodeClient } from "../../testkit/node-client.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+
+const SOON = { timeout: COPYING_MS, interval: 250 };
+const SERVED = { capture: 200, hits: 1 };
+const WITHHELD = { capture: 404, hits: 0 };
+
+afterEach(endNodes);
+
+test("withdrawn files, withdrawn pages and excluded pages are neither captures nor search results", async () => {
+  const sample = (name: string) => sampleFile({ name, pages: 1 });
+  const [file, page, excluded, other] = [sample("file"), sample("page"), sample("excluded"), sample("other")];
+  await using dir = await tempDir("withheld-pages");
+  const config = join(dir.path, "config.json");
+  const collections = [{ name: "default", access: "Public", embargoSeconds: 0, exclude: ["excluded.example.org"] }];
+  const settings = { schemaVersion: 1, name: "own", capabilities: ["store", "search", "index"], logLevel: "info" };
+  const listen = { federation: "127.0.0.1:8443" };
+  await writeFile(
+    config,
+    JSON.stringify({ ...settings, dataDir: dir.path, listen, collections, limits: DEFAULT_LIMITS }),
+  );
+  const [own, peer] = await Promise.all([place(["--config", config]), place()]);
+  await own.addPeer(peer);
+  await peer.addPeer(own);
+  await using archive = new NodeArchive(own.node);
+  await using atPeer = new NodeArchive(peer.node);
+  for (const one of [file, page, excluded, other]) await upload(peer, one, `${one.word}.warc.gz`);
+  for (const { sha256 } of [file, page, excluded, other]) await atPeer.searchable(sha256);
+
+  await using reader = nodeClient(own.node.url, { ca: own.node.caPem });
+  const shown = async ({ urls: [url], word }: SampleFile) => {
+    const { status } = await reader.call(`/memento/20260102030405id_/${url}`);
+    const { json } = await reader.call(`/api/v1/search?q=${word}&timeout_ms=10000`);
+    return { capture: status, hits: (json as { readonly hits: readonly unknown[] }).hits.length };
+  };
+  // Only the peer has them so far.
+  for (const one of [file, page, other]) await expect.poll(() => shown(one), SOON).toEqual(SERVED);
+
+  await upload(own, file, "file.warc.gz");
+  expect((await archive.withdraw(file.sha256)).status).toBe(204);
+  const request = { address: page.urls[0], reason: "a court order", tellReaders: false };
+  expect((await archive.send("POST", "/api/v1/collections/default/withdrawn-pages", request)).status).toBe(200);
+  expect(await Promise.all([file, page, excluded, other].map(shown))).toEqual([WITHHELD, WITHHELD, WITHHELD, SERVED]);
+});
