@@ -9,6 +9,14 @@ const POLL = { poll: { timeout: 30_000 } };
 /** For projects that start archive nodes. */
 const BUNDLED_NODE = { setup: "test/testkit/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
 
+/** The faults behind the alerts take minutes, and need the S3 server besides an API server. */
+const ALERTS =
+  // biome-ignore lint/style/noProcessEnv: the size of a test run is chosen by its environment
+  process.env["ARCHIVE_TEST_FULL"] === "1"
+    ? { tests: ["test/alerts/*.test.ts"], setup: ["test/testkit/s3-service.ts"] }
+    : { tests: [], setup: [] };
+const INTEGRATION_TESTS = ["test/{integration,install}/**/*.test.ts", "charts/tests/**/*.test.ts", ...ALERTS.tests];
+
 /** For tests that wait for servers more than they compute. Vitest requires an order where the numbers of workers differ. */
 const waitingTests = (groupOrder: number) => ({ maxWorkers: 3, sequence: { groupOrder } });
 
@@ -46,8 +54,8 @@ export default defineConfig({
         env: BUNDLED_NODE.env,
         ...waitingTests(1),
       }),
-      project("integration", ["test/{integration,install}/**/*.test.ts", "charts/tests/**/*.test.ts"], 180_000, {
-        globalSetup: [BUNDLED_NODE.setup, "test/testkit/shared-api-server.setup.ts"],
+      project("integration", INTEGRATION_TESTS, 180_000, {
+        globalSetup: [BUNDLED_NODE.setup, "test/testkit/shared-api-server.setup.ts", ...ALERTS.setup],
         env: BUNDLED_NODE.env,
         ...waitingTests(2),
       }),

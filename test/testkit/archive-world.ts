@@ -35,7 +35,10 @@ export interface ArchiveWorldOptions {
   readonly deadlineMs?: number;
   /** Whether a server of its own gets our kinds; default true. */
   readonly kinds?: boolean;
+  /** After this time all requests of the world are aborted; default 15 minutes. */
+  readonly lifetimeMs?: number;
   /** Of a server of its own. */
+  readonly apiServerFlags?: readonly string[];
   readonly controllerManagerFlags?: readonly string[];
   /** Which addresses a server of its own, its Services and its pods have; default `ipv4`. */
   readonly addresses?: "ipv4" | "ipv6";
@@ -61,6 +64,7 @@ export async function archiveWorldAlone(options: ArchiveWorldOptions): Promise<A
   const server = await startApiServer({
     controllerManager: true,
     auditLog: true,
+    apiServerFlags: options.apiServerFlags ?? [],
     controllerManagerFlags: options.controllerManagerFlags ?? [],
     addresses: options.addresses,
     signal: AbortSignal.timeout(150_000),
@@ -82,7 +86,7 @@ async function worldOn(server: ApiServer, account: Account, options: ArchiveWorl
   const { isShared, ...identity } = account;
   const stack = new AsyncDisposableStack();
   stack.defer(() => server.stop());
-  const signal = AbortSignal.timeout(900_000);
+  const signal = AbortSignal.timeout(options.lifetimeMs ?? 900_000);
   const admin = stack.use(await administratorOf(server)).client;
   const watchNamespaces: string[] = [];
   const installation: Installation = { ...identity, watchNamespaces };

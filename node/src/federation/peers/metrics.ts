@@ -29,6 +29,8 @@ export function createPeerMetrics(registry: Registry, counts: PeerCounts): PeerM
     registers: [registry],
   });
   for (const direction of DIRECTIONS) handshakes.inc({ direction, result: "accepted" }, 0);
+  // An alert watches these, and Prometheus sees no increase in the first sample of a series.
+  for (const result of ["identity_mismatch", "pin_mismatch"]) handshakes.inc({ direction: "out", result }, 0);
   new Gauge({
     name: "archivestream_peer_breakers",
     help: "Circuit breakers of connections to peers: closed, open (not tried for a while), or half_open (one trial call)",

@@ -185,6 +185,8 @@ function retriesMs(contested: readonly Contest[], missingClaims: readonly string
   return [
     ...contested.map(({ retryMs }) => retryMs),
     ...missingClaims.map(() => CLAIM_RECHECK_MS),
+    // StorageClasses are not watched.
+    ...(done.growth.step === "not-expandable" ? [BLOCKED_RECHECK_MS.first] : []),
     ...(done.waitsForTurn ? [TURN_RECHECK_MS] : []),
     done.promotion?.recheckMs ?? SAFETY_RECHECK_MS,
   ];
