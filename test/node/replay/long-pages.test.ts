@@ -1,0 +1,36 @@
+/** The memory of a node stays bounded while many readers open long pages. */
+import { readFile } from "node:fs/promises";
+import { expect, test } from "vitest";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+
+const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+const MIB = 2 ** 20;
+const READERS = 40;
+/** Just below the size up to which pages are rewritten. */
+const PAGE_BYTES = 15 * MIB;
+/** The pages alone are 600 MiB, before they are rewritten. */
+const MOST_BYTES = 600 * MIB;
+const URL = "https://example.org/long";
+
+async function peakBytes(pid: number): Promise<number> {
+  const [, kib] = /VmHWM:\s+(\d+) kB/.exec(await readFile(`/proc/${pid}/status`, "latin1")) ?? [];
+  return Number(kib) * 1024;
+}
+
+test.runIf(IS_FULL)("40 long pages that are opened at once are all served within 600 MiB", async () => {
+  const paragraph = `<p>${"Words of a long page. ".repeat(200)}<a href="https://example.org/next">next</a></p>\n`;
+  const file = gzipEach([pageRecord(URL, `<html>${paragraph.repeat(PAGE_BYTES / paragraph.length)}</html>`)]);
+  await using node = await startArchiveNode();
+  await using archive = new NodeArchive(node);
+  await archive.upload(file);
+  await archive.searchable(sha256Of(file));
+  const open = async () => {
+    const { status, text } = await archive.get(`/default/20260102030405mp_/${URL}`);
+    return { status, isComplete: text.length > PAGE_BYTES, isRewritten: text.includes("mp_/https://example.org/next") };
+  };
+  const pages = await Promise.all(Array.from({ length: READERS }, open));
+  expect(pages).toEqual(Array(READERS).fill({ status: 200, isComplete: true, isRewritten: true }));
+  expect(await peakBytes(node.pid)).toBeLessThan(MOST_BYTES);
+});
