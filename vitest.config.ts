@@ -13,11 +13,9 @@ const POLL = { poll: { timeout: 30_000 } };
 const BUNDLED_NODE = { setup: "test/testkit/bundled-node.ts", env: { ARCHIVE_TEST_BUNDLE: "1" } };
 
 /** The faults behind the alerts take minutes, and need the S3 server besides an API server. */
-const ALERTS =
-  // biome-ignore lint/style/noProcessEnv: the size of a test run is chosen by its environment
-  process.env["ARCHIVE_TEST_FULL"] === "1"
-    ? { tests: ["test/alerts/*.test.ts"], setup: ["test/testkit/s3-service.ts"] }
-    : { tests: [], setup: [] };
+const ALERTS = IS_FULL
+  ? { tests: ["test/alerts/*.test.ts"], setup: ["test/testkit/s3-service.ts"] }
+  : { tests: [], setup: [] };
 const INTEGRATION_TESTS = ["test/{integration,install}/**/*.test.ts", "charts/tests/**/*.test.ts", ...ALERTS.tests];
 
 /** For tests that wait for servers more than they compute. Vitest requires an order where the numbers of workers differ. */
@@ -67,8 +65,7 @@ export default defineConfig({
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
         // The other files are long scenarios.
-        // biome-ignore lint/style/noProcessEnv: a setting of the test run
-        exclude: process.env["ARCHIVE_TEST_FULL"] ? [] : ["test/e2e/!(smoke).test.ts"],
+        exclude: IS_FULL ? [] : ["test/e2e/!(smoke).test.ts"],
         globalSetup: "test/testkit/e2e-cluster.setup.ts",
         // Some of them measure speed, which concurrent tests would affect.
         maxWorkers: 1,

@@ -82,8 +82,8 @@ function riskOf(primary: Primary, pods: readonly KubeObject[], pod: string): str
 async function confirm(): Promise<void> {
   if (!process.stdin.isTTY) throw new UserError("nothing was changed; add --yes to accept the possible data loss");
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
-  const answer = await terminal.question("Promote? [y/N] ").finally(() => terminal.close());
-  if (!/^y(es)?$/i.test(answer.trim())) throw new UserError("nothing was changed");
+  const response = await terminal.question("Promote? [y/N] ").finally(() => terminal.close());
+  if (!/^y(es)?$/i.test(response.trim())) throw new UserError("nothing was changed");
 }
 
 async function waitForPromotion(

@@ -1,8 +1,8 @@
 /** An API server, the operator, and a kubelet that runs real archive nodes. All of them can be scraped. */
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { type ApiServerProxy, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
-import { grantHome, OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
+import { createOperatorNamespace, OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
 import { installKinds, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
 import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -12,7 +12,7 @@ import { Kubelet } from "./pods/kubelet.ts";
 import { type Samples, type Service, type ServiceMonitor, scrape, targetsOf } from "./scrape.ts";
 
 export interface MonitoredCluster extends AsyncDisposable {
-  readonly world: ArchiveWorld;
+  readonly world: OperatorEnv;
   readonly kubelet: Kubelet;
   /** Manages all archives without a class. It holds no Lease, so that it can skip time. */
   readonly operator: OperatorPod;
@@ -33,7 +33,7 @@ const RUN_MS = 3_600_000;
 export async function startMonitoredCluster(): Promise<MonitoredCluster> {
   await using stack = new AsyncDisposableStack();
   const options = { namespace: "archives", deadlineMs: DEADLINE_MS, lifetimeMs: RUN_MS };
-  const world = stack.use(await archiveWorldAlone(options));
+  const world = stack.use(await dedicatedOperatorEnv(options));
   const { admin, server, signal } = world;
   await installKinds(admin, signal, SERVICE_MONITOR_KIND);
   const kubelet = stack.use(new Kubelet(admin, stack.use(await tempDir("pods")).path));
@@ -59,7 +59,7 @@ export async function startMonitoredCluster(): Promise<MonitoredCluster> {
       operator.skip(SKIPPED_MS);
     },
     install: async (namespace, className) => {
-      await grantHome(admin, namespace, signal);
+      await createOperatorNamespace(admin, namespace, signal);
       const kubeconfig = await server.userKubeconfig(world.installation.user, []);
       const pod = await startOperatorPod({ namespace, kubeconfig, environment: { CLASS_NAME: className } });
       operators.push(pod);

@@ -4,15 +4,15 @@ import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import type { ArchiveWorld } from "../testkit/archive-world.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
+import type { OperatorEnv } from "../testkit/operator-env.ts";
 
 const API_VERSION = "admissionregistration.k8s.io/v1";
 const PATH = `/apis/${API_VERSION}/mutatingwebhookconfigurations`;
 
 /** @param mutation - returns a JSON patch */
 export async function mutatingWebhook(
-  { admin, signal }: ArchiveWorld,
+  { admin, signal }: OperatorEnv,
   { namespace, secret }: { readonly namespace: string; readonly secret: string },
   mutation: () => readonly object[],
 ): Promise<AsyncDisposable> {

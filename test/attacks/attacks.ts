@@ -140,11 +140,11 @@ export const ATTACKS: readonly Attack[] = [
   {
     name: "one network exhausts a node's download slots",
     guard: {
-      file: "node/src/web/limits/stranger-slots.ts",
+      file: "node/src/web/limits/untrusted-slots.ts",
       text: "if (ofGroup.length >= this.#limits.perGroup) return ofGroup;",
       instead: "",
     },
-    test: "test/node/archive/stranger-downloads.test.ts",
+    test: "test/node/archive/untrusted-downloads.test.ts",
   },
   {
     name: "Sybil nodes promise to keep files, and disappear",

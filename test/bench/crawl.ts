@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { CrawlConfig } from "../../node/src/contract/config-schema.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../node/src/contract/config-schema.ts";
-import { askRunningNode } from "../../node/src/start/control/control-client.ts";
+import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
 import { configuredNode } from "../testkit/node-config.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { type Answer, startWebsite, type Website } from "../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../testkit/website.ts";
 import { processorMs, residentBytes } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 
@@ -21,7 +21,7 @@ const PAGES = Number(process.env["BENCH_CRAWL_PAGES"] ?? 1_000);
 /** A browser takes seconds for each page. */
 const BROWSER_PAGES = Number(process.env["BENCH_CRAWL_BROWSER_PAGES"] ?? 30);
 const LONGEST_MS = 30 * 60_000;
-const LOOK_MS = 50;
+const CHECK_INTERVAL_MS = 50;
 const VISITS = 5;
 /** Of the page that a person archives: its text, and then each of its images. */
 const ANSWER_MS = 300;
@@ -112,7 +112,7 @@ async function watched({ pid = 0 }: Pick<ChildProcess, "pid">, isOver: () => boo
     cpuMs = Math.max(cpuMs, sumOf(used));
     // A zombie process has no memory.
     bytes = Math.max(bytes, sumOf(resident.filter((size) => !Number.isNaN(size))));
-    await pause(LOOK_MS);
+    await pause(CHECK_INTERVAL_MS);
   }
   return { cpuMs: cpuMs - before, bytes };
 }
@@ -134,7 +134,7 @@ async function family(pid: number): Promise<readonly number[]> {
 /** From the request for a crawl of one page until the archive shows the copy, excluding the site's response times. */
 async function waitForOnePage(): Promise<string> {
   const later =
-    (type: string, text: string): Answer =>
+    (type: string, text: string): SiteHandler =>
     (_request, response) =>
       void setTimeout(() => response.writeHead(200, { "content-type": type }).end(text), ANSWER_MS);
   const pictures = Array.from({ length: PICTURES }, (_, index) => `/${index}.svg`);
@@ -161,15 +161,15 @@ async function waitForOnePage(): Promise<string> {
 
 async function waitFor(node: ArchiveNodeProcess, seed: string, browser: boolean): Promise<number> {
   const begunMs = performance.now();
-  const id = (await askRunningNode(node.dataDir, "crawl-start", { seed, browser }))?.result ?? "";
+  const id = (await callRunningNode(node.dataDir, "crawl-start", { seed, browser }))?.result ?? "";
   for (;;) {
-    const status = (await askRunningNode(node.dataDir, "crawl-status", { id }))?.result;
+    const status = (await callRunningNode(node.dataDir, "crawl-status", { id }))?.result;
     if (status?.isOver === true) {
       const copy = await fetch(`${node.webUrl}/default/${status.timestamp}id_/${seed}`);
       if (!copy.ok) throw new Error(`the copy of ${seed} is missing: ${copy.status}`);
       await copy.text();
       return performance.now() - begunMs;
     }
-    await pause(LOOK_MS);
+    await pause(CHECK_INTERVAL_MS);
   }
 }

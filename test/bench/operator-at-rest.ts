@@ -9,9 +9,9 @@ import type { ArchiveNode } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { reportCalm } from "../testkit/calm-federation.ts";
+import { reportHealthy } from "../testkit/healthy-federation.ts";
 import type { OperatorProcess } from "../testkit/operator-process.ts";
-import { PodStandIn } from "../testkit/pod-stand-in.ts";
+import { PodSimulator } from "../testkit/pod-simulator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { grouped, isWrite, type RequestCount, total } from "./operator/audit.ts";
 import { type Bench, NAMESPACE, playPods, secondsSince, startBench } from "./operator/cluster.ts";
@@ -78,14 +78,14 @@ async function createOriginal(bench: Bench, startOperator: StartOperator): Promi
   await quiet(bench);
 }
 
-function simulatedPods({ admin, signal }: Bench, objects: readonly KubeObject[]): PodStandIn {
+function simulatedPods({ admin, signal }: Bench, objects: readonly KubeObject[]): PodSimulator {
   const byKey = new Map(objects.map((object) => [`${object.kind} ${keyText(keyOf(object))}`, object]));
   const reader = {
     list: <T extends KubeObject>(kind: string) => objects.filter((object) => object.kind === kind) as T[],
     get: <T extends KubeObject>(kind: string, key: ObjectKey) => byKey.get(`${kind} ${keyText(key)}`) as T | undefined,
   };
-  const pods = new PodStandIn({ client: admin, signal, remount: false, reader });
-  reportCalm(pods);
+  const pods = new PodSimulator({ client: admin, signal, remount: false, reader });
+  reportHealthy(pods);
   return pods;
 }
 
@@ -98,7 +98,7 @@ const isRead = ({ verb }: RequestCount): boolean => verb === "get";
 
 interface Start {
   readonly operator: OperatorProcess;
-  readonly pods: PodStandIn;
+  readonly pods: PodSimulator;
   readonly before: readonly RequestCount[];
 }
 
@@ -128,7 +128,7 @@ async function showStart(bench: Bench, { operator, pods, before }: Start): Promi
   await showUse(operator);
 }
 
-async function showIdle(bench: Bench, operator: OperatorProcess, pods: PodStandIn): Promise<void> {
+async function showIdle(bench: Bench, operator: OperatorProcess, pods: PodSimulator): Promise<void> {
   const polls = () => pods.calls.get(`GET ${ADMIN_PATHS.status}`) ?? 0;
   const before = await bench.audit.counts();
   const cpuBefore = await operator.metric("process_cpu_seconds_total");

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import type { IndexSnapshot } from "../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../node/src/platform/config/data-files.ts";
 import { archiveMembers } from "../testkit/archive-members.ts";
-import type { Place } from "../testkit/copying-nodes.ts";
 import { callFiler, startService } from "../testkit/s3-service.ts";
+import type { SyncNode } from "../testkit/sync-nodes.ts";
 import { NodeArchive } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { processorMs } from "./processes.ts";
@@ -31,7 +31,7 @@ export async function run(): Promise<void> {
   const s3 = resources.adopt(await startService(), (service) => service.stop());
   await callFiler(s3.ports.filer, "PUT", `${BUCKET}/created`, Buffer.of());
   const { configFile, places } = resources.use(await archiveMembers(2));
-  const [primary, reader] = places as [Place, Place];
+  const [primary, reader] = places as [SyncNode, SyncNode];
   await addBucket(configFile, `http://127.0.0.1:${s3.ports.s3}`);
   await cp(join(source, EMBEDDED), primary.dataDir, { recursive: true });
   const snapshot = await firstSnapshot(primary);
@@ -71,7 +71,7 @@ async function addBucket(configFile: string, endpoint: string): Promise<void> {
 }
 
 /** Starts the primary as if a reader had asked for a snapshot before. It uploads all files, and then writes one. */
-async function firstSnapshot(primary: Place): Promise<IndexSnapshot> {
+async function firstSnapshot(primary: SyncNode): Promise<IndexSnapshot> {
   const file = dataFiles(primary.dataDir).snapshot;
   await writeFile(file, "{}");
   await primary.start();

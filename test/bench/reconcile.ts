@@ -1,7 +1,7 @@
 /** Bench `reconcile`: two collections of a million files compared, for several numbers of differences: messages, bytes, and processor time of each side. */
 import { randomFillSync } from "node:crypto";
 import { ItemSet, type Items } from "../../node/src/federation/sync/reconcile/item-set.ts";
-import { answer, firstMessage, hear } from "../../node/src/federation/sync/reconcile/reconcile.ts";
+import { answer, firstMessage, processReply } from "../../node/src/federation/sync/reconcile/reconcile.ts";
 import { ID_BYTES, RECONCILE_LIMITS } from "../../node/src/protocol/reconcile-message.ts";
 import { table } from "./table.ts";
 
@@ -41,7 +41,7 @@ function compare(requester: ItemSet, responder: ItemSet) {
   for (let message: Uint8Array | undefined = first; message !== undefined; messages += 1) {
     const sent: Uint8Array = message;
     const [response, responseMs] = timed(() => answer(responder, sent, RECONCILE_LIMITS.messageBytes));
-    const [result, resultMs] = timed(() => hear(requester, response, RECONCILE_LIMITS.messageBytes));
+    const [result, resultMs] = timed(() => processReply(requester, response, RECONCILE_LIMITS.messageBytes));
     bytes += sent.length + response.length;
     found += result.theirs.length;
     responderMs += responseMs;

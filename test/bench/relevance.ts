@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { ALL_BOOKS, openCorpus } from "../testkit/documentation-corpus.ts";
-import { chooseQuestions, mean, measureRelevance } from "../testkit/relevance.ts";
+import { chooseQueries, mean, measureRelevance } from "../testkit/relevance.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { table } from "./table.ts";
 
@@ -16,7 +16,7 @@ const success = (ranks: readonly number[], first: number): number =>
 
 export async function run(): Promise<void> {
   const corpus = await openCorpus(ALL_BOOKS);
-  const queries = chooseQuestions(corpus, QUERIES);
+  const queries = chooseQueries(corpus, QUERIES);
   await using dir = await tempDir("bench-relevance");
   const ranks = await measureRelevance(corpus.pages, queries, join(dir.path, "index.db"));
   console.log(`${corpus.pages.length} pages, ${queries.length} queries\n`);

@@ -5,7 +5,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Registry } from "prom-client";
-import type { SearchAnswer } from "../../node/src/archive/archive.ts";
+import type { SearchResult } from "../../node/src/archive/archive.ts";
 import { Indexer, type IndexerEvent } from "../../node/src/search/index/indexer.ts";
 import { createLocalSearch } from "../../node/src/search/local-search.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
@@ -75,7 +75,7 @@ async function fill(file: string): Promise<FillTime | undefined> {
 
 export interface LocalSearcher extends AsyncDisposable {
   /** A page of 20 hits with total, facets and snippets. */
-  readonly search: (query: string) => Promise<SearchAnswer>;
+  readonly search: (query: string) => Promise<SearchResult>;
 }
 
 export function openSearcher(file: string, readers: number): LocalSearcher {

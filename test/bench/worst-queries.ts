@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { Matcher } from "../../node/src/search/query/matcher.ts";
-import { parseQuestion } from "../../node/src/search/query-parser.ts";
-import { commonWords, fillCrowdedIndex } from "../testkit/crowded-index.ts";
+import { parseQuery } from "../../node/src/search/query-parser.ts";
+import { commonWords, fillDenseIndex } from "../testkit/dense-index.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { table } from "./table.ts";
 
@@ -37,7 +37,7 @@ export async function run(): Promise<void> {
   await using dir = await tempDir("bench-worst-queries");
   const file = join(dir.path, "fulltext.db");
   const database = openWriter(file);
-  fillCrowdedIndex(database, { pages: PAGES, segments: SEGMENTS, alike: ALIKE });
+  fillDenseIndex(database, { pages: PAGES, segments: SEGMENTS, alike: ALIKE });
   database.close();
   // In a new process, so that the memory of indexing does not count.
   const child = spawn(process.execPath, [import.meta.filename, file], { stdio: "inherit" });
@@ -62,7 +62,7 @@ async function measure(matcher: Matcher, q: string, budgetMs: number): Promise<(
   const next = () => new Promise<number>((resolve) => watcher.once("message", resolve));
   await next();
   const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
-  const query = parseQuestion(q, {}, scopes);
+  const query = parseQuery(q, {}, scopes);
   const cpu = process.threadCpuUsage();
   const startedMs = performance.now();
   const found = matcher.match(query, { offset: 0, limit: 20 }, startedMs + budgetMs);

@@ -3,8 +3,8 @@
  * test of an implementation. Ranking has a test of its own (`test/node/search/ranking.test.ts`).
  */
 import { expect, test } from "vitest";
-import { hiddenCaptures } from "../../node/src/archive/hidden-captures.ts";
-import type { CollectionScope, Question } from "../../node/src/search/query/question.ts";
+import { hiddenCaptures } from "../../node/src/archive/withdrawals/hidden-captures.ts";
+import type { CollectionScope, IndexQuery } from "../../node/src/search/query/index-query.ts";
 import type { FullTextArchive, FullTextArchiveOptions } from "../testkit/full-text-archive.ts";
 import type { ListedCapture } from "../testkit/listed-captures.ts";
 
@@ -232,7 +232,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
   test(`${name}: an aborted query is rejected, and so is a query on a closed index`, async () => {
     const archive = await make();
     await archive.add([page("a", "word", { mime: "text/plain" })]);
-    const query: Question = {
+    const query: IndexQuery = {
       groups: [[{ kind: "words", field: "any", text: "word", exact: false }]],
       ...NOTHING_ELSE,
     };

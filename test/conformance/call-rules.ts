@@ -1,11 +1,11 @@
 /** Rules for all calls: body parsing, limits, errors, sessions, files and queries. */
 import { randomBytes } from "node:crypto";
 import { ASFP_LIMITS } from "../../node/src/protocol/limits.ts";
-import { type EngineeredAnswer, engineeredPeer } from "../testkit/engineered-peer.ts";
+import { type ScriptedResponse, scriptedPeer } from "../testkit/scripted-peer.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 
 /** A first round with a raw body. */
-async function shakeWith(visit: Visit, change: (body: string) => string): Promise<EngineeredAnswer> {
+async function shakeWith(visit: Visit, change: (body: string) => string): Promise<ScriptedResponse> {
   return visit.shake(await visit.connect(), change(JSON.stringify(visit.peer.firstRound(null))));
 }
 
@@ -93,7 +93,7 @@ export const CALL_RULES: readonly Rule[] = [
     id: "trust-too-low",
     says: "Who proved its key and asks for what is for trusted peers gets 403 with `required` and `have`, for 401 would have it prove its key again",
     check: async (visit) => {
-      await using peer = await engineeredPeer();
+      await using peer = await scriptedPeer();
       const stranger = new Visit(visit.subject, peer, visit.wait);
       const headers = await stranger.authorization();
       await mustHave(stranger, "store");

@@ -3,16 +3,16 @@ import { connect } from "node:tls";
 import Value from "typebox/value";
 import {
   AcceptedSchema,
-  FirstAnswerSchema,
-  type Meeting,
-  provesAnswer,
-  transcriptOfAnswerer,
+  FirstResponseSchema,
+  type HandshakeContext,
+  responderTranscript,
+  verifyResponderProof,
 } from "../../node/src/protocol/handshake.ts";
 import { checkPeerRecord } from "../../node/src/protocol/peer-record.ts";
-import type { SecondRoundChange } from "../testkit/engineered-peer.ts";
+import type { SecondRoundChange } from "../testkit/scripted-peer.ts";
 import { type Met, must, type Rule, type Visit } from "./rule.ts";
 
-function meetingOf({ connection, first, answer }: Met): Meeting {
+function meetingOf({ connection, first, answer }: Met): HandshakeContext {
   const { authority, channel } = connection;
   return { from: first.node_id, to: answer.node_id, authority, offered: first, answered: answer, channel };
 }
@@ -65,12 +65,12 @@ export const HANDSHAKE_RULES: readonly Rule[] = [
     says: "The answer to the first round proves the node's key for this very connection, before the caller proves anything",
     check: async (visit) => {
       const met = await visit.meet();
-      must(Value.Check(FirstAnswerSchema, met.answer), "the answer lacks members of a first answer");
+      must(Value.Check(FirstResponseSchema, met.answer), "the answer lacks members of a first answer");
       const record = checkPeerRecord(met.answer.record, Date.now());
       must(!("refused" in record), `its record cannot be used: ${"refused" in record ? record.refused : ""}`);
       must(record.record.node_id === met.answer.node_id, "its record is of another node");
-      const transcript = transcriptOfAnswerer(meetingOf(met), met.first.nonce, record.signed);
-      must(provesAnswer(transcript, met.answer.proof, record.serviceKey), "its proof does not verify");
+      const transcript = responderTranscript(meetingOf(met), met.first.nonce, record.signed);
+      must(verifyResponderProof(transcript, met.answer.proof, record.serviceKey), "its proof does not verify");
       const { nodeId } = visit.subject;
       must(nodeId === undefined || nodeId === met.answer.node_id, `it proves to be ${met.answer.node_id}`);
     },

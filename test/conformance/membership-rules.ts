@@ -7,12 +7,12 @@ import { PEERS_PUSH, PeersPageSchema, peersDigest } from "../../node/src/protoco
 import { PROBE } from "../../node/src/protocol/probe.ts";
 import { signRevocation } from "../../node/src/protocol/revocation.ts";
 import { signSuspicion } from "../../node/src/protocol/suspicion.ts";
-import { type EngineeredAnswer, engineeredPeer } from "../testkit/engineered-peer.ts";
+import { type ScriptedResponse, scriptedPeer } from "../testkit/scripted-peer.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { must, mustBeProblem, NotApplicable, type Rule, Visit } from "./rule.ts";
 
 /** @param query - with its question mark */
-async function peerList(visit: Visit, query = ""): Promise<EngineeredAnswer> {
+async function peerList(visit: Visit, query = ""): Promise<ScriptedResponse> {
   const connection = await visit.connect();
   const open = await connection.get(`/peers${query}`);
   return open.status === 401 ? connection.get(`/peers${query}`, await visit.authorization()) : open;
@@ -23,7 +23,7 @@ async function mustOffer(visit: Visit, feature: string): Promise<void> {
   if (!answer.features.includes(feature)) throw new NotApplicable(`the node does not offer ${feature}`);
 }
 
-const idsOf = ({ body }: EngineeredAnswer) => {
+const idsOf = ({ body }: ScriptedResponse) => {
   must(Value.Check(PeersPageSchema, body), "the list does not have the shape of a page");
   return body.peers.map(({ node_id }) => node_id);
 };
@@ -110,7 +110,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
     says: "Who asks whether the node reaches itself, and named an address at which it cannot be met, is told so with 422 and a `reason`",
     check: async (visit) => {
       await mustOffer(visit, PROBE.feature);
-      await using peer = await engineeredPeer();
+      await using peer = await scriptedPeer();
       const stranger = new Visit(visit.subject, peer, visit.wait);
       // In a network reserved for documentation (RFC 5737).
       const endpoint = `https://192.0.2.1:8443${FEDERATION_PATH}`;
@@ -155,7 +155,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
     check: async (visit) => {
       const headers = await visit.authorization();
       await mustOffer(visit, PEERS_PUSH.feature);
-      await using peer = await engineeredPeer();
+      await using peer = await scriptedPeer();
       const leaving = new Visit(visit.subject, peer);
       await leaving.authorization();
       // Any peer may relay it, because the owner has signed it.

@@ -7,9 +7,9 @@ import { recoveryKeyHash } from "../../node/src/contract/delegation.ts";
 import { isRecoverySigned, type SignedRecovery } from "../../node/src/contract/recovery.ts";
 import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/succession.ts";
 import {
-  AuditAnswerSchema,
   AuditFindingsSchema,
-  AuditQuestionSchema,
+  AuditRequestSchema,
+  AuditResponseSchema,
   auditDigest,
 } from "../../node/src/protocol/audit.ts";
 import { readAvailability } from "../../node/src/protocol/availability.ts";
@@ -18,27 +18,27 @@ import { CaptureListSchema } from "../../node/src/protocol/capture-messages.ts";
 import {
   AcceptedSchema,
   DocumentHandshakeSchema,
-  FirstAnswerSchema,
+  FirstResponseSchema,
   FirstRoundSchema,
-  provesAnswer,
-  provesCall,
   SecondRoundSchema,
+  verifyInitiatorProof,
+  verifyResponderProof,
 } from "../../node/src/protocol/handshake.ts";
-import { checkAnswer, requestSigner } from "../../node/src/protocol/message-signature.ts";
+import { requestSigner, verifyResponse } from "../../node/src/protocol/message-signature.ts";
 import { checkPeerRecord, recordHash, type SignedPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { PeersPageSchema, PeersPushSchema, peersDigest } from "../../node/src/protocol/peers-page.ts";
 import { readPieceList } from "../../node/src/protocol/piece-list.ts";
-import { ProbeAnswerSchema, ProbeRequestSchema } from "../../node/src/protocol/probe.ts";
+import { ProbeRequestSchema, ProbeResponseSchema } from "../../node/src/protocol/probe.ts";
 import { ProfileSchema, readProfile } from "../../node/src/protocol/profile.ts";
 import { isPromised, RetainRequestSchema } from "../../node/src/protocol/receipt.ts";
 import { parseRanges } from "../../node/src/protocol/reconcile-message.ts";
 import { isRevocationSigned, type SignedRevocation } from "../../node/src/protocol/revocation.ts";
-import { SearchAnswerSchema, SearchRequestSchema } from "../../node/src/protocol/search-messages.ts";
+import { SearchRequestSchema, SearchResponseSchema } from "../../node/src/protocol/search-messages.ts";
 import { SharedCrawlSchema } from "../../node/src/protocol/shared-crawl.ts";
 import { isSuspicionSigned, type SignedSuspicion } from "../../node/src/protocol/suspicion.ts";
 import {
-  ChangesAnswerSchema,
-  CollectionsAnswerSchema,
+  ChangesResponseSchema,
+  CollectionsResponseSchema,
   SyncRequestSchema,
 } from "../../node/src/protocol/sync-messages.ts";
 import { composedExamples } from "./composed-examples.ts";
@@ -58,18 +58,18 @@ const keys = { A: createPublicKey(A.serviceKey), B: createPublicKey(B.serviceKey
 
 /** Bodies of requests and responses. `null`: no body. */
 const MESSAGES: Readonly<Record<string, readonly [TSchema | null, TSchema]>> = {
-  "first-round": [FirstRoundSchema, FirstAnswerSchema],
+  "first-round": [FirstRoundSchema, FirstResponseSchema],
   "second-round": [SecondRoundSchema, AcceptedSchema],
   "peer-list": [null, PeersPageSchema],
   push: [PeersPushSchema, PeersPageSchema],
-  probe: [ProbeRequestSchema, ProbeAnswerSchema],
-  collections: [null, CollectionsAnswerSchema],
-  changes: [null, ChangesAnswerSchema],
-  "short-search": [SearchRequestSchema, SearchAnswerSchema],
-  search: [SearchRequestSchema, SearchAnswerSchema],
+  probe: [ProbeRequestSchema, ProbeResponseSchema],
+  collections: [null, CollectionsResponseSchema],
+  changes: [null, ChangesResponseSchema],
+  "short-search": [SearchRequestSchema, SearchResponseSchema],
+  search: [SearchRequestSchema, SearchResponseSchema],
   summary: [null, ProfileSchema],
   "capture-list": [null, CaptureListSchema],
-  audit: [AuditQuestionSchema, AuditAnswerSchema],
+  audit: [AuditRequestSchema, AuditResponseSchema],
   "audit-findings": [null, AuditFindingsSchema],
 };
 
@@ -92,14 +92,14 @@ test("both sides of the handshake prove their keys over transcripts that follow 
     [Record<string, string>],
   ];
   expect(second).toEqual({ ...first, challenge: answer["challenge"], proof: second["proof"] });
-  const ofAnswerer = json("transcript-of-answerer") as Parameters<typeof provesAnswer>[0];
-  const ofCaller = json("transcript-of-caller") as Parameters<typeof provesCall>[0];
+  const ofAnswerer = json("transcript-of-answerer") as Parameters<typeof verifyResponderProof>[0];
+  const ofCaller = json("transcript-of-caller") as Parameters<typeof verifyInitiatorProof>[0];
   const { nonce, ...meeting } = ofAnswerer;
   expect(meeting).toMatchObject({ from: A.nodeId, to: B.nodeId, record: recordHash(records.B) });
   expect(nonce).toBe(first["nonce"]);
   expect(ofCaller).toEqual({ ...meeting, challenge: answer["challenge"], record: recordHash(records.A) });
-  expect(provesAnswer(ofAnswerer, answer["proof"] ?? "", keys.B)).toBe(true);
-  expect(provesCall(ofCaller, second["proof"] ?? "", keys.A)).toBe(true);
+  expect(verifyResponderProof(ofAnswerer, answer["proof"] ?? "", keys.B)).toBe(true);
+  expect(verifyInitiatorProof(ofCaller, second["proof"] ?? "", keys.A)).toBe(true);
 });
 
 test("a handshake in the short form is refused by a node in Private mode", () => {
@@ -129,7 +129,7 @@ test("a signed call and its response verify, and cover the lines that the page s
   const signer = await requestSigner(request, (nodeId) => (nodeId === A.nodeId ? keys.A : undefined));
   expect(signer.nodeId).toBe(A.nodeId);
   const body = Buffer.from(`${JSON.stringify(JSON.parse(answered.body))}\n`);
-  await checkAnswer({ status: 200, headers: answered.headers, body }, request, keys.B);
+  await verifyResponse({ status: 200, headers: answered.headers, body }, request, keys.B);
   const target = { "@method": "POST", "@authority": asked.headers["host"] ?? "", "@path": new URL(url).pathname };
   expect(examples.get("signature-base-of-request")).toBe(signatureBase({ ...target, "@query": "?", ...asked.headers }));
   const ofRequest = {

@@ -8,16 +8,16 @@ import { DelegationSchema } from "../../node/src/contract/delegation.ts";
 import { DOMAINS } from "../../node/src/contract/domains.ts";
 import { SignedRecoverySchema } from "../../node/src/contract/recovery.ts";
 import { SignedSuccessionSchema } from "../../node/src/contract/succession.ts";
-import { AuditFindingsSchema, AuditQuestionSchema } from "../../node/src/protocol/audit.ts";
+import { AuditFindingsSchema, AuditRequestSchema } from "../../node/src/protocol/audit.ts";
 import { AvailabilitySchema } from "../../node/src/protocol/availability.ts";
 import { CaptureListQuery, CaptureListSchema } from "../../node/src/protocol/capture-messages.ts";
 import {
   AcceptedSchema,
   DocumentHandshakeSchema,
-  FirstAnswerSchema,
+  FirstResponseSchema,
   FirstRoundSchema,
+  PresentedCertificateSchema,
   SessionSchema,
-  ShownCertificateSchema,
 } from "../../node/src/protocol/handshake.ts";
 import { ASFP_FEATURES } from "../../node/src/protocol/limits.ts";
 import { PeerRecordSchema } from "../../node/src/protocol/peer-record.ts";
@@ -29,9 +29,9 @@ import { SignedRevocationSchema } from "../../node/src/protocol/revocation.ts";
 import {
   FeaturesSchema,
   LevelSchema,
-  SearchAnswerSchema,
   SearchFiltersSchema,
   SearchRequestSchema,
+  SearchResponseSchema,
   SearchResultSchema,
   StatsSchema,
 } from "../../node/src/protocol/search-messages.ts";
@@ -39,8 +39,8 @@ import { SharedCrawlSchema } from "../../node/src/protocol/shared-crawl.ts";
 import { SignedSuspicionSchema } from "../../node/src/protocol/suspicion.ts";
 import {
   ChangeSchema,
-  ChangesAnswerSchema,
-  CollectionsAnswerSchema,
+  ChangesResponseSchema,
+  CollectionsResponseSchema,
   SyncRequestSchema,
 } from "../../node/src/protocol/sync-messages.ts";
 import { SignedWithdrawalRequestSchema } from "../../node/src/protocol/withdrawal-request.ts";
@@ -56,26 +56,26 @@ const MESSAGES: Readonly<Record<string, TSchema>> = {
   recovery: SignedRecoverySchema.properties.recovery,
   revocation: SignedRevocationSchema.properties.revocation,
   "first round": FirstRoundSchema,
-  "first answer": FirstAnswerSchema,
+  "first answer": FirstResponseSchema,
   accepted: AcceptedSchema,
   session: SessionSchema,
   "short form": DocumentHandshakeSchema,
-  certificate: ShownCertificateSchema,
+  certificate: PresentedCertificateSchema,
   "peer list": PeersPageSchema,
   push: PeersPushSchema,
   suspicion: SignedSuspicionSchema.properties.suspicion,
-  collections: CollectionsAnswerSchema,
-  changes: ChangesAnswerSchema,
+  collections: CollectionsResponseSchema,
+  changes: ChangesResponseSchema,
   change: ChangeSchema,
   offer: SyncRequestSchema,
   "piece list": SignedPieceListSchema,
   availability: AvailabilitySchema,
-  audit: AuditQuestionSchema,
+  audit: AuditRequestSchema,
   "audit findings": AuditFindingsSchema,
   receipt: SignedReceiptSchema.properties.receipt,
   "search request": SearchRequestSchema,
   "search filters": SearchFiltersSchema,
-  "search answer": SearchAnswerSchema,
+  "search answer": SearchResponseSchema,
   "search result": SearchResultSchema,
   summary: ProfileSchema,
   level: LevelSchema,

@@ -8,19 +8,19 @@ import { join } from "node:path";
 import { Agent, request } from "undici";
 import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
 import {
-  type FirstAnswer,
+  type FirstResponse,
   type FirstRound,
   HANDSHAKE_PATH,
-  type Meeting,
-  proveCall,
-  transcriptOfAnswerer,
-  transcriptOfCaller,
+  type HandshakeContext,
+  initiatorTranscript,
+  responderTranscript,
+  signInitiatorProof,
 } from "../../node/src/protocol/handshake.ts";
 import { ASFP_FEATURES } from "../../node/src/protocol/limits.ts";
 import { signRequest } from "../../node/src/protocol/message-signature.ts";
 import type { SignedPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { RECONCILE_TYPE } from "../../node/src/protocol/reconcile-message.ts";
-import { engineeredPeer } from "../testkit/engineered-peer.ts";
+import { scriptedPeer } from "../testkit/scripted-peer.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { composedExamples } from "./composed-examples.ts";
 import { hexText, jsonText, type KnownRecords, signatureBase, withNames } from "./page-examples.ts";
@@ -82,7 +82,7 @@ class Recorder {
   async handshake(): Promise<void> {
     const { a, b } = this.#nodes;
     const record = JSON.parse(await readFile(join(a.dataDir, "peer-record.json"), "utf8")) as SignedPeerRecord;
-    await using visitor = await engineeredPeer();
+    await using visitor = await scriptedPeer();
     const connection = await visitor.connect(b.url);
     const send = async (body: object): Promise<Answer> => {
       const { status, headers, text } = await connection.post(HANDSHAKE_PATH, body);
@@ -100,8 +100,8 @@ class Recorder {
       record,
     };
     const firstAnswer = await send(first);
-    const answer = jsonOf(firstAnswer) as FirstAnswer;
-    const meeting: Meeting = {
+    const answer = jsonOf(firstAnswer) as FirstResponse;
+    const meeting: HandshakeContext = {
       from: A.nodeId,
       to: B.nodeId,
       authority: connection.authority,
@@ -109,8 +109,8 @@ class Recorder {
       answered: answer,
       channel: connection.channel,
     };
-    const ofCaller = transcriptOfCaller(meeting, answer.challenge, record);
-    const second = { ...first, challenge: answer.challenge, proof: proveCall(ofCaller, A.serviceKey) };
+    const ofCaller = initiatorTranscript(meeting, answer.challenge, record);
+    const second = { ...first, challenge: answer.challenge, proof: signInitiatorProof(ofCaller, A.serviceKey) };
     const secondAnswer = await send(second);
     this.#token = (jsonOf(secondAnswer) as { readonly session: { readonly token: string } }).session.token;
     this.#records = { A: record, B: answer.record };
@@ -118,7 +118,7 @@ class Recorder {
     this.#json("record-of-b", answer.record);
     this.#exchange("first-round", callOf(first), firstAnswer);
     this.#exchange("second-round", callOf(second), secondAnswer);
-    this.#json("transcript-of-answerer", transcriptOfAnswerer(meeting, first.nonce, answer.record));
+    this.#json("transcript-of-answerer", responderTranscript(meeting, first.nonce, answer.record));
     this.#json("transcript-of-caller", ofCaller);
     const { node_id, version, endpoint } = first;
     const short = { node_id, version, endpoint };

@@ -1,8 +1,8 @@
 /** The definition of a rule, and the context in which it checks a node. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { FirstAnswer, FirstRound } from "../../node/src/protocol/handshake.ts";
+import type { FirstResponse, FirstRound } from "../../node/src/protocol/handshake.ts";
 import { HANDSHAKE_PATH } from "../../node/src/protocol/handshake.ts";
-import type { EngineeredAnswer, EngineeredConnection, EngineeredPeer } from "../testkit/engineered-peer.ts";
+import type { ScriptedConnection, ScriptedPeer, ScriptedResponse } from "../testkit/scripted-peer.ts";
 
 export interface Subject {
   /** `https://host:port`, without base path. */
@@ -42,29 +42,29 @@ export type Wait = (ms: number) => Promise<unknown>;
 /** One peer that the node does not know, shared by all rules. */
 export class Visit {
   readonly subject: Subject;
-  readonly peer: EngineeredPeer;
+  readonly peer: ScriptedPeer;
   readonly wait: Wait;
   #oldest: (Met & { readonly atMs: number }) | undefined;
   #session: VisitorSession | undefined;
   /** The node's responses that asked for a retry. */
-  #later: EngineeredAnswer | undefined;
+  #later: ScriptedResponse | undefined;
 
-  constructor(subject: Subject, peer: EngineeredPeer, wait: Wait = delay) {
+  constructor(subject: Subject, peer: ScriptedPeer, wait: Wait = delay) {
     this.subject = subject;
     this.peer = peer;
     this.wait = wait;
   }
 
-  get askedToWait(): EngineeredAnswer | undefined {
+  get askedToWait(): ScriptedResponse | undefined {
     return this.#later;
   }
 
-  connect(): Promise<EngineeredConnection> {
+  connect(): Promise<ScriptedConnection> {
     return this.peer.connect(this.subject.url);
   }
 
   /** Sends to the handshake path, and retries after the delay that the node requests. */
-  async shake(connection: EngineeredConnection, body: unknown): Promise<EngineeredAnswer> {
+  async shake(connection: ScriptedConnection, body: unknown): Promise<ScriptedResponse> {
     const answer = await connection.post(HANDSHAKE_PATH, body);
     const waitMs = Number(answer.headers["retry-after"]) * 1_000;
     if (answer.status !== 429) return answer;
@@ -80,7 +80,7 @@ export class Visit {
     const first = this.peer.firstRound(this.subject.nodeId ?? null, change);
     const answer = await this.shake(connection, first);
     must(answer.status === 200, `the first round is answered with ${answer.status} instead of 200`);
-    const met = { connection, first, answer: answer.body as unknown as FirstAnswer };
+    const met = { connection, first, answer: answer.body as unknown as FirstResponse };
     this.#oldest ??= { ...met, atMs: performance.now() };
     return met;
   }
@@ -122,16 +122,16 @@ interface VisitorSession {
   readonly status: number;
   readonly token: string | undefined;
   /** To the first round. */
-  readonly answer: FirstAnswer;
+  readonly answer: FirstResponse;
 }
 
 export interface Met {
-  readonly connection: EngineeredConnection;
+  readonly connection: ScriptedConnection;
   readonly first: FirstRound;
-  readonly answer: FirstAnswer;
+  readonly answer: FirstResponse;
 }
 
-export function mustBeProblem({ status, headers, body }: EngineeredAnswer, expected: readonly number[]): void {
+export function mustBeProblem({ status, headers, body }: ScriptedResponse, expected: readonly number[]): void {
   must(expected.includes(status), `it is answered with ${status} instead of ${expected.join(" or ")}`);
   must(String(headers["content-type"]).startsWith("application/problem+json"), "the answer is no problem document");
   const { code, type, instance } = body;

@@ -1,5 +1,5 @@
 /** Checks a node against all rules in order, as an unknown external peer. */
-import { type EngineeredPeer, engineeredPeer } from "../testkit/engineered-peer.ts";
+import { type ScriptedPeer, scriptedPeer } from "../testkit/scripted-peer.ts";
 import { CALL_RULES } from "./call-rules.ts";
 import { HANDSHAKE_RULES } from "./handshake-rules.ts";
 import { MEMBERSHIP_RULES } from "./membership-rules.ts";
@@ -28,9 +28,9 @@ export interface Finding {
  * @param visitor - a peer that the node knows is not rate limited; default: an unknown peer
  * @param wait - replaces waiting in real time
  */
-export async function* findings(subject: Subject, visitor?: EngineeredPeer, wait?: Wait): AsyncGenerator<Finding> {
-  await using stranger = visitor === undefined ? await engineeredPeer() : undefined;
-  const visit = new Visit(subject, visitor ?? (stranger as EngineeredPeer), wait);
+export async function* findings(subject: Subject, visitor?: ScriptedPeer, wait?: Wait): AsyncGenerator<Finding> {
+  await using stranger = visitor === undefined ? await scriptedPeer() : undefined;
+  const visit = new Visit(subject, visitor ?? (stranger as ScriptedPeer), wait);
   for (const { id, says, check } of RULES) {
     const ended = await check(visit).then(
       () => ({ result: "pass" as const, reason: undefined }),

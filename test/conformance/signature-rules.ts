@@ -1,7 +1,7 @@
 /** Rules for signed requests, profile `sig`: each is valid once, for one node, path and body. */
 
 import { FEDERATION_PATH } from "../../node/src/contract/federation-url.ts";
-import { checkAnswer, type Headers, SIGNATURES, signRequest } from "../../node/src/protocol/message-signature.ts";
+import { type Headers, SIGNATURES, signRequest, verifyResponse } from "../../node/src/protocol/message-signature.ts";
 import { checkPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { must, NotApplicable, type Rule, type Visit } from "./rule.ts";
 
@@ -58,7 +58,11 @@ export const SIGNATURE_RULES: readonly Rule[] = [
       const record = checkPeerRecord(answer.record, Date.now());
       must(!("refused" in record), "the node's record cannot be used");
       const headers = Object.fromEntries(Object.entries(first.headers).map(([name, value]) => [name, String(value)]));
-      await checkAnswer({ status: first.status, headers, body: Buffer.from(first.text) }, request, record.serviceKey);
+      await verifyResponse(
+        { status: first.status, headers, body: Buffer.from(first.text) },
+        request,
+        record.serviceKey,
+      );
       const again = await send();
       must(again.status === 401, `the same request is answered with ${again.status} the second time`);
     },

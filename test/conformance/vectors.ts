@@ -15,11 +15,11 @@ import { AUDIT_DOMAIN, auditDigest } from "../../node/src/protocol/audit.ts";
 import {
   type FirstRound,
   firstRoundHash,
-  type Meeting,
-  transcriptOfAnswerer,
-  transcriptOfCaller,
+  type HandshakeContext,
+  initiatorTranscript,
+  responderTranscript,
 } from "../../node/src/protocol/handshake.ts";
-import { type Headers, signAnswer, signRequest } from "../../node/src/protocol/message-signature.ts";
+import { type Headers, signRequest, signResponse } from "../../node/src/protocol/message-signature.ts";
 import { type PeerRecord, recordHash, signPeerRecord } from "../../node/src/protocol/peer-record.ts";
 import { peersDigest } from "../../node/src/protocol/peers-page.ts";
 import { signPieceList } from "../../node/src/protocol/piece-list.ts";
@@ -120,7 +120,7 @@ function meeting() {
     to: b.record.node_id,
     record: a,
   };
-  const of: Meeting = {
+  const of: HandshakeContext = {
     from: a.record.node_id,
     to: b.record.node_id,
     authority: "b.example.org",
@@ -171,8 +171,8 @@ function signedVectors(): readonly SignedVector[] {
       "\u20ac": 1e21,
       nested: [{ b: 1, a: null }],
     }),
-    signed("handshake: B answers A", DOMAINS.handshakeAnswer, "service B", transcriptOfAnswerer(of, first.nonce, b)),
-    signed("handshake: A proves itself to B", DOMAINS.handshakeProof, "service A", transcriptOfCaller(of, "abc", a)),
+    signed("handshake: B answers A", DOMAINS.handshakeAnswer, "service B", responderTranscript(of, first.nonce, b)),
+    signed("handshake: A proves itself to B", DOMAINS.handshakeProof, "service A", initiatorTranscript(of, "abc", a)),
     signed("suspicion of B by A", DOMAINS.suspicion, "service A", suspicion),
     signed("revocation of A", DOMAINS.revocation, "identity A", revocation),
     // Placeholder for the key of a certificate, which may be of another type.
@@ -233,7 +233,7 @@ function messageVectors(): readonly MessageVector[] {
   const signed = { ...request, headers };
   const answer = { status: 200, body: '{"peers":[],"cursor":"e:1","more":false}' };
   const answering = { nodeId: b.record.node_id, serviceKey: keyOf("service B") };
-  const answered = signAnswer({ ...answer, headers: {} }, signed, answering, BEGIN_MS);
+  const answered = signResponse({ ...answer, headers: {} }, signed, answering, BEGIN_MS);
   return [
     { name: "a push from A to B", key: "service A", request, headers },
     { name: "B's answer to it", key: "service B", request: signed, answer, headers: answered },

@@ -25,15 +25,15 @@ import { approveCommand, PENDING_COMMAND, shell } from "../demo/reader-commands.
 import { applyArchives, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
 import { testAuthority } from "../testkit/certificate-authority.ts";
 import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
-import { type EngineeredPeer, engineeredPeer } from "../testkit/engineered-peer.ts";
 import {
   applyBranch,
   applyObjects,
   federationPeer,
   peerAt,
-  questionsTo,
+  searchRepeatedly,
   startCertified,
 } from "../testkit/peering-in-cluster.ts";
+import { type ScriptedPeer, scriptedPeer } from "../testkit/scripted-peer.ts";
 import { type TempDir, tempDir } from "../testkit/temp-dir.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -48,7 +48,7 @@ const BLOCKED_MS = 5_000;
 const cluster = e2eCluster();
 let folder: TempDir;
 let parts: ReturnType<typeof partsOf>;
-let visitor: EngineeredPeer;
+let visitor: ScriptedPeer;
 const partners = await testAuthority("partners");
 
 const run = (command: string): Promise<string> => shell(cluster, NAMESPACE, command);
@@ -59,7 +59,7 @@ const idOf = async (name: string) => (await nodeIdOf(name)).slice(0, SHORT_ID);
 const runInBranch = (command: string) => run(command.replaceAll("$NAMESPACE", BRANCH.namespace));
 const federationUrl = (name: string) => run(`echo https://$HOST:$(port ${name} federation)`);
 const searchesAt = async (name: "library" | "annex") =>
-  questionsTo(await run(`echo $${name.toUpperCase()}`), await run(`token ${name}`));
+  searchRepeatedly(await run(`echo $${name.toUpperCase()}`), await run(`token ${name}`));
 const patch = (object: string, spec: object) =>
   run(`kubectl -n $NAMESPACE patch ${object} --type=merge -p '${JSON.stringify({ spec })}'`);
 const deploymentArgs = ["-n", OPERATOR_NAMESPACE, "deployment", RELEASE];
@@ -68,7 +68,7 @@ beforeAll(async () => {
   folder = await tempDir("e2e-federation");
   await provideRestrictedNamespace(cluster, NAMESPACE);
   parts = partsOf(await crawlSite());
-  visitor = await engineeredPeer();
+  visitor = await scriptedPeer();
 });
 
 afterAll(async () => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { output } from "../run/command.mjs";
 import { startBucketInCluster } from "../testkit/bucket-in-cluster.ts";
-import { COLLECTION, DeliveredArchives, kindName, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
 import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
 import { startOpenSearchInCluster } from "../testkit/opensearch-in-cluster.ts";
 import { hasOpenSearch } from "../testkit/opensearch-server.ts";
@@ -18,7 +18,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const PLUGIN = join(import.meta.dirname, "../../kubectl/src/main.ts");
 const READERS = ["library-reader-0", "library-reader-1"];
-const POLL = { timeout: SOON.deadlineMs, interval: SOON.everyMs };
+const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
 
 const cluster = e2eCluster();
 const name = kindName(cluster) ?? "";
@@ -39,7 +39,7 @@ const plugin = (command: string) =>
 async function untilFound(pod: string, { word, urls }: SampleFile): Promise<void> {
   const isFound = async () =>
     (await archives.get(pod, `/api/v1/search?q=${word}&collapse=none`)).includes(urls[0] ?? "");
-  await waitUntil(`${pod} to find ${word}`, isFound, SOON);
+  await waitUntil(`${pod} to find ${word}`, isFound, CLUSTER_WAIT);
 }
 
 async function metric(pod: string, series: string): Promise<number> {
@@ -54,7 +54,7 @@ async function metric(pod: string, series: string): Promise<number> {
 
 async function expectNoFailedRead(): Promise<void> {
   const { answered } = await client.soFar();
-  await waitUntil("more reads", async () => (await client.soFar()).answered > answered, SOON);
+  await waitUntil("more reads", async () => (await client.soFar()).answered > answered, CLUSTER_WAIT);
   expect((await client.soFar()).failures).toEqual([]);
 }
 
@@ -144,7 +144,7 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
         for (const file of [first, third]) await untilFound(pod, file);
         return (await metric(pod, 'archivestream_opensearch_searches_total{engine="opensearch"}')) > 0;
       };
-      await waitUntil(`${pod} to search in OpenSearch`, usesOpenSearch, SOON);
+      await waitUntil(`${pod} to search in OpenSearch`, usesOpenSearch, CLUSTER_WAIT);
     }
     const { count } = await server.call<{ count: number }>("GET", `/archive_${NAMESPACE}_library.search/_count`);
     expect(count).toBeGreaterThanOrEqual(first.urls.length + third.urls.length);

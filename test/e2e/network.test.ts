@@ -10,7 +10,7 @@ import { clusterWithImages } from "../cluster/images.mjs";
 import { CLUSTERS, clusterDown, containersOf, inMachineNetwork } from "../cluster/kind.mjs";
 import { startServer } from "../cluster/server-process.ts";
 import { helmArguments, OPERATOR_NAMESPACE, provideNamespace } from "../demo/release.mjs";
-import { COLLECTION, DeliveredArchives, kindName, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
 import {
   type E2eCluster,
   givenCluster,
@@ -164,14 +164,14 @@ describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
     const six = sampleFile({ name: "six", pages: 1 });
     const urls = [urlOfFour, await serve("six", "IPv6", six)];
     const hasIPv6 = async () => (await archives.field("pod/annex-0", "{.status.podIPs[1].ip}")).startsWith("2001:2:");
-    await waitUntil("an IPv6 address", hasIPv6, SOON);
+    await waitUntil("an IPv6 address", hasIPv6, CLUSTER_WAIT);
     await archives.applyArchive("annex", {
       ingest: [{ name: "sites", collection: COLLECTION, http: { urls }, schedule: "* * * * *" }],
     });
     // The node itself would also need these private addresses to be allowed.
     for (const { hostname } of urls.map((url) => new URL(url))) {
       const isOpen = async () => (await connect(NAMESPACE, "annex-0", hostname, SITE_PORT)) === "open";
-      await waitUntil(`a connection to ${hostname}`, isOpen, SOON);
+      await waitUntil(`a connection to ${hostname}`, isOpen, CLUSTER_WAIT);
     }
   });
 
@@ -182,7 +182,7 @@ describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
       );
     const setPolicy = async (ipFamilyPolicy: string, count: number) => {
       await archives.patch("library", { endpoint: { service: { ipFamilyPolicy } } });
-      await waitUntil(`${count} addresses`, async () => (await addresses()).length === count, SOON);
+      await waitUntil(`${count} addresses`, async () => (await addresses()).length === count, CLUSTER_WAIT);
     };
     const before = await addresses();
     expect(before).toHaveLength(2);
@@ -190,7 +190,7 @@ describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
     await setPolicy("PreferDualStack", 4);
     for (const address of await addresses()) {
       const isOpen = async () => (await connect(SITES, "four", address, 8080)) === "open";
-      await waitUntil(`a connection to ${address}`, isOpen, SOON);
+      await waitUntil(`a connection to ${address}`, isOpen, CLUSTER_WAIT);
     }
     await setPolicy("SingleStack", 2);
     expect(await addresses()).toEqual(before);

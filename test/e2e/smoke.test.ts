@@ -3,9 +3,9 @@
  * This is the end-to-end test of `npm test`, so it does independent steps concurrently. The tests build on each other, in order.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { FederatedAnswer } from "../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../node/src/archive/archive.ts";
 import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { COLLECTION, DeliveredArchives, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { CLUSTER_WAIT, COLLECTION, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
 import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
 import { readInCluster } from "../testkit/reader-in-cluster.ts";
 import { sampleFile } from "../testkit/uploads.ts";
@@ -45,10 +45,10 @@ test("a search finds a page that only the peer has", async () => {
   await archives.upload("annex", remote);
   const search = async () => {
     const response = await archives.get("library-0", `/api/v1/search?q=${remote.word}&timeout_ms=10000`);
-    return (JSON.parse(response) as FederatedAnswer).hits[0];
+    return (JSON.parse(response) as FederatedResponse).hits[0];
   };
   const sources = [await archives.field("archivenode/annex", "{.status.nodeID}")];
-  expect(await waitUntil("a hit", search, SOON)).toMatchObject({ url: remote.urls[0], sources });
+  expect(await waitUntil("a hit", search, CLUSTER_WAIT)).toMatchObject({ url: remote.urls[0], sources });
 });
 
 test("a deleted primary returns with its files and identity, and no read fails meanwhile", async () => {
@@ -85,7 +85,7 @@ test("a deleted archive leaves only its volumes and keys, and its namespace can 
   const remaining = async () =>
     (await archives.kubectl("get", kinds, "-l", "archivestream.io/node=library", "-o", "name")).split("\n").sort();
   await expect
-    .poll(remaining, { timeout: SOON.deadlineMs, interval: SOON.everyMs })
+    .poll(remaining, { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs })
     .toEqual([
       "persistentvolumeclaim/data-library-0",
       "persistentvolumeclaim/data-library-1",

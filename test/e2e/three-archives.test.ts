@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { FederatedAnswer } from "../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../node/src/archive/archive.ts";
 import { type CrawledBook, crawledBook } from "../testkit/crawled-book.ts";
 import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
 import { nodeClient } from "../testkit/node-client.ts";
@@ -93,15 +93,15 @@ async function fill(name: Name): Promise<void> {
   }
 }
 
-async function search(name: Name, query: string, more = ""): Promise<FederatedAnswer> {
+async function search(name: Name, query: string, more = ""): Promise<FederatedResponse> {
   const parameters = `q=${encodeURIComponent(query)}&limit=50&timeout_ms=${QUERY_MS}${more}`;
   const { status, json } = await archives[name].get(`/api/v1/search?${parameters}`);
   expect(status).toBe(200);
-  return json as FederatedAnswer;
+  return json as FederatedResponse;
 }
 
 /** Archives that hold a hit of the result. */
-const holders = ({ hits }: FederatedAnswer) =>
+const holders = ({ hits }: FederatedResponse) =>
   NAMES.filter((name) => hits.some(({ sources }) => sources.includes(ids.get(name) ?? "")));
 
 beforeAll(async () => {

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import { afterAll, expect, test } from "vitest";
 import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
 import { output } from "../run/command.mjs";
-import { DeliveredArchives, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
 import { e2eCluster, helm, kubectl, provideRestrictedNamespace, reinstallOperator } from "../testkit/e2e-cluster.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -29,7 +29,7 @@ test("the command in the guide unblocks a namespace that outlived the operator",
   await waitUntil(
     "the finalizer",
     async () => (await archives.field("anode/library", "{.metadata.finalizers}")) !== "",
-    SOON,
+    CLUSTER_WAIT,
   );
   await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--no-hooks", "--wait"]);
   await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--wait=false"]);

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { clusterUp } from "../cluster/kind.mjs";
 import { provideReleased } from "../cluster/released-images.mjs";
 import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
-import { DeliveredArchives, kindName, NAMESPACE, SOON } from "../testkit/delivered-archives.ts";
+import { CLUSTER_WAIT, DeliveredArchives, kindName, NAMESPACE } from "../testkit/delivered-archives.ts";
 import {
   e2eCluster,
   helm,
@@ -37,7 +37,7 @@ async function untilUpgraded(pods: readonly string[]): Promise<void> {
   for (const pod of pods) {
     const isNew = async () =>
       (await archives.field(`pod/${pod}`, "{.spec.containers[0].image}")).endsWith(`:${cluster.images?.node.tag}`);
-    await waitUntil(`${pod} to run the new image`, isNew, SOON);
+    await waitUntil(`${pod} to run the new image`, isNew, CLUSTER_WAIT);
   }
   await archives.ready(...pods.map((pod) => `pod/${pod}`));
 }
@@ -84,7 +84,7 @@ describe.runIf(name !== undefined)("helm upgrade", () => {
       await untilHeld(everyPod, after);
       const isFound = async () =>
         (await archives.get("library-0", `/api/v1/search?q=${before.word}`)).includes(before.urls[0] ?? "");
-      await waitUntil("the old file to be found by its text", isFound, SOON);
+      await waitUntil("the old file to be found by its text", isFound, CLUSTER_WAIT);
       if (reader !== undefined) {
         const { answered, failures } = await reader.soFar();
         expect(failures).toEqual([]);

@@ -11,7 +11,7 @@ import { seededRandom } from "./random.ts";
 import { TARGETS } from "./targets.ts";
 
 /** However busy the machine is. */
-const LEAST_MUTANTS = 300;
+const MIN_MUTANTS = 300;
 
 const share = workerData as FuzzShare;
 const state = new Int32Array(share.state);
@@ -62,7 +62,7 @@ async function fuzz(): Promise<FuzzWorkerMessage> {
   }
   const started = coverage.seen;
   let runs = corpus.length;
-  const least = runs + LEAST_MUTANTS;
+  const least = runs + MIN_MUTANTS;
   for (; performance.now() < endMs || runs < least; runs++) {
     const { input, bytes } = nextInput(source);
     await run(bytes);

@@ -87,7 +87,14 @@ test.runIf(process.env["ARCHIVE_TEST_FULL"])(
       const manifests = await readFile(join(repository.path, "release/install.yaml"), "utf8");
       expect(manifests).not.toContain("helm.sh/hook");
       await kubectl(["apply", "--server-side", "-f", "-"], manifests);
-      await kubectl(["wait", "deployment/archive-operator", "-n", "archive-system", "--for=condition=Available", "--timeout=300s"]);
+      await kubectl([
+        "wait",
+        "deployment/archive-operator",
+        "-n",
+        "archive-system",
+        "--for=condition=Available",
+        "--timeout=300s",
+      ]);
       await kubectl(["apply", "-f", "-"], ARCHIVE);
       await kubectl(ready);
     } finally {

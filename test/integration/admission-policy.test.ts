@@ -1,7 +1,7 @@
 /** The chart's admission policies on a real API server: who may write what, and that volumes never shrink. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { type ApiAnswer, type ApiUser, apiUser } from "../testkit/api-user.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
 import { policyPath, renderPolicies } from "../testkit/chart-policies.ts";
 import { applyKinds, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
 import { sharedApiServer } from "../testkit/shared-api-server.ts";
@@ -22,7 +22,7 @@ let person: ApiUser;
 let operator: ApiUser;
 let second: ApiUser;
 
-async function must(answer: Promise<ApiAnswer>): Promise<ApiAnswer> {
+async function must(answer: Promise<ApiResponse>): Promise<ApiResponse> {
   const { status, body } = await answer;
   if (status >= 300) throw new Error(`${status}: ${body.message ?? ""}`);
   return answer;

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { AdminStatus, FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -12,12 +12,12 @@ const NAMESPACE = freshName("requests");
 const BACKUP = "2026-12-20T02:30:00Z";
 const GIB = 1024 ** 3;
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 let podUid: string | undefined;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   const growing = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",

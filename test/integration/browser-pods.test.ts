@@ -2,7 +2,7 @@
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -10,12 +10,12 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 60_000 };
 const KINDS = ["ServiceAccount", "Service", "NetworkPolicy", "StatefulSet", "Pod"] as const;
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
   const name = freshName("browsers");
-  world = cleanUp.use(await archiveWorld({ namespace: name, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: name, ...WAIT }));
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
   await put(world.admin, { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } }, world.signal);
   operator = await world.startOperator();

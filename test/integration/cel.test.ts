@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { CelCase } from "../../crds/test/cel-cases/case.ts";
 import { CEL_CASES } from "../../crds/test/cel-cases.ts";
 import { rulesOf } from "../../crds/test/cel-rules.ts";
-import { type ApiAnswer, type ApiUser, apiUser } from "../testkit/api-user.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
 import { applyKinds, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
 import { sharedApiServer } from "../testkit/shared-api-server.ts";
 
@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 /** Creates the case's object, or stores the old one and updates it. */
-async function attempt(kind: KindName, { name, old, spec }: CelCase): Promise<ApiAnswer> {
+async function attempt(kind: KindName, { name, old, spec }: CelCase): Promise<ApiResponse> {
   const metadata = { name: name ?? `case-${objects++}` };
   const object = { apiVersion: "archivestream.io/v1alpha1", kind, metadata };
   const create = (body: object) => admin.ask({ method: "POST", path: pathOf(kind, NAMESPACE), body });

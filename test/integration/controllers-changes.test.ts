@@ -4,7 +4,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -12,11 +12,11 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = freshName("changes");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
   const growing = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",

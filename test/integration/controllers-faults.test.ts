@@ -3,19 +3,19 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { NAMESPACES } from "../testkit/kube-connection.ts";
-import { grantRights, shippedRules } from "../testkit/operator-installation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { grantPermissions, shippedRules } from "../testkit/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** Another namespace, to be deleted. */
 let doomed: ArchiveNamespace;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("faults"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("faults"), ...DEADLINE }));
   doomed = await world.beside(freshName("doomed"));
   await world.startOperator();
 });
@@ -78,12 +78,12 @@ test("a revoked permission is reported, and reconciliation resumes when it is gr
     ...rule,
     verbs: rule.resources.includes("services") ? ["get", "list", "watch"] : rule.verbs,
   }));
-  await grantRights(world.admin, reading, world.signal, world.installation);
+  await grantPermissions(world.admin, reading, world.signal, world.installation);
   await world.create("delta");
   const stalled = await world.until("delta", "Stalled", "True");
   expect(stalled.reason).toBe("Forbidden");
   expect(stalled.message).toMatch(/cannot patch resource "services".*grant what it names/);
-  await grantRights(world.admin, rules, world.signal, world.installation);
+  await grantPermissions(world.admin, rules, world.signal, world.installation);
   await world.nudge("delta"); // permissions change without an event
   await world.ready("delta");
 });

@@ -5,18 +5,18 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { nodeIdOf } from "../../node/src/contract/node-id.ts";
 import { signRecovery } from "../../node/src/contract/recovery.ts";
 import { flawOfSuccession, type SignedSuccession } from "../../node/src/contract/succession.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("identities"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("identities"), ...DEADLINE }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

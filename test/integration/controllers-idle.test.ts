@@ -8,9 +8,9 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
 import { type AuditedRequest, writesOf } from "../testkit/audit-log.ts";
 import { configuredNode } from "../testkit/node-config.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { createSkippingClock } from "../testkit/skipping-clock.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -30,11 +30,11 @@ const WORKERS = 8;
 const WAIT = { deadlineMs: 170_000 };
 const CHART_FILES = new URL("../../charts/archive-operator/", import.meta.url);
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: "many", deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "many", deadlineMs: WAIT.deadlineMs }));
   const config = { resyncMs: RESYNC_MS, workers: WORKERS };
   // With hundreds of nodes, requests would miss the deadlines of a clock that goes faster.
   operator = await world.startOperator({ config, ...(FULL && { clock: createSkippingClock() }) });

@@ -3,22 +3,22 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
-import { usedRights } from "../testkit/audit-log.ts";
+import { usedPermissions } from "../testkit/audit-log.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import { put, shippedRules } from "../testkit/operator-installation.ts";
-import { installKinds, KIND_LOOK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
-import { unusedRights } from "../testkit/rights.ts";
+import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
+import { unusedPermissions } from "../testkit/permissions.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = "archives";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   operator = await world.startOperator();
 });
 afterAll(async () => {
@@ -277,7 +277,7 @@ test("optional children are deleted when the spec no longer needs them", async (
 
 test("a ServiceMonitor is created when that kind appears, and deleted when it is disabled", async () => {
   await installKinds(world.admin, world.signal, SERVICE_MONITOR_KIND);
-  operator.skip(KIND_LOOK_MS);
+  operator.skip(KIND_CHECK_MS);
   await waitUntil(
     "the ServiceMonitor",
     async () => (await world.get("ServiceMonitor", "alpha")) !== undefined,
@@ -293,5 +293,5 @@ test("no request was denied, and every permission of the chart was used or has a
     (one) => one.responseStatus?.code === 403 && !one.requestURI.includes("persistentvolumeclaims/data-theta"),
   );
   expect(refused.map((one) => `${one.verb} ${one.requestURI}`)).toEqual([]);
-  expect(unusedRights(await shippedRules(), usedRights(requests))).toEqual([]);
+  expect(unusedPermissions(await shippedRules(), usedPermissions(requests))).toEqual([]);
 });

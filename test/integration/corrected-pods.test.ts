@@ -1,15 +1,15 @@
 /** An archive of several pods that was created with a wrong image or memory limit starts when that is corrected. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { createAndCorrect, WRONG_IMAGE, WRONG_MEMORY_LIMIT } from "../testkit/mistaken-archives.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("corrected") }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("corrected") }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

@@ -1,18 +1,18 @@
 /** An archive of several pods that was created with a mistake starts when the mistake is corrected. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PodObject } from "../../operator/src/cluster/workload-objects.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = freshName("corrected");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

@@ -4,7 +4,7 @@ import { KINDS, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { manifestsOfTheManual } from "../docs/manifests.ts";
-import { type ApiAnswer, type ApiUser, apiUser } from "../testkit/api-user.ts";
+import { type ApiResponse, type ApiUser, apiUser } from "../testkit/api-user.ts";
 import { applyKinds, type KindStatus, makeNamespace, pathOf } from "../testkit/kinds-in-cluster.ts";
 import { sharedApiServer } from "../testkit/shared-api-server.ts";
 
@@ -32,7 +32,7 @@ const SMALLEST: Readonly<Record<KindName, object>> = {
   SyncPolicy: { nodeSelector: {}, peerSelector: {}, interval: "1h" },
 };
 
-function create(kind: KindName, name: string, spec: object, query = ""): Promise<ApiAnswer> {
+function create(kind: KindName, name: string, spec: object, query = ""): Promise<ApiResponse> {
   const body = { apiVersion: "archivestream.io/v1alpha1", kind, metadata: { name }, spec };
   return admin.ask({ method: "POST", path: `${pathOf(kind, NAMESPACE)}${query}`, body });
 }

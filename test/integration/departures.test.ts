@@ -5,7 +5,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -14,11 +14,11 @@ const WAIT = { deadlineMs: 90_000 };
 /** Deletions immediately after the patch; with a race, some of them would lose data. */
 const TIMES = process.env["ARCHIVE_TEST_FULL"] === "1" ? 20 : 6;
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

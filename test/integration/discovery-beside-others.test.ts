@@ -7,14 +7,14 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type KnownKind, OPTIONAL_KINDS, RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { discoveredName } from "../../operator/src/controllers/discovery/wanted.ts";
+import { discoveredName } from "../../operator/src/controllers/discovery/desired-peer.ts";
 import { authorityDigest } from "../../operator/src/documents/trust/ca-bundle.ts";
 import { type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
 import { applyPolicies, policiesEnforced, renderPolicies } from "../testkit/chart-policies.ts";
 import { federationObjects } from "../testkit/federation-objects.ts";
 import { pathOf } from "../testkit/kinds-in-cluster.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -27,7 +27,7 @@ const ids = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
 const [FOUND, DECIDED, LEFT_GIT, CERTIFIED] = ids as [string, string, string, string];
 const DISCOVERED = [FOUND, DECIDED, CERTIFIED];
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 let person: ApiUser;
 
@@ -53,7 +53,7 @@ function applied(kind: "ArchiveNode" | "FederationPeer", name: string, spec: obj
 }
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   person = cleanUp.use(await apiUser(world.server.kubeconfigPath));
   const { user, namespace } = world.installation;
   const values = [`admissionPolicies.otherOperators={${user}}`, `watchNamespaces={${NAMESPACE}}`];

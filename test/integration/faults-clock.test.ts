@@ -8,7 +8,7 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { createSkippingClock } from "../testkit/skipping-clock.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -19,12 +19,12 @@ const AHEAD_MS = 70 * DAY_MS;
 /** Instead of 30 minutes, so that a resync happens during the test. */
 const RESYNC_MS = 4_000;
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let aheadMs = 0;
 const clock = createSkippingClock(() => Date.now() + aheadMs);
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("clocks"), deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("clocks"), deadlineMs: WAIT.deadlineMs }));
   const config = { leaderElection: true, resyncMs: RESYNC_MS };
   await world.startOperator({ config, clock });
   await world.ready("alpha");

@@ -3,9 +3,9 @@ import { ArchiveNodeDefinition, customResourceDefinition } from "@archivestream/
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import { clusterResource, put, putKinds } from "../testkit/operator-installation.ts";
-import { installKinds, KIND_LOOK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
+import { installKinds, KIND_CHECK_MS, SERVICE_MONITOR_KIND } from "../testkit/optional-kinds.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -14,11 +14,11 @@ const OURS = "archivenodes.archivestream.io";
 const MONITORS = "servicemonitors.monitoring.coreos.com";
 const CRDS = clusterResource("CustomResourceDefinition");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: "kinds", kinds: false, deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "kinds", kinds: false, deadlineMs: WAIT.deadlineMs }));
   await put(world.admin, SERVICE_MONITOR_KIND, world.signal);
   operator = await world.startOperator();
 });
@@ -157,7 +157,7 @@ test("deleting an optional kind removes only its children, which are recreated w
   await world.ready("alpha", "beta");
   expect((await readyz()).status).toBe(200);
   await installKinds(world.admin, world.signal, SERVICE_MONITOR_KIND);
-  operator.skip(KIND_LOOK_MS);
+  operator.skip(KIND_CHECK_MS);
   await waitUntil("the ServiceMonitor to come back", hasMonitor, WAIT);
   expect((await world.condition("alpha", "Ready"))?.status).toBe("True");
 });

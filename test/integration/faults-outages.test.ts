@@ -3,10 +3,10 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { LEASES, type Lease } from "@archivestream/kube-runtime/runtime/lease.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
+import { untilQuiet } from "../testkit/operator-idle.ts";
 import { OPERATOR_NAMESPACE } from "../testkit/operator-installation.ts";
-import { untilQuiet } from "../testkit/operator-looks.ts";
-import { startStandIn } from "../testkit/running-operator.ts";
+import { startPodSimulator } from "../testkit/running-operator.ts";
 import { type SupervisedOperator, superviseOperator } from "../testkit/supervised-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -19,12 +19,12 @@ const STEP_MS = 1_000;
 const STALL_MS = 4_000;
 const WAIT = { deadlineMs: 120_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: SupervisedOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: "outages", deadlineMs: WAIT.deadlineMs }));
-  operator = cleanUp.use(await superviseOperator(world, cleanUp.use(await startStandIn(world.admin))));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "outages", deadlineMs: WAIT.deadlineMs }));
+  operator = cleanUp.use(await superviseOperator(world, cleanUp.use(await startPodSimulator(world.admin))));
   await world.ready("alpha", "beta");
 });
 afterAll(async () => {

@@ -3,8 +3,8 @@
 import type { KubeObject, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
-import { grantRights, shippedRules } from "../testkit/operator-installation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { grantPermissions, shippedRules } from "../testkit/operator-installation.ts";
 import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
 import { setQuota, untilAdmitted } from "../testkit/quota.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
@@ -16,11 +16,11 @@ const WAIT = { deadlineMs: 120_000 };
 const QUOTA_RETRY_MS = 36_000;
 const NAMESPACE = freshName("refusals");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, deadlineMs: WAIT.deadlineMs }));
   operator = await world.startOperator();
 });
 afterAll(async () => {
@@ -153,7 +153,7 @@ test("a restarted operator that may not read a kind does nothing and reports it,
       ? rule.verbs.filter((verb) => !["get", "list", "watch"].includes(verb))
       : rule.verbs,
   }));
-  await grantRights(world.admin, blind, world.signal, world.installation);
+  await grantPermissions(world.admin, blind, world.signal, world.installation);
   await operator.restart();
   const readyz = async () => {
     const answer = await fetch(`http://127.0.0.1:${operator.healthPort()}/readyz`);
@@ -163,7 +163,7 @@ test("a restarted operator that may not read a kind does nothing and reports it,
   await waitUntil("it to say what it may not read", said, WAIT);
   const before = (await world.writes()).length;
   await world.create("later");
-  await grantRights(world.admin, rules, world.signal, world.installation);
+  await grantPermissions(world.admin, rules, world.signal, world.installation);
   await waitUntil("it to be ready", async () => (await readyz()).status === 200, WAIT);
   // A Service that could not be seen was not treated as missing.
   const services = (await world.writes()).slice(before).filter(({ objectRef }) => objectRef?.resource === "services");
@@ -186,7 +186,7 @@ test("neither an ArchiveNode nor its children have a finalizer by default, so no
 });
 
 test("a storm of 429 responses: Retry-After is respected, and each child is created once", async () => {
-  const LEAST_STORM_MS = 3_000;
+  const MIN_STORM_MS = 3_000;
   await using proxy = await startApiServerProxy(world.server);
   const kubeconfigPath = await proxiedKubeconfig(world.server, proxy.url);
   const config = { kubeconfigPath, className: "stormy" };
@@ -205,7 +205,7 @@ test("a storm of 429 responses: Retry-After is respected, and each child is crea
   const names = ["storm-0", "storm-1", "storm-2"];
   const count = (all: readonly string[], wanted: string) => all.filter((one) => one === wanted).length;
   for (const name of names) await world.create(name, { className: "stormy" });
-  await waitUntil("the storm to be over", () => performance.now() - startMs >= LEAST_STORM_MS, WAIT);
+  await waitUntil("the storm to be over", () => performance.now() - startMs >= MIN_STORM_MS, WAIT);
   storming = false;
   const stormMs = performance.now() - startMs;
   // Each request is retried once a second; a client that ignored Retry-After would send it ten times at once.

@@ -5,10 +5,10 @@ import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { discoveredName } from "../../operator/src/controllers/discovery/wanted.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { discoveredName } from "../../operator/src/controllers/discovery/desired-peer.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
-import { OPERATOR_PACE, type RunningOperator } from "../testkit/running-operator.ts";
+import { OPERATOR_CLOCK_SPEED, type RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
@@ -17,11 +17,11 @@ const [FOUND, DENIED, UNSEEN] = ["a", "b", "c"].map((digit) => digit.repeat(64))
 /** More than the burst limit for creations. */
 const MANY = Array.from({ length: 30 }, (_, index) => `${index + 10}`.repeat(32));
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   operator = await world.startOperator();
   await world.create("alpha", { discovery: { mode: "Propose", deny: [DENIED] } });
   await world.ready("alpha");
@@ -165,7 +165,7 @@ test("a burst of discovered peers is created at a limited rate", async () => {
   expect(made.length).toBeGreaterThan(20);
   const times = made.map(({ requestReceivedTimestamp }) => Date.parse(requestReceivedTimestamp));
   // Twenty at once, then one each second of the operator's clock.
-  const tookMs = OPERATOR_PACE * (Math.max(...times) - Math.min(...times));
+  const tookMs = OPERATOR_CLOCK_SPEED * (Math.max(...times) - Math.min(...times));
   expect(tookMs).toBeGreaterThanOrEqual((made.length - 20 - 1) * 1_000);
 });
 

@@ -4,8 +4,8 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, DOCUMENT_FILES } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { apiUser } from "../testkit/api-user.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { pathOf } from "../testkit/kinds-in-cluster.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -18,11 +18,11 @@ const SOMEBODY = "a".repeat(64);
 const CLAIMED = "b".repeat(64);
 const BASE_PATH = "/api/v1/federation";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   operator = await world.startOperator();
   await world.create("beta", { storage: { retention: "Delete" } });
   await world.ready("alpha", "beta");

@@ -3,24 +3,24 @@ import type { SyncPolicy, SyncPolicyConditionType } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, type AdminPolicies, type FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
-import { reportCalm } from "../testkit/calm-federation.ts";
 import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
+import { reportHealthy } from "../testkit/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const PEER = "a".repeat(64);
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let objects: FederationObjects;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("copying"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("copying"), ...DEADLINE }));
   objects = federationObjects(world);
   operator = await world.startOperator();
-  reportCalm(operator.standIn);
+  reportHealthy(operator.standIn);
   await objects.peer("partner", { nodeID: PEER, endpoints: [{ name: "main", url: "https://archive.example.org" }] });
   await world.ready("alpha");
 });
@@ -180,7 +180,7 @@ test("a new archive is restored from a peer ahead of all policies, until it has 
   expect(first).not.toHaveProperty("include");
   expect(others.length).toBeGreaterThan(0);
 
-  reportCalm(operator.standIn);
+  reportHealthy(operator.standIn);
   await world.reason("heir", "Restored", "Restored");
   const isOver = async () => (await objects.federation("heir")).policies.every((policy) => policy.uid !== uid);
   await waitUntil("the heir to copy by SyncPolicies alone", isOver, DEADLINE);

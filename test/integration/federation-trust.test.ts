@@ -9,10 +9,10 @@ import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { TrustDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
-import { reportCalm } from "../testkit/calm-federation.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
 import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
+import { reportHealthy } from "../testkit/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -23,15 +23,15 @@ const SOON = { deadlineMs: 20_000 };
 const NAMESPACE = freshName("trusting");
 const [A, B, C, D] = ["a", "b", "c", "d"].map((digit) => digit.repeat(64)) as [string, string, string, string];
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let objects: FederationObjects;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   objects = federationObjects(world);
   operator = await world.startOperator({ remount: false });
-  reportCalm(operator.standIn);
+  reportHealthy(operator.standIn);
   await objects.allowList("partners", `# agreed in May\n${A}\n${B} # the library\n`);
   await objects.allowList("friends", `${B}\n${C}\n`);
   await world.create("alpha", {

@@ -1,6 +1,6 @@
 /** After an operator upgrade, archives with unchanged specs are rolled out one at a time. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -8,11 +8,11 @@ const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = freshName("fleet");
 const NAMES = ["alpha", "beta", "gamma"];
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   const config = { archivesAtOnce: 1 };
   operator = await world.startOperator({ config });
 });

@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { envFor } from "../cluster/kind.mjs";
 import { output } from "../run/command.mjs";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
-import { reportCalm } from "../testkit/calm-federation.ts";
 import { KINDS } from "../testkit/e2e-cluster.ts";
+import { reportHealthy } from "../testkit/healthy-federation.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 
 const TIMEOUT = "--timeout=120s";
@@ -14,7 +14,7 @@ const TRACKED = "kustomize.toolkit.fluxcd.io/name";
 const ANNOUNCING = { deletion: { announce: "1m" } };
 const DELETING = { storage: { retention: "Delete" } };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 const kubectl = (args: readonly string[], input?: string) =>
@@ -48,12 +48,12 @@ async function deleteNamespace(name: string): Promise<void> {
 
 async function startOperator(): Promise<void> {
   operator = await world.startOperator();
-  reportCalm(operator.standIn);
+  reportHealthy(operator.standIn);
 }
 
 describe.runIf(process.env["ARCHIVE_TEST_FULL"])("in any order", () => {
   beforeAll(async () => {
-    world = cleanUp.use(await archiveWorldAlone({ namespace: "gitops" }));
+    world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "gitops" }));
     await startOperator();
   });
   afterAll(() => cleanUp.disposeAsync());

@@ -3,10 +3,10 @@ import type { KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compiledProgram } from "../cluster/go-programs.mjs";
 import { output } from "../run/command.mjs";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { type ArgoHealth, startArgoHealth } from "../testkit/argo-health.ts";
-import { reportCalm } from "../testkit/calm-federation.ts";
 import { federationObjects } from "../testkit/federation-objects.ts";
+import { reportHealthy } from "../testkit/healthy-federation.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 90_000 };
@@ -24,7 +24,7 @@ const CASES = KINDS.flatMap((kind) => STATES.map((state) => ({ kind, ...state })
 
 const cleanUp = new AsyncDisposableStack();
 const objects = new Map<string, object>();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 
 /** Keeps the object as it is when its Ready condition has this reason. */
 async function record(kind: KindName, name: string, reason: RegExp): Promise<void> {
@@ -39,7 +39,7 @@ async function record(kind: KindName, name: string, reason: RegExp): Promise<voi
 }
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("health"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("health"), ...DEADLINE }));
   const federation = federationObjects(world);
   const everywhere = { nodeSelector: {}, peerSelector: {}, interval: "10m" };
   await world.create("ready");
@@ -48,7 +48,7 @@ beforeAll(async () => {
   for (const kind of KINDS) objects.set(`${kind}/unseen`, (await world.get(kind, "ready")) ?? {});
 
   const { standIn } = await world.startOperator();
-  reportCalm(standIn);
+  reportHealthy(standIn);
   for (const kind of KINDS) await record(kind, "ready", /^Ready$/);
 
   standIn.held.add(`${world.namespace}/progressing-0`);

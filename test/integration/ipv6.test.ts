@@ -1,21 +1,21 @@
 /** A cluster without IPv4: the API server, Services, pods and peers have only IPv6 addresses. */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
 import { type FederationObjects, federationObjects } from "../testkit/federation-objects.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const PEER = "a".repeat(64);
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let objects: FederationObjects;
 
 type Service = KubeObject & { readonly spec: { readonly clusterIP: string } };
 type Policy = KubeObject & { readonly spec: { readonly egress: readonly { readonly ports?: readonly object[] }[] } };
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: "sixes", ...DEADLINE, addresses: "ipv6" }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "sixes", ...DEADLINE, addresses: "ipv6" }));
   objects = federationObjects(world);
   await world.startOperator();
 });

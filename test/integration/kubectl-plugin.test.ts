@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { BIN } from "../cluster/cache-folder.mjs";
 import { output } from "../run/command.mjs";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
@@ -13,10 +13,10 @@ const NAMESPACE = freshName("plugin");
 const PROGRAM = join(import.meta.dirname, "../../kubectl/src/main.ts");
 const PEER = "ab".repeat(32);
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   await world.startOperator();
   await world.create("lost", { podTemplate: { nodeSelector: { disk: "sdd" } } });
   await world.ready("library");

@@ -3,8 +3,8 @@ import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import type { AuditedRequest } from "../testkit/audit-log.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { setQuota } from "../testkit/quota.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { createSkippingClock } from "../testkit/skipping-clock.ts";
@@ -13,13 +13,13 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = freshName("missing");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 /** How much the operator's wall time is ahead of all other clocks. */
 let aheadMs = 0;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   operator = await world.startOperator({ clock: createSkippingClock(() => Date.now() + aheadMs) });
 });
 afterAll(async () => {

@@ -4,19 +4,19 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { newNode } from "../testkit/operator-installation.ts";
 import { setQuota } from "../testkit/quota.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** Has a quota that admits neither pods nor volumes. */
 let full: ArchiveNamespace;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("free"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("free"), ...DEADLINE }));
   full = await world.beside(freshName("full"));
   const hard = { pods: "0", "requests.storage": "1Gi" };
   await setQuota(world.admin, { namespace: full.namespace, name: "team", hard }, world.signal);

@@ -2,8 +2,8 @@
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -12,10 +12,10 @@ const DEADLINE = { deadlineMs: 60_000 };
 const AT_ONCE = { deadlineMs: 40_000 };
 const NAMESPACE = freshName("certified");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   await world.startOperator();
   await world.create("alpha", { tls: { secretRef: { name: "mine" } } });
 });

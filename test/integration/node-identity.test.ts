@@ -4,7 +4,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { setQuota, untilAdmitted } from "../testkit/quota.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -12,14 +12,14 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const AT_ONCE = { deadlineMs: 40_000 };
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** The same namespace, with a short deadline. */
 let atOnce: ArchiveNamespace;
 /** Another one, in which no node references a Secret. */
 let plain: ArchiveNamespace;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("own-keys"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("own-keys"), ...DEADLINE }));
   atOnce = world.within(AT_ONCE.deadlineMs);
   plain = await world.beside(freshName("plain"));
   await world.startOperator();

@@ -2,7 +2,7 @@
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -11,11 +11,11 @@ const DEADLINE = { deadlineMs: 60_000 };
 const POD_LOOK_MS = 75_000;
 const PLACE = { endpoint: "https://s3.example.org:9000", bucket: "library", prefix: "north/" };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("in-a-bucket"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("in-a-bucket"), ...DEADLINE }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

@@ -3,12 +3,12 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { AuthorityKeeper } from "../../operator/src/controllers/node-identity/authority-keeper.ts";
+import { AuthorityManager } from "../../operator/src/controllers/node-identity/authority-manager.ts";
 import { AUTHORITY_SECRET } from "../../operator/src/controllers/node-identity/operator-ca.ts";
 import { secretStore } from "../../operator/src/controllers/node-identity/secret-store.ts";
 import { type Fault, type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { createFakeClock, type FakeClock } from "../testkit/fake-clock.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
 import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -19,10 +19,10 @@ const ROTATION_MS = 1_217 * DAY_MS;
 const CLIENT_LIFE_MS = 7 * DAY_MS;
 const FORBIDDEN: Fault = { kind: "answer", status: 403 };
 const cleanUp = new AsyncDisposableStack();
-let archives: ArchiveWorld;
+let archives: OperatorEnv;
 
 beforeAll(async () => {
-  archives = cleanUp.use(await archiveWorld({ namespace: freshName("without-ca") }));
+  archives = cleanUp.use(await operatorEnv({ namespace: freshName("without-ca") }));
 });
 afterAll(async () => {
   await cleanUp.disposeAsync();
@@ -33,7 +33,7 @@ const isForCa = ({ path }: LoggedRequest) => path.endsWith(`/secrets/${AUTHORITY
 /** A process that keeps the CA of this namespace. */
 function startKeeper({ client, namespace, signal }: ProxiedNamespace, clock: FakeClock = createFakeClock()) {
   const seen = { changed: 0, failed: [] as unknown[] };
-  const keeper = new AuthorityKeeper({
+  const keeper = new AuthorityManager({
     secrets: secretStore(client, clock, () => undefined),
     namespace,
     changed: () => {

@@ -5,8 +5,8 @@
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
-import { grantHome, newNode, put } from "../testkit/operator-installation.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
+import { createOperatorNamespace, newNode, put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -16,13 +16,13 @@ const CLASS = "special";
 const OTHER_NAMESPACE = "archive-special";
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let plain: RunningOperator;
 let special: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: "classes" }));
-  await grantHome(world.admin, OTHER_NAMESPACE, world.signal);
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "classes" }));
+  await createOperatorNamespace(world.admin, OTHER_NAMESPACE, world.signal);
   plain = await world.startOperator();
   const config = { className: CLASS, namespace: OTHER_NAMESPACE };
   special = await world.startOperator({ config });
@@ -90,7 +90,7 @@ test.each([
 ])("of two that are limited to one further namespace and see $sees, the second leaves it", async (given) => {
   const className = `limited-${given.hasClusterRights}`;
   const [one, two] = [`${className}-one`, `${className}-two`];
-  for (const home of [one, two]) await grantHome(world.admin, home, world.signal);
+  for (const home of [one, two]) await createOperatorNamespace(world.admin, home, world.signal);
   const config = {
     className,
     leaderElection: true,

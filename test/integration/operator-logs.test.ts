@@ -5,7 +5,7 @@ import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import type { Log } from "@archivestream/kube-runtime/runtime/log.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ApiServerProxy, type LoggedRequest, startApiServerProxy } from "../testkit/api-server-proxy.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { proxiedKubeconfig } from "../testkit/proxied-kubeconfig.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -13,7 +13,7 @@ import { waitUntil } from "../testkit/wait-until.ts";
 const WAIT = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("logs");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let proxy: ApiServerProxy;
 let operator: RunningOperator;
 
@@ -29,7 +29,7 @@ const debug = ({ controller, name }: Data, text: string) => {
 const log: Log = { error: keep("error"), warn: keep("warn"), info: keep("info"), debug };
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE }));
   proxy = cleanUp.use(await startApiServerProxy(world.server));
   const kubeconfigPath = await proxiedKubeconfig(world.server, proxy.url);
   operator = await world.startOperator({ log, config: { kubeconfigPath } });

@@ -1,8 +1,8 @@
 /** The operator's secure metrics port against a real API server, with only the permissions that the chart grants. */
 import { request } from "node:https";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { renderIn } from "../testkit/chart.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -12,12 +12,12 @@ const NAMESPACE = freshName("measured");
 const ACCOUNT = `system:serviceaccount:${NAMESPACE}:archive-operator`;
 const RBAC = "rbac.authorization.k8s.io";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** The first one leads; the second has no lease, so it may write nothing. */
 let operators: readonly RunningOperator[];
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE }));
   const { admin, server, signal } = world;
   for (const manifest of await renderIn(NAMESPACE, ["rbac.scope=Namespaced", "metrics.secure.enabled=true"]))
     if (/Role(Binding)?$/.test(manifest.kind)) await put(admin, manifest, signal);

@@ -15,11 +15,11 @@ import {
 import { envFor } from "../cluster/kind.mjs";
 import { output } from "../run/command.mjs";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
-import { AuditLog, usedRights, writesOf } from "../testkit/audit-log.ts";
+import { AuditLog, usedPermissions, writesOf } from "../testkit/audit-log.ts";
 import { firstArchive, type Manifest, renderIn, renderNotes } from "../testkit/chart.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { ownNamespaceRules, put } from "../testkit/operator-installation.ts";
-import { type PolicyRule, untilGranted, unusedRights } from "../testkit/rights.ts";
+import { type PolicyRule, untilGranted, unusedPermissions } from "../testkit/permissions.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -34,14 +34,14 @@ const DEADLINE = { deadlineMs: 60_000 };
 /** A CA is valid for five years, so at this age it is due for rotation. */
 const FOUR_YEARS_MS = 4 * 365 * 24 * 3_600_000;
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** Where the operator has no permissions. */
 let other: ArchiveNamespace;
 let running: RunningOperator;
 let audit: AuditLog;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: WATCHED, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: WATCHED, ...DEADLINE }));
   other = await world.beside(freshName("not-watched"));
   audit = new AuditLog(world.server.auditLogPath, ACCOUNT);
   await grantShippedRoles();
@@ -141,6 +141,6 @@ it("used every permission in its own namespace", async () => {
   const own = requests.filter(({ objectRef }) => objectRef?.namespace === HOME);
   const rules = await ownNamespaceRules();
   expect(rules.length).toBeGreaterThanOrEqual(3);
-  expect(unusedRights(rules, usedRights(own))).toEqual([]);
+  expect(unusedPermissions(rules, usedPermissions(own))).toEqual([]);
   expect(requests.filter(({ responseStatus }) => responseStatus?.code === 403)).toEqual([]);
 });

@@ -1,20 +1,20 @@
 /** The operator does its work while the chart's admission policies bind it, as they do where the chart is installed. */
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type ApiUser, apiUser } from "../testkit/api-user.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { applyPolicies, renderPolicies } from "../testkit/chart-policies.ts";
 import { pathOf } from "../testkit/kinds-in-cluster.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 /** The operator's account, used by hand. */
 let account: ApiUser;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("archives"), ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("archives"), ...DEADLINE }));
   const person = cleanUp.use(await apiUser(world.server.kubeconfigPath));
   const { user, namespace } = world.installation;
   const values = [`admissionPolicies.otherOperators={${user}}`, `watchNamespaces={${world.namespace}}`];

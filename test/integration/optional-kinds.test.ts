@@ -4,21 +4,21 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { gatewayKinds } from "../cluster/gateway-kinds.mjs";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
 import { testAuthority } from "../testkit/certificate-authority.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
-import { CERTIFICATE_KIND, installKinds, KIND_LOOK_MS } from "../testkit/optional-kinds.ts";
+import { CERTIFICATE_KIND, installKinds, KIND_CHECK_MS } from "../testkit/optional-kinds.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = "equipped";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorldAlone({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   operator = await world.startOperator();
 });
 afterAll(async () => {
@@ -28,7 +28,7 @@ afterAll(async () => {
 /** Installs the kinds, and has the operator look for them now. */
 async function install(...kinds: readonly KubeObject[]): Promise<void> {
   await installKinds(world.admin, world.signal, ...kinds);
-  operator.skip(KIND_LOOK_MS);
+  operator.skip(KIND_CHECK_MS);
 }
 
 type Secret = KubeObject & { readonly data?: Readonly<Record<string, string>> };

@@ -7,7 +7,7 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { BIN } from "../cluster/cache-folder.mjs";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -16,13 +16,13 @@ const NAMESPACE = freshName("promotion");
 const PLUGIN = join(import.meta.dirname, "../../kubectl/src/main.ts");
 const NAME = "trio";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 type Stored = KubeObject & { readonly spec: Record<string, unknown>; readonly data: Record<string, string> };
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
   operator = await world.startOperator();
   await world.create(NAME, { replicas: 3, failover: { mode: "Manual" } });
   await world.ready(NAME);
@@ -61,7 +61,7 @@ test("the successor starts only when it has everything, also across a restart of
   await operator.restart();
   await operator.idle();
   expect(await assignment()).toMatchObject({ term: 0, state: "Released", name: "trio-0" });
-  expect((await world.condition(NAME, "Available"))?.reason).toBe("PrimaryAway");
+  expect((await world.condition(NAME, "Available"))?.reason).toBe("PrimaryUnreachable");
   await expectServiceOn(0);
 
   operator.standIn.overrides.clear();

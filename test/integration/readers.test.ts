@@ -2,7 +2,7 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ClaimObject, StatefulSetObject } from "../../operator/src/cluster/workload-objects.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -12,11 +12,11 @@ const WAIT = { deadlineMs: 60_000 };
 const POD_LOOK_MS = 75_000;
 const objectStore = { endpoint: "https://s3.example.org", bucket: "library" };
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("readers"), ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("readers"), ...WAIT }));
   operator = await world.startOperator();
 });
 afterAll(async () => {

@@ -2,17 +2,17 @@
 
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("surrounded");
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: NAMESPACE, ...DEADLINE }));
+  world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...DEADLINE }));
   await world.startOperator();
 });
 afterAll(async () => {

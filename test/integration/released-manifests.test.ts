@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { type ApiUser, apiUser } from "../testkit/api-user.ts";
 import type { ArchiveNamespace } from "../testkit/archive-namespace.ts";
-import { type ArchiveWorld, archiveWorld, freshName } from "../testkit/archive-world.ts";
 import { pathOf } from "../testkit/kinds-in-cluster.ts";
+import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
@@ -20,11 +20,11 @@ interface Manifest {
 
 const cleanUp = new AsyncDisposableStack();
 const places = new Map<string, ArchiveNamespace>();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let user: ApiUser;
 
 beforeAll(async () => {
-  world = cleanUp.use(await archiveWorld({ namespace: freshName("released"), ...WAIT }));
+  world = cleanUp.use(await operatorEnv({ namespace: freshName("released"), ...WAIT }));
   user = cleanUp.use(await apiUser(world.server.kubeconfigPath));
   for (const file of [...SAMPLES, VALUES]) places.set(file, await world.beside(freshName("released")));
   await world.startOperator();

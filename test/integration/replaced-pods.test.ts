@@ -8,8 +8,8 @@
  */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ArchiveWorld, archiveWorldAlone } from "../testkit/archive-world.ts";
 import { createAndCorrect, reportOutOfMemory, WRONG_IMAGE } from "../testkit/mistaken-archives.ts";
+import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
 import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
@@ -21,14 +21,14 @@ type StatefulSet = KubeObject & {
 const WAIT = { deadlineMs: 90_000 };
 const NAMESPACE = "replaced";
 const cleanUp = new AsyncDisposableStack();
-let world: ArchiveWorld;
+let world: OperatorEnv;
 let operator: RunningOperator;
 
 beforeAll(async () => {
   // With the gate, the API server also gives StatefulSets a default for maxUnavailable.
   const gate = ["--feature-gates=MaxUnavailableStatefulSet=true"];
   const flags = { apiServerFlags: gate, controllerManagerFlags: gate };
-  world = cleanUp.use(await archiveWorldAlone({ namespace: NAMESPACE, ...WAIT, ...flags }));
+  world = cleanUp.use(await dedicatedOperatorEnv({ namespace: NAMESPACE, ...WAIT, ...flags }));
   operator = await world.startOperator();
   const growing = {
     apiVersion: "storage.k8s.io/v1",

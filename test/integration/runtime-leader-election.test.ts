@@ -9,7 +9,7 @@ import { createManager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { DONE } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { beforeAll, expect, test } from "vitest";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
-import { electedWriter, electorIn, isCreate, isLeaseWrite, QUICK } from "../testkit/elected-writer.ts";
+import { electedWriter, electorIn, isCreate, isLeaseWrite, SHORT_LEASE } from "../testkit/elected-writer.ts";
 import { createFakeClock } from "../testkit/fake-clock.ts";
 import { proxiedNamespace } from "../testkit/proxied-namespace.ts";
 import { sharedApiServer } from "../testkit/shared-api-server.ts";
@@ -112,7 +112,7 @@ test.each([
   const endedAt = Date.now();
   // All retries were used. The deadline counts from the last successful renewal, which may be old on a busy machine.
   const renewedAt = Date.parse((await world.lease())?.spec?.renewTime ?? "");
-  expect(endedAt - renewedAt).toBeGreaterThan(QUICK.renewDeadlineMs - 3 * QUICK.retryMs);
+  expect(endedAt - renewedAt).toBeGreaterThan(SHORT_LEASE.renewDeadlineMs - 3 * SHORT_LEASE.retryMs);
   expect(signal.aborted).toBe(true);
   expect(world.fence.isOpen()).toBe(false);
   expect(world.fence.signal.aborted).toBe(true);

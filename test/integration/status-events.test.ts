@@ -8,7 +8,7 @@ import { createEventRecorder, EVENTS } from "@archivestream/kube-runtime/runtime
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import { transitionNotes } from "../../operator/src/controllers/archive-node/transitions.ts";
+import { transitionNotes } from "../../operator/src/controllers/archive-node/status/transitions.ts";
 import { createAnnouncedStatus } from "../../operator/src/wiring/announced-status.ts";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
 import { newNode } from "../testkit/operator-installation.ts";

@@ -1,6 +1,6 @@
 /** The health check that the manual gives for Argo CD, for each combination of conditions. */
 import { expect, test } from "vitest";
-import { NOTHING, statusOf } from "../testkit/archive-node-status.ts";
+import { NEW_NODE_FACTS, statusOf } from "../testkit/archive-node-status.ts";
 import { startArgoHealth } from "../testkit/argo-health.ts";
 
 const condition = (type: string, status: string) => ({ type, status, reason: "Any", message: `${type} is ${status}` });
@@ -20,6 +20,6 @@ test("Argo CD derives the health of all three kinds from their conditions", asyn
 
   const { observedGeneration = 0, ...running } = statusOf();
   expect(await health({ ...running, observedGeneration }, observedGeneration)).toBe("Healthy");
-  const starting = statusOf({ observed: NOTHING });
+  const starting = statusOf({ observed: NEW_NODE_FACTS });
   expect(await health(starting, observedGeneration)).toBe("Progressing");
 });

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 
 /** Grace period for programs that save state on exit. */
 const GRACE_MS = 15_000;
-const LOOK_MS = 50;
+const CHECK_INTERVAL_MS = 50;
 
 const running = new Set();
 let isManaged = false;
@@ -63,7 +63,7 @@ export async function endChildren() {
       for (const child of ending) signalChild(child, "SIGKILL");
       return;
     }
-    await delay(LOOK_MS);
+    await delay(CHECK_INTERVAL_MS);
   }
 }
 

@@ -18,7 +18,7 @@ const CALLING = 36;
 
 /** They ignore all gossip, so that they relay only Sybils. */
 function closeRanks(sybils: readonly SimulatedNode[]): void {
-  for (const { gossip } of sybils) Object.assign(gossip, { hear: () => ({ learnt: 0, refused: 0, leftOut: 0 }) });
+  for (const { gossip } of sybils) Object.assign(gossip, { receive: () => ({ learnt: 0, refused: 0, leftOut: 0 }) });
 }
 
 test.each(

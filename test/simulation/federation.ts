@@ -156,7 +156,7 @@ export class Federation {
       own: this.#ownRecord(() => node),
       clock: this.clock,
       links: this.#links(nodeId, table),
-      letsIn: (id) => id !== nodeId,
+      mayDial: (id) => id !== nodeId,
       seeds: [],
       logger: LOGGER,
       serviceKey: () => signer.serviceKey,
@@ -197,7 +197,7 @@ export class Federation {
       stream: UNUSED,
       connect: UNUSED,
       identify: UNUSED,
-      encourage: () => {},
+      resetBackoff: () => {},
       isConnected: (nodeId) => connected.has(nodeId),
       rttMs: () => undefined,
     };
@@ -243,7 +243,7 @@ async function answerOf({ gossip }: SimulatedNode, caller: string, { method, pat
   }
   if (method === "POST") {
     const push = body as PeersPush;
-    gossip.hear(caller, push);
+    gossip.receive(caller, push);
     const { since, changed_within_ms: withinMs, digest } = push;
     return gossip.page({ since, withinMs, digest }, GOSSIP_LIMITS.pageRecords);
   }

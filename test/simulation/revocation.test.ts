@@ -13,13 +13,13 @@ test("a revocation reaches all nodes within 90 seconds; a forged one, or one of 
   const signed = signRevocation(revoked.signer.identityKey, federation.clock.epochMs());
   const stranger = signRevocation(generateKeyPairSync("ed25519").privateKey, federation.clock.epochMs());
   const forged = { ...signed, sig: stranger.sig };
-  const hear = (revocation: typeof signed) => first.gossip.hear("nobody", { peers: [], revocations: [revocation] });
+  const hear = (revocation: typeof signed) => first.gossip.receive("nobody", { peers: [], revocations: [revocation] });
   hear(forged);
   hear(stranger);
-  expect(first.revocations.told).toEqual([]);
+  expect(first.revocations.toRelay).toEqual([]);
   hear(signed);
   await federation.clock.pass(90_000);
-  const knowing = federation.nodes.filter(({ revocations }) => revocations.told.length === 1);
+  const knowing = federation.nodes.filter(({ revocations }) => revocations.toRelay.length === 1);
   // It receives its own revocation from others and ignores it: a node is never its own peer.
   expect(knowing.length).toBeGreaterThanOrEqual(11);
   await federation.stop();

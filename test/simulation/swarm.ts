@@ -25,7 +25,7 @@ export interface SwarmOutcome {
   readonly duplicates: number;
 }
 
-const MOST_PER_RUN = 16;
+const MAX_PER_RUN = 16;
 const LATENCY_MS = 30;
 const SEED = "seed";
 const LATEST_MS = 3_600_000;
@@ -70,7 +70,7 @@ export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptio
     const others = [...held.keys()].filter((peer) => peer !== node).sort(() => random() - 0.5);
     const sources = [SEED, ...others].map((peer) => source(peer, node));
     const download = new PieceDownload<number>({
-      plan: new PiecePlan({ count: pieces, mostPerRun: MOST_PER_RUN, random }),
+      plan: new PiecePlan({ count: pieces, maxPerRun: MAX_PER_RUN, random }),
       sources: async () => sources,
       shareAmong: (peers) => shareOf(node, peers, pieces),
       keep: async (piece) => {

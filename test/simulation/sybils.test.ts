@@ -29,9 +29,9 @@ test(
       return { node_id: record.node_id, record, sig };
     });
     for (let at = 0; at < unsigned.length; at += 50) {
-      expect(node.gossip.hear(source.nodeId, { peers: unsigned.slice(at, at + 50) }).learnt).toBe(0);
+      expect(node.gossip.receive(source.nodeId, { peers: unsigned.slice(at, at + 50) }).learnt).toBe(0);
     }
-    const heard = node.gossip.hear(source.nodeId, { peers: signed });
+    const heard = node.gossip.receive(source.nodeId, { peers: signed });
     expect(heard).toEqual({ learnt: GOSSIP_LIMITS.newPerSource, refused: 0, leftOut: 16 });
     expect(node.table.all()).toHaveLength(2 + GOSSIP_LIMITS.newPerSource);
   },
@@ -106,7 +106,7 @@ test(
         const at = federation.clock.epochMs();
         return signSuspicion({ about: victim.nodeId, incarnation, by: nodeId, at }, signer.serviceKey);
       });
-      for (const { gossip } of federation.nodes) gossip.hear(liars[0]?.nodeId ?? "", { peers: [], suspicions });
+      for (const { gossip } of federation.nodes) gossip.receive(liars[0]?.nodeId ?? "", { peers: [], suspicions });
       await federation.clock.pass(60_000);
       for (const { gossip } of others) expect(gossip.stateOf(victim.nodeId)).not.toBe("dead");
     }

@@ -25,7 +25,7 @@ export interface ApiBody {
   readonly [field: string]: unknown;
 }
 
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: ApiBody;
   /** Texts of the `Warning` headers (RFC 7234, 5.5), such as unknown fields. */
@@ -34,14 +34,14 @@ export interface ApiAnswer {
 
 export interface ApiUser extends AsyncDisposable {
   /** Resolves for any status. @throws {Error} no response within 30 s, or the connection failed */
-  ask(asked: ApiRequest): Promise<ApiAnswer>;
+  ask(asked: ApiRequest): Promise<ApiResponse>;
 }
 
 /** The user of the kubeconfig at `path`. */
 export async function apiUser(path: string): Promise<ApiUser> {
   const { url, caPem, user } = await readKubeconfig(path);
   const agent = new Agent({ connect: { ca: caPem, cert: user.cert, key: user.key } });
-  const ask = async (asked: ApiRequest): Promise<ApiAnswer> => {
+  const ask = async (asked: ApiRequest): Promise<ApiResponse> => {
     const { statusCode, headers, body } = await request(`${url}${asked.path}`, {
       dispatcher: agent,
       method: asked.method,

@@ -7,7 +7,7 @@ import { NodeState } from "../../node/src/platform/lifecycle/node-state.ts";
 import { RunningWork } from "../../node/src/platform/lifecycle/running-work.ts";
 import { createLogger } from "../../node/src/platform/observability/logging.ts";
 import { type Archive, openArchive } from "../../node/src/start/archive/open-archive.ts";
-import { strangerReads } from "../../node/src/web/limits/stranger-slots.ts";
+import { createUntrustedLimits } from "../../node/src/web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../../node/src/web/limits/upload-slots.ts";
 import { Logins } from "../../node/src/web/login/logins.ts";
 import { createHttpMetrics } from "../../node/src/web/metrics.ts";
@@ -49,7 +49,7 @@ export async function startedArchive(config: NodeConfig, registry = new Registry
   return archive;
 }
 
-export async function store(
+export async function storeFile(
   archive: Archive,
   collection: string,
   bytes: Uint8Array,
@@ -100,7 +100,7 @@ export function federationApp(
 /** The app of the listener for local readers. */
 export function localWebApp(archive: Archive, config: NodeConfig) {
   const shared = sharedOptions(archive, config, { monotonicMs: () => performance.now() });
-  return createArchiveApp({ ...shared, listener: "web", sites: new SiteHosts(), isForThisMachine: true });
+  return createArchiveApp({ ...shared, listener: "web", sites: new SiteHosts(), isLocalOnly: true });
 }
 
 function sharedOptions(
@@ -131,7 +131,7 @@ function sharedOptions(
       peerOf: (session) => ({ kind: "peer", nodeId: nodeId(session), isTrusted: session.startsWith("trusted") }),
       sessionOf: (request) => logins.sessionOf(request),
     }),
-    strangers: strangerReads(monotonicMs),
+    untrusted: createUntrustedLimits(monotonicMs),
     slots: new UploadSlots(1, new RunningWork()),
     body: { maxBytes: 1 << 30, windowMs: CALL_MS, windowBytes: 1 },
   };

@@ -6,8 +6,8 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../node/src/contract/config-schema.ts";
 import { ensureLocalIdentity } from "../../node/src/federation/identity/local-identity.ts";
-import { Place } from "./copying-nodes.ts";
 import { freePort } from "./free-port.ts";
+import { SyncNode } from "./sync-nodes.ts";
 import { tempDir } from "./temp-dir.ts";
 
 export interface ArchiveMembers extends AsyncDisposable {
@@ -19,7 +19,7 @@ export interface ArchiveMembers extends AsyncDisposable {
   /** Folder of the federation document. */
   readonly federation: string;
   /** The first is the primary. None runs yet. */
-  readonly places: readonly Place[];
+  readonly places: readonly SyncNode[];
 }
 
 export async function archiveMembers(count: number, settings: Partial<NodeConfig> = {}): Promise<ArchiveMembers> {
@@ -50,7 +50,7 @@ export async function archiveMembers(count: number, settings: Partial<NodeConfig
   await writeFile(at("config.json"), JSON.stringify(config));
   const places = names.map(
     (name, number) =>
-      new Place(at(name), ports[number] ?? 0, ["--config", at("config.json")], { ARCHIVE_MEMBER: name }),
+      new SyncNode(at(name), ports[number] ?? 0, ["--config", at("config.json")], { ARCHIVE_MEMBER: name }),
   );
   return {
     keys: at("keys"),

@@ -1,10 +1,10 @@
 /** What the operator observes of a healthy ArchiveNode with one pod, with overrides from the test. */
 import type { ArchiveNodeConditionType, ArchiveNodeStatus } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
-import type { ConditionInput } from "../../operator/src/controllers/archive-node/conditions.ts";
 import { effectiveNode, type OperatorSettings } from "../../operator/src/controllers/archive-node/effective.ts";
 import type { ObservedPod, ObservedState } from "../../operator/src/controllers/archive-node/observed.ts";
-import { archiveNodeStatus } from "../../operator/src/controllers/archive-node/status.ts";
+import type { ConditionInput } from "../../operator/src/controllers/archive-node/status/conditions.ts";
+import { archiveNodeStatus } from "../../operator/src/controllers/archive-node/status/status.ts";
 import type { NodeFacts } from "../../operator/src/model/facts.ts";
 import { type ArchiveNodeParts, archiveNode } from "./archive-node-builder.ts";
 
@@ -25,7 +25,7 @@ export const SETTINGS: OperatorSettings = {
   operatorPodLabels: { "app.kubernetes.io/name": "archive-operator" },
 };
 /** The status response of a pod that is up to date. */
-export const ANSWER: AdminStatus = {
+export const POD_STATUS: AdminStatus = {
   nodeID: NODE_ID,
   version: "1.2.3",
   configDigest: DIGEST,
@@ -39,15 +39,15 @@ export const ANSWER: AdminStatus = {
 const CERTIFICATE = { notAfter: "2027-02-01T00:00:00Z", renewAfter: "2027-01-01T00:00:00Z", serial: "01" };
 const DOCUMENT = { sequence: 1, digest: DIGEST, text: "{}", stored: "{}", annotation: "" };
 
-export function facts(answer: Partial<AdminStatus> = {}): NodeFacts {
+export function nodeFacts(answer: Partial<AdminStatus> = {}): NodeFacts {
   return {
     identity: { state: "present", nodeID: NODE_ID, certificate: CERTIFICATE },
-    pods: new Map([["alpha-0", { state: "answered", podUid: "p", status: { ...ANSWER, ...answer } }]]),
+    pods: new Map([["alpha-0", { state: "answered", podUid: "p", status: { ...POD_STATUS, ...answer } }]]),
   };
 }
 
 /** The observed state of a node that was just created. */
-export const NOTHING: ObservedState = {
+export const NEW_NODE_FACTS: ObservedState = {
   statefulSet: undefined,
   claims: [],
   leavingClaims: [],
@@ -99,7 +99,7 @@ export const RUNNING: ObservedState = {
   pods: [POD],
   leavingPods: [],
   balancerHosts: [],
-  facts: facts(),
+  facts: nodeFacts(),
   recoveryKeyInCluster: false,
   optionalKinds: new Set(),
 };

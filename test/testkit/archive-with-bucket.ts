@@ -4,36 +4,36 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { startArchiveNode } from "./archive-node-process.ts";
 import { type ConfiguredNode, type ConfiguredNodeOptions, configuredNode } from "./node-config.ts";
-import { pacedProxy } from "./paced-proxy.ts";
 import { type S3Bucket, s3Bucket } from "./s3-bucket.ts";
 import { tempDir } from "./temp-dir.ts";
+import { throttlingProxy } from "./throttling-proxy.ts";
 import { NodeArchive, type SampleFile } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
 
-export const SOON = { deadlineMs: 120_000 };
+export const BUCKET_WAIT = { deadlineMs: 120_000 };
 const UNPACED = 1024 ** 3;
 /** The service is unreachable. */
 const NOWHERE = 1;
 const PREFIX = "files-of/";
 
-export interface BucketPlace extends AsyncDisposable {
+export interface BucketSetup extends AsyncDisposable {
   readonly s3: S3Bucket;
   readonly objectStore: NonNullable<ConfiguredNodeOptions["objectStore"]>;
-  readonly away: (isAway: boolean) => void;
+  readonly away: (isUnreachable: boolean) => void;
 }
 
-export async function bucketPlace(): Promise<BucketPlace> {
+export async function bucketSetup(): Promise<BucketSetup> {
   const cleanUp = new AsyncDisposableStack();
   const s3 = cleanUp.use(await s3Bucket());
   const there = Number(new URL(s3.endpoint).port);
   let port = there;
-  const proxy = cleanUp.use(await pacedProxy(() => port, UNPACED));
+  const proxy = cleanUp.use(await throttlingProxy(() => port, UNPACED));
   const place = { endpoint: `http://127.0.0.1:${proxy.port}`, bucket: s3.name, prefix: PREFIX };
   return {
     s3,
     objectStore: { ...place, credentials: s3.secrets.all, freePercent: 100 },
-    away: (isAway) => {
-      port = isAway ? NOWHERE : there;
+    away: (isUnreachable) => {
+      port = isUnreachable ? NOWHERE : there;
       proxy.cut();
     },
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
@@ -47,11 +47,11 @@ export const isOnVolume = (dataDir: string, { sha256 }: SampleFile): boolean =>
   existsSync(join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256));
 
 export const offloaded = (dataDir: string, file: SampleFile): Promise<true> =>
-  waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), SOON);
+  waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), BUCKET_WAIT);
 
 /** A data folder with its configuration, for one process at a time. */
 export async function archiveWithBucket(
-  { objectStore }: Pick<BucketPlace, "objectStore">,
+  { objectStore }: Pick<BucketSetup, "objectStore">,
   options: Partial<ConfiguredNodeOptions> = {},
 ) {
   const cleanUp = new AsyncDisposableStack();
@@ -87,7 +87,7 @@ async function running(dataDir: string, { configFile }: ConfiguredNode) {
 }
 
 /** Checks that the node serves a file and its captures exactly as uploaded. */
-export async function expectWhole({ archive, content }: RunningArchive, file: SampleFile): Promise<void> {
+export async function expectServedIntact({ archive, content }: RunningArchive, file: SampleFile): Promise<void> {
   const { bytes, urls } = file;
   expect(Buffer.compare((await content(file)).bytes, bytes)).toBe(0);
   const end = await content(file, { range: `bytes=${bytes.length - 5}-` });

@@ -72,7 +72,7 @@ export function writesOf(requests: readonly AuditedRequest[]): readonly AuditedR
 }
 
 /** `apiGroup/resource verb` of every permission that the requests used. */
-export function usedRights(requests: readonly AuditedRequest[]): ReadonlySet<string> {
+export function usedPermissions(requests: readonly AuditedRequest[]): ReadonlySet<string> {
   return new Set(
     requests.flatMap(({ objectRef, verb }) => {
       if (objectRef === undefined) return [];

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { type Browser, chromium } from "playwright-core";
 import { PLAYWRIGHT_SWITCHES } from "../../node/src/collect/browser/playwright-switches.ts";
-import { possible } from "./no-hard-links.ts";
+import { runsWithoutError } from "./no-hard-links.ts";
 
 const QUIET = [
   "--disable-background-networking",
@@ -21,7 +21,7 @@ const PARTITIONED_STORAGE = PLAYWRIGHT_SWITCHES.filter((one) => one.startsWith("
 const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE *.localhost";
 const START_MS = 60_000;
 
-export const hasBrowser = () => possible(() => execFileSync("chromium", ["--version"], { stdio: "ignore" }));
+export const hasBrowser = () => runsWithoutError(() => execFileSync("chromium", ["--version"], { stdio: "ignore" }));
 
 /** @param hosts - names that resolve to this machine, and whose certificates are not verified */
 export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {

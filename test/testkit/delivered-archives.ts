@@ -9,7 +9,7 @@ import { waitUntil } from "./wait-until.ts";
 
 export const NAMESPACE = "archive-e2e-delivery";
 export const COLLECTION = "manuals";
-export const SOON = { deadlineMs: 300_000, everyMs: 1_000 };
+export const CLUSTER_WAIT = { deadlineMs: 300_000, everyMs: 1_000 };
 
 /** The name of the cluster if `kind.mjs` made it. Tests that load images or enter the machine need that. */
 export function kindName({ kubeconfig }: E2eCluster): string | undefined {
@@ -77,7 +77,7 @@ export class DeliveredArchives {
     const token = Buffer.from(await this.field(`secret/${name}-access`, "{.data.token}"), "base64").toString();
     await using archive = new NodeArchive({ token, client: nodeClient(`http://${host}:${port}`) });
     const isStored = async () => [200, 201].includes((await archive.upload(bytes, COLLECTION)).status);
-    await waitUntil(`${name} to store a file`, isStored, SOON);
+    await waitUntil(`${name} to store a file`, isStored, CLUSTER_WAIT);
   }
 
   /** The response of one pod, whatever the Services select. */
@@ -91,6 +91,6 @@ export class DeliveredArchives {
     const isHeld = async () =>
       (await this.get(pod, `/api/v1/collections/${COLLECTION}/warcs`)).includes(sha256) &&
       (await this.get(pod, `/${COLLECTION}/2030id_/${urls[0]}`)).includes(word);
-    await waitUntil(`${pod} to hold ${word}`, isHeld, SOON);
+    await waitUntil(`${pod} to hold ${word}`, isHeld, CLUSTER_WAIT);
   }
 }

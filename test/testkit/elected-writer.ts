@@ -14,7 +14,7 @@ import { CONFIG_MAPS } from "./kube-connection.ts";
 import { type ProxiedNamespace, proxiedNamespace } from "./proxied-namespace.ts";
 
 /** Short enough to lose the lease within a test, long enough for a busy machine to renew it. */
-export const QUICK: LeaseTimings = { leaseDurationMs: 5_000, renewDeadlineMs: 3_000, retryMs: 300 };
+export const SHORT_LEASE: LeaseTimings = { leaseDurationMs: 5_000, renewDeadlineMs: 3_000, retryMs: 300 };
 
 interface ElectorParts {
   readonly client: KubeClient;
@@ -50,7 +50,7 @@ export interface ElectedWriter extends ProxiedNamespace {
 /** A namespace whose `client` is fenced by its elector. */
 export async function electedWriter(
   server: ApiServer,
-  timings: LeaseTimings = QUICK,
+  timings: LeaseTimings = SHORT_LEASE,
   clock: Clock = systemClock,
 ): Promise<ElectedWriter> {
   const fence = new LeaseFence(clock, timings);

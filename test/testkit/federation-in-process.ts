@@ -1,25 +1,25 @@
 /** Federated search over archives in one process. Responses pass through JSON, as on the wire. */
 import { Registry } from "prom-client";
 import type { ArchiveServices, FederatedRequest, FederatedSearchService } from "../../node/src/archive/archive.ts";
-import type { Withheld } from "../../node/src/archive/withheld.ts";
+import type { Withheld } from "../../node/src/archive/withdrawals/withheld.ts";
 import type { Coordination } from "../../node/src/federation/coordination/coordination.ts";
-import { OwnMemory } from "../../node/src/federation/coordination/own-memory.ts";
+import { InMemoryStore } from "../../node/src/federation/coordination/in-memory-store.ts";
 import type { KnownPeer, PeerCalls } from "../../node/src/federation/peers/peer-calls.ts";
-import { AnswerCache } from "../../node/src/federation/search/answer-cache.ts";
 import { createFederatedSearch, type FederatedSettings } from "../../node/src/federation/search/federated-search.ts";
-import { KnownStatistics } from "../../node/src/federation/search/known-statistics.ts";
 import { createFederatedMetrics } from "../../node/src/federation/search/metrics.ts";
 import { PeerClient } from "../../node/src/federation/search/peer-client.ts";
 import { PeerHealth } from "../../node/src/federation/search/peer-health.ts";
 import { PeerProfiles } from "../../node/src/federation/search/peer-profiles.ts";
+import { SearchCache } from "../../node/src/federation/search/search-cache.ts";
 import { SpotChecks } from "../../node/src/federation/search/spot-checks.ts";
+import { StatisticsCache } from "../../node/src/federation/search/statistics-cache.ts";
 import { type Clock, SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
 import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts";
 import type { SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
 import { scorePage } from "../../node/src/search/query/score-page.ts";
 
 /** How a peer responds. */
-export type PeerAnswers = (
+export type PeerHandler = (
   message: SearchRequestMessage,
   signal: AbortSignal,
 ) => Promise<{
@@ -34,7 +34,7 @@ export interface ShownPage {
 }
 
 export interface FederationOptions {
-  readonly peers?: Readonly<Record<string, PeerAnswers>>;
+  readonly peers?: Readonly<Record<string, PeerHandler>>;
   /** Summaries of the peers' holdings; a peer without an entry has none. */
   readonly profiles?: Readonly<Record<string, () => ProfileMessage | Promise<ProfileMessage>>>;
   /** The pages that peers serve, by request path. Default: none. */
@@ -92,7 +92,7 @@ export function federationOf(
   };
   const health = new PeerHealth(clock.monotonicMs);
   const directory = { known: () => Object.keys(peers).map((nodeId) => ({ ...healthy(nodeId), ...known[nodeId] })) };
-  const statistics = new KnownStatistics(clock.monotonicMs);
+  const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
   const metrics = createFederatedMetrics(options.registry ?? new Registry(), () => health.openBreakers);
   const random = options.random ?? (() => 0);
@@ -124,7 +124,7 @@ export function federationOf(
     mayAskAnonymously: options.mayAskAnonymously ?? (() => true),
     statistics,
     checks,
-    cache: new AnswerCache(options.store ?? new OwnMemory(clock.monotonicMs), () => `${options.textOutUpTo?.()}`),
+    cache: new SearchCache(options.store ?? new InMemoryStore(clock.monotonicMs), () => `${options.textOutUpTo?.()}`),
     health,
     clock,
     metrics,
@@ -153,7 +153,7 @@ export function leafProfile(leaf: ArchiveServices["leaf"], collections: readonly
 }
 
 /** A peer that responds with the results of its leaf. */
-export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerAnswers {
+export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerHandler {
   return async (message, signal) => {
     const { query, size = 20, features = false, stats = false, timeout_ms: budgetMs = 2_000 } = message;
     const asked = { query, collections, filters: {}, size, budgetMs, features, stats };
@@ -162,7 +162,7 @@ export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly st
   };
 }
 
-export function asked(q: string, more: Partial<FederatedRequest> = {}): FederatedRequest {
+export function federatedRequest(q: string, more: Partial<FederatedRequest> = {}): FederatedRequest {
   return {
     q,
     collections: ["web"],

@@ -2,7 +2,7 @@
 import { API_VERSION, type FederationPeer, SECRET_TYPES, type SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { DOCUMENT_FILES, type FederationDocument, type TrustDocument } from "@archivestream/node/contract";
-import type { ArchiveWorld } from "./archive-world.ts";
+import type { OperatorEnv } from "./operator-env.ts";
 import { put } from "./operator-installation.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -17,7 +17,7 @@ export interface FederationObjects {
   federation(node: string): Promise<FederationDocument>;
 }
 
-export function federationObjects(world: ArchiveWorld): FederationObjects {
+export function federationObjects(world: OperatorEnv): FederationObjects {
   const { admin, namespace, signal } = world;
   const make = (kind: string, name: string, spec: object, labels: Labels = {}) =>
     put(admin, { apiVersion: API_VERSION, kind, metadata: { namespace, name, labels }, spec } as KubeObject, signal);

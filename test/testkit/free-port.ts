@@ -8,7 +8,7 @@ import { createServer } from "node:net";
  */
 const PORTS = { first: 12_000, end: 30_000 };
 /** If this many attempts fail, the cause is not port exhaustion. */
-const MOST_DRAWS = 200;
+const MAX_DRAWS = 200;
 
 /**
  * Concurrent test files use disjoint ports, by worker number: seconds can pass between picking a port and binding it,
@@ -38,14 +38,14 @@ function hold(port: number): Promise<HeldPort | undefined> {
 }
 
 async function holdAny(): Promise<HeldPort> {
-  for (let draw = 0; draw < MOST_DRAWS; draw++) {
+  for (let draw = 0; draw < MAX_DRAWS; draw++) {
     const port = PORTS.first + OWN + WORKERS * randomInt(DRAWS);
     if (given.has(port)) continue;
     given.add(port);
     const held = await hold(port);
     if (held !== undefined) return held;
   }
-  throw new Error(`no free port in ${MOST_DRAWS} draws from ${PORTS.first} to ${PORTS.end - 1}: see "ss -ltn"`);
+  throw new Error(`no free port in ${MAX_DRAWS} draws from ${PORTS.first} to ${PORTS.end - 1}: see "ss -ltn"`);
 }
 
 /**

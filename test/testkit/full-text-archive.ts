@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { Registry } from "prom-client";
-import type { LeafSearchService, SearchAnswer, SearchService } from "../../node/src/archive/archive.ts";
+import type { LeafSearchService, SearchResult, SearchService } from "../../node/src/archive/archive.ts";
 import type { OpenSearchConfig } from "../../node/src/contract/opensearch.ts";
 import { SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/deadline.ts";
 import { Indexer, type IndexerEvent } from "../../node/src/search/index/indexer.ts";
@@ -11,7 +11,7 @@ import { createLeafSearch } from "../../node/src/search/leaf-search.ts";
 import { createLocalSearch, type LocalSearchDeps } from "../../node/src/search/local-search.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
 import { openOpenSearchIndex } from "../../node/src/search/opensearch/search-pool.ts";
-import type { CollectionScope } from "../../node/src/search/query/question.ts";
+import type { CollectionScope } from "../../node/src/search/query/index-query.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../node/src/search/query/reader-pool.ts";
 import { type ListedCapture, listBlob } from "./listed-captures.ts";
 import { tempDir } from "./temp-dir.ts";
@@ -34,7 +34,7 @@ export interface FullTextArchive extends AsyncDisposable {
   withdraw(blob: number): Promise<void>;
   /** Moves everything from the write-ahead log into the database file. */
   checkpoint(): void;
-  ask(q: string, request?: Partial<Parameters<SearchService["search"]>[0]>): Promise<SearchAnswer>;
+  ask(q: string, request?: Partial<Parameters<SearchService["search"]>[0]>): Promise<SearchResult>;
 }
 
 export interface FullTextArchiveOptions {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { possible } from "./no-hard-links.ts";
+import { runsWithoutError } from "./no-hard-links.ts";
 import { tempDir } from "./temp-dir.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -20,7 +20,7 @@ interface ProxiedPort {
   readonly isPlain?: boolean;
 }
 
-export const hasHaproxy = () => possible(() => execFileSync("haproxy", ["-v"], { stdio: "ignore" }));
+export const hasHaproxy = () => runsWithoutError(() => execFileSync("haproxy", ["-v"], { stdio: "ignore" }));
 
 export async function haproxy(ports: readonly ProxiedPort[]): Promise<AsyncDisposable> {
   const folder = await tempDir("haproxy");

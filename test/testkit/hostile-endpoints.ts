@@ -124,6 +124,6 @@ const ANSWERS = [
 ];
 
 /** Possible DNS results: the table's addresses as a resolver returns them, and some that it should never return. */
-export const HOSTILE_ANSWERS: readonly { readonly address: string; readonly why: string }[] = [
+export const HOSTILE_DNS_RESULTS: readonly { readonly address: string; readonly why: string }[] = [
   ...new Map(ANSWERS.map((answer) => [answer.address, answer])).values(),
 ];

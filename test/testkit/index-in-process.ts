@@ -8,8 +8,13 @@ import { openReader, openWriter } from "../../node/src/search/index/schema.ts";
 import { createLeafSearch } from "../../node/src/search/leaf-search.ts";
 import { createLocalSearch } from "../../node/src/search/local-search.ts";
 import { createSearchMetrics } from "../../node/src/search/metrics.ts";
+import type {
+  CandidateRange,
+  CollectionScope,
+  IndexQuery,
+  PageRange,
+} from "../../node/src/search/query/index-query.ts";
 import { Matcher } from "../../node/src/search/query/matcher.ts";
-import type { CandidateRange, CollectionScope, PageRange, Question } from "../../node/src/search/query/question.ts";
 
 export interface IndexInProcess extends Disposable {
   readonly search: SearchService;
@@ -28,8 +33,8 @@ export function openIndexInProcess(file: string, scopeOf = openToAll): IndexInPr
   const reader = openReader(file);
   const matcher = new Matcher(reader, () => 0);
   const index = {
-    match: async (question: Question, range: PageRange) => matcher.match(question, range, NO_DEADLINE_MS),
-    candidates: async (question: Question, range: CandidateRange) =>
+    match: async (question: IndexQuery, range: PageRange) => matcher.match(question, range, NO_DEADLINE_MS),
+    candidates: async (question: IndexQuery, range: CandidateRange) =>
       matcher.candidates(question, range, NO_DEADLINE_MS),
     profile: async (scopes: readonly CollectionScope[], known: string | undefined) =>
       matcher.profile(scopes, known, NO_DEADLINE_MS),

@@ -5,9 +5,9 @@
 
 import { dial } from "../../node/src/platform/outgoing/tls-dialler.ts";
 import { startArchiveNode } from "./archive-node-process.ts";
-import { engineeredPeer } from "./engineered-peer.ts";
 import { HOSTILE_ENDPOINTS } from "./hostile-endpoints.ts";
 import { peersOf } from "./running-node.ts";
+import { scriptedPeer } from "./scripted-peer.ts";
 import { recordSigner } from "./signed-records.ts";
 import { tempDir } from "./temp-dir.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -48,7 +48,7 @@ for (const endpoint of [...HOSTILE_ENDPOINTS.map((hostile) => hostile.endpoint),
 }
 
 const node = await startArchiveNode({ args: ["--trust", "Public", "--allow-net", ALLOWED] });
-const stranger = await engineeredPeer();
+const stranger = await scriptedPeer();
 const met = await stranger.handshake(node.url, node.nodeId);
 const authorization = `ASFP ${(met.body["session"] as { readonly token: string }).token}`;
 const told = [...TOLD, "https://198.18.77.9:8443/api/v1/federation"].map((endpoint) =>

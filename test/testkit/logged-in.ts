@@ -1,7 +1,7 @@
 /** A logged-in user of the web pages, without a browser, which takes seconds to start. */
 import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 
-export interface PageAnswer {
+export interface PageResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -9,7 +9,7 @@ export interface PageAnswer {
 export interface LoggedIn {
   /** `name=value` of the session. */
   readonly cookie: string;
-  get(path: string): Promise<PageAnswer>;
+  get(path: string): Promise<PageResponse>;
   /** Sends the fields as a form of that page would. @returns the status */
   send(page: string, path: string, fields: Readonly<Record<string, string | Blob>>): Promise<number>;
 }
@@ -19,7 +19,7 @@ const TYPED = { "sec-fetch-site": "none", accept: "text/html" };
 export async function logIn({ loginLink = "", webUrl = "" }: ArchiveNodeProcess): Promise<LoggedIn> {
   const login = await fetch(loginLink, { redirect: "manual", headers: TYPED });
   const cookie = login.headers.get("set-cookie")?.split(";")[0] ?? "";
-  const get = async (path: string): Promise<PageAnswer> => {
+  const get = async (path: string): Promise<PageResponse> => {
     const answer = await fetch(`${webUrl}${path}`, { headers: { ...TYPED, cookie } });
     return { status: answer.status, text: await answer.text() };
   };

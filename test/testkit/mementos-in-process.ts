@@ -1,8 +1,8 @@
 /** The combined captures of an archive and its peers, in the test's own process. */
 import type { ArchiveServices, CaptureSearchService } from "../../node/src/archive/archive.ts";
-import { AskedPeers } from "../../node/src/federation/captures/ask-peers.ts";
 import { createFederatedCaptures } from "../../node/src/federation/captures/federated-captures.ts";
 import { PeerCaptures } from "../../node/src/federation/captures/peer-capture.ts";
+import { PeerCaptureQueries } from "../../node/src/federation/captures/query-peers.ts";
 import type { KnownPeer, PeerCalls } from "../../node/src/federation/peers/peer-calls.ts";
 import { nothingWithheld } from "./federation-in-process.ts";
 
@@ -23,7 +23,7 @@ export function mementosOf(
     lists: captureLists,
     remote: new PeerCaptures(calls),
     mayAskAnonymously: () => true,
-    peers: new AskedPeers({
+    peers: new PeerCaptureQueries({
       calls,
       directory: { known: () => known },
       hasPagesOf: () => true,

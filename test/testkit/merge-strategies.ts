@@ -1,14 +1,18 @@
 /** Simpler strategies for merging the results of several archives, for comparison with the real one. */
 import type { LeafSearchService } from "../../node/src/archive/archive.ts";
-import { checkAnswer } from "../../node/src/federation/search/leaf-answer.ts";
+import { validateResponse } from "../../node/src/federation/search/leaf-response.ts";
 import { wordsOf } from "../../node/src/federation/search/may-match.ts";
 import { mergeLeaves } from "../../node/src/federation/search/merge.ts";
 import { packSample, unpackSample } from "../../node/src/protocol/document-samples.ts";
-import { SEARCH_LIMITS, type SearchAnswerMessage, type StatsMessage } from "../../node/src/protocol/search-messages.ts";
-import { parseQuestion } from "../../node/src/search/query-parser.ts";
+import {
+  SEARCH_LIMITS,
+  type SearchResponseMessage,
+  type StatsMessage,
+} from "../../node/src/protocol/search-messages.ts";
+import { parseQuery } from "../../node/src/search/query-parser.ts";
 
-type Answers = ReadonlyMap<string, SearchAnswerMessage>;
-type Result = SearchAnswerMessage["results"][number];
+type Answers = ReadonlyMap<string, SearchResponseMessage>;
+type Result = SearchResponseMessage["results"][number];
 type Rated = readonly [urlkey: string, points: number];
 
 /** Constant of reciprocal rank fusion (Cormack 2009). */
@@ -62,7 +66,7 @@ function rescored(
   const leaves = told
     .filter(({ nodeId }) => !without.has(nodeId))
     .flatMap(({ nodeId, answer, stats }) => {
-      const checked = checkAnswer({ ...answer, stats }, { nodeId, size: answer.results.length, units });
+      const checked = validateResponse({ ...answer, stats }, { nodeId, size: answer.results.length, units });
       return checked?.leaf ?? [];
     });
   const missing = told.flatMap(({ nodeId, stats }) => (without.has(nodeId) && stats !== undefined ? stats : []));
@@ -100,7 +104,7 @@ const STRATEGIES: Readonly<Record<string, (answers: Answers, units: number) => r
 };
 
 /** How often a strategy gave the correct list, and its mean fraction of correct pages. */
-export interface Likeness {
+export interface MergeAccuracy {
   readonly identical: number;
   readonly overlap: number;
 }
@@ -110,7 +114,7 @@ export class MergeStrategies {
   readonly #right = new Map(Object.keys(STRATEGIES).map((name) => [name, { identical: 0, shares: 0 }]));
   #questions = 0;
   /** The last response of each archive. */
-  readonly #answers = new Map<string, SearchAnswerMessage>();
+  readonly #answers = new Map<string, SearchResponseMessage>();
 
   /** Wraps an archive to record its responses. */
   listening(name: string, leaf: LeafSearchService): LeafSearchService {
@@ -127,7 +131,7 @@ export class MergeStrategies {
   /** @param right - keys of the pages that a single combined index returns */
   compare(q: string, right: readonly string[]): void {
     this.#questions += 1;
-    const units = wordsOf(parseQuestion(q).groups).length;
+    const units = wordsOf(parseQuery(q).groups).length;
     for (const [name, merge] of Object.entries(STRATEGIES)) {
       const { identical = 0, shares = 0 } = this.#right.get(name) ?? {};
       const given = merge(this.#answers, units).slice(0, right.length);
@@ -138,7 +142,7 @@ export class MergeStrategies {
   }
 
   /** By strategy. */
-  get likeness(): ReadonlyMap<string, Likeness> {
+  get likeness(): ReadonlyMap<string, MergeAccuracy> {
     const rows = [...this.#right].map(
       ([name, { identical, shares }]) => [name, { identical, overlap: shares / this.#questions }] as const,
     );

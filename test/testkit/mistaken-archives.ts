@@ -1,8 +1,8 @@
 /** Archives of three pods that are created with a mistake in their spec, and corrected. */
 import type { ArchiveNodeSpec } from "@archivestream/crds";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { ArchiveWorld } from "./archive-world.ts";
-import type { PodStandIn } from "./pod-stand-in.ts";
+import type { OperatorEnv } from "./operator-env.ts";
+import type { PodSimulator } from "./pod-simulator.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
@@ -34,7 +34,7 @@ export const WRONG_MEMORY_LIMIT: Mistake = {
 };
 
 /** Reports, as the kubelet does, that the container of a pod is killed again and again for lack of memory. */
-export async function reportOutOfMemory({ admin, namespace, signal }: ArchiveWorld, name: string): Promise<void> {
+export async function reportOutOfMemory({ admin, namespace, signal }: OperatorEnv, name: string): Promise<void> {
   const lastTransitionTime = new Date(Date.now() + 5_000).toISOString().replace(/\.\d+/, "");
   const container = {
     name: "archive-node",
@@ -61,8 +61,8 @@ export async function reportOutOfMemory({ admin, namespace, signal }: ArchiveWor
  * @returns the names of the pods that the operator deleted, in order
  */
 export async function createAndCorrect(
-  world: ArchiveWorld,
-  standIn: PodStandIn,
+  world: OperatorEnv,
+  standIn: PodSimulator,
   { name, wrong, corrected, message, isOutOfMemory }: Mistake,
 ): Promise<readonly string[]> {
   const pods = [0, 1, 2].map((ordinal) => `${name}-${ordinal}`);

@@ -49,7 +49,7 @@ export function withoutLinks(folder: string): Readonly<Record<string, string>> {
 }
 
 /** Whether this machine can do it. */
-export function possible(attempt: () => unknown): boolean {
+export function runsWithoutError(attempt: () => unknown): boolean {
   try {
     attempt();
     return true;

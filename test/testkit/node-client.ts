@@ -5,7 +5,7 @@ const CONNECT_MS = 60_000;
 /** Several seconds below the node's idle timeout, because timers fire late on a busy machine. */
 const KEEP_ALIVE_MS = 500;
 
-export interface Answer {
+export interface NodeResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   readonly text: string;
@@ -20,7 +20,7 @@ export interface CallOptions {
 }
 
 export interface NodeClient extends AsyncDisposable {
-  call(path: string, options?: CallOptions): Promise<Answer>;
+  call(path: string, options?: CallOptions): Promise<NodeResponse>;
 }
 
 /**
@@ -37,7 +37,7 @@ export function nodeClient(
     // Otherwise a connection is kept as long as the server allows, and may be closed during a request after a pause.
     keepAliveMaxTimeout: KEEP_ALIVE_MS,
   });
-  const call = async (path: string, options: CallOptions = {}): Promise<Answer> => {
+  const call = async (path: string, options: CallOptions = {}): Promise<NodeResponse> => {
     const answer = await request(new URL(path, baseUrl), {
       dispatcher: agent,
       method: (options.method ?? "GET") as Dispatcher.HttpMethod,

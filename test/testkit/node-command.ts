@@ -6,13 +6,13 @@ import { runCommandLine } from "../../node/src/start/cli/command-line.ts";
 const PROGRAM = resolve(import.meta.dirname, "../../node/bin/archive-node");
 const COMMAND_MS = 60_000;
 
-export interface EndedCommand {
+export interface CommandResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-export function runNodeCommand(...args: readonly string[]): Promise<EndedCommand> {
+export function runNodeCommand(...args: readonly string[]): Promise<CommandResult> {
   return new Promise((done) => {
     execFile(process.execPath, [PROGRAM, ...args], { timeout: COMMAND_MS }, (error, stdout, stderr) => {
       done({ exitCode: error === null ? 0 : Number(error.code ?? -1), stdout, stderr });
@@ -21,7 +21,7 @@ export function runNodeCommand(...args: readonly string[]): Promise<EndedCommand
 }
 
 /** The same in this process, for tests that run many: starting a process takes seconds of CPU time. One at a time. */
-export async function runCommandHere(...args: readonly string[]): Promise<EndedCommand> {
+export async function runCommandInProcess(...args: readonly string[]): Promise<CommandResult> {
   const said = { stdout: "", stderr: "" };
   const writers = (["stdout", "stderr"] as const).map((name) => {
     const write = process[name].write.bind(process[name]);

@@ -1,14 +1,14 @@
 /** Archives of one page each, for testing which peers are queried and with what outcome. */
-import type { ArchiveServices, FederatedAnswer } from "../../node/src/archive/archive.ts";
-import type { SearchAnswerMessage } from "../../node/src/protocol/search-messages.ts";
+import type { ArchiveServices, FederatedResponse } from "../../node/src/archive/archive.ts";
+import type { SearchResponseMessage } from "../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../node/src/search/query/ranking.ts";
 import { ANALYZER } from "../../node/src/search/text/analyzer.ts";
-import type { PeerAnswers } from "./federation-in-process.ts";
+import type { PeerHandler } from "./federation-in-process.ts";
 
 const TIME = "20240101000000";
 
 /** @param name - of its page and host */
-export function answerWith(name: string, docs = 1): SearchAnswerMessage {
+export function onePageResponse(name: string, docs = 1): SearchResponseMessage {
   const none = { host: [], type: [], language: [], year: [] };
   const total = { value: 1, relation: "eq" as const };
   return {
@@ -35,14 +35,14 @@ export function answerWith(name: string, docs = 1): SearchAnswerMessage {
 }
 
 export const never = (): Promise<never> => new Promise(() => {});
-export const quick: PeerAnswers = async () => ({ status: 200, body: answerWith("quick") });
-export const failing =
-  (error: Error): PeerAnswers =>
+export const fastPeer: PeerHandler = async () => ({ status: 200, body: onePageResponse("quick") });
+export const failingPeer =
+  (error: Error): PeerHandler =>
   async () => {
     throw error;
   };
 /** The index of the queried node. */
-export const own: Pick<ArchiveServices, "search" | "leaf"> = {
+export const localServices: Pick<ArchiveServices, "search" | "leaf"> = {
   search: {
     search: async () => ({
       total: 0,
@@ -53,9 +53,9 @@ export const own: Pick<ArchiveServices, "search" | "leaf"> = {
       facets: { host: [], type: [], language: [], year: [] },
     }),
   },
-  leaf: { ask: async () => answerWith("own"), profile: () => Promise.reject(new Error("not used in tests")) },
+  leaf: { ask: async () => onePageResponse("own"), profile: () => Promise.reject(new Error("not used in tests")) },
 };
 
 /** The status of each peer. */
-export const statuses = ({ peers }: FederatedAnswer) =>
+export const statuses = ({ peers }: FederatedResponse) =>
   Object.fromEntries(peers.map((peer) => [peer.node_id, peer.status]));

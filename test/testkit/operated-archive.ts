@@ -11,9 +11,9 @@ import { documentDigest } from "../../node/src/contract/sequenced-documents.ts";
 import { wholeSeconds } from "../../node/src/contract/whole-seconds.ts";
 import { ensureLocalIdentity } from "../../node/src/federation/identity/local-identity.ts";
 import { testAuthority } from "./certificate-authority.ts";
-import { Place } from "./copying-nodes.ts";
 import { freePort } from "./free-port.ts";
 import { nodeClient } from "./node-client.ts";
+import { SyncNode } from "./sync-nodes.ts";
 import { tempDir } from "./temp-dir.ts";
 import { NodeArchive } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
@@ -25,7 +25,7 @@ const SOON = { deadlineMs: 120_000 };
 export interface OperatedMember {
   readonly name: string;
   readonly url: string;
-  readonly place: Place;
+  readonly place: SyncNode;
   readonly start: () => Promise<NodeArchive>;
   /** Waits until its status meets a condition. */
   readonly until: (what: string, holds: (status: AdminStatus) => boolean) => Promise<AdminStatus>;
@@ -70,7 +70,7 @@ export async function operatedArchive(count: number, settings: Partial<NodeConfi
       ...settings,
     };
     await writeFile(at(`${name}.json`), JSON.stringify(config));
-    const place = new Place(at(name), port, ["--config", at(`${name}.json`)], { ARCHIVE_MEMBER: name });
+    const place = new SyncNode(at(name), port, ["--config", at(`${name}.json`)], { ARCHIVE_MEMBER: name });
     cleanUp.defer(() => place.end());
     const client = cleanUp.use(
       nodeClient(`https://${admin}`, { ca: authority.ca, servername: SERVER_NAME, ...operator }),

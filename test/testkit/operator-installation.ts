@@ -6,7 +6,7 @@ import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-r
 import { parse, parseAllDocuments } from "yaml";
 import { resourceOf } from "../../operator/src/cluster/resource-types.ts";
 import { type Manifest, renderIn } from "./chart.ts";
-import { type PolicyRule, untilGranted } from "./rights.ts";
+import { type PolicyRule, untilGranted } from "./permissions.ts";
 import { waitUntil } from "./wait-until.ts";
 
 const CHART = new URL("../../charts/archive-operator/", import.meta.url);
@@ -22,7 +22,11 @@ export interface Installation {
 }
 
 /** The only operator on a test's dedicated server. */
-export const ALONE: Installation = { user: OPERATOR_USER, namespace: OPERATOR_NAMESPACE, watchNamespaces: [] };
+export const DEFAULT_INSTALLATION: Installation = {
+  user: OPERATOR_USER,
+  namespace: OPERATOR_NAMESPACE,
+  watchNamespaces: [],
+};
 
 const CLUSTER_SCOPED: Readonly<Record<string, readonly [group: string, version: string, plural: string]>> = {
   CustomResourceDefinition: ["apiextensions.k8s.io", "v1", "customresourcedefinitions"],
@@ -93,11 +97,11 @@ export async function putKinds(client: KubeClient, signal: AbortSignal): Promise
 }
 
 /** Gives the operator exactly these permissions, and its own namespace; idempotent. */
-export async function grantRights(
+export async function grantPermissions(
   client: KubeClient,
   shipped: readonly PolicyRule[],
   signal: AbortSignal,
-  { user, namespace }: Installation = ALONE,
+  { user, namespace }: Installation = DEFAULT_INSTALLATION,
 ): Promise<void> {
   const rules = shipped.map(({ apiGroups, resources, verbs }) => ({ apiGroups, resources, verbs }));
   for (const object of [
@@ -106,11 +110,11 @@ export async function grantRights(
   ])
     await put(client, { apiVersion: `${RBAC_GROUP}/v1`, ...object }, signal);
   await untilGranted(client, { user, rules, beyond: await shippedRules() }, signal);
-  await grantHome(client, namespace, signal, user);
+  await createOperatorNamespace(client, namespace, signal, user);
 }
 
 /** Creates a namespace in which the operator can be installed. */
-export async function grantHome(
+export async function createOperatorNamespace(
   client: KubeClient,
   namespace: string,
   signal: AbortSignal,

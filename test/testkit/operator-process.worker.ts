@@ -7,7 +7,7 @@ import { checkConfig } from "../../operator/src/config/config.ts";
 import { readEnvironment } from "../../operator/src/config/env.ts";
 import { createLogger } from "../../operator/src/observability/logging.ts";
 import { createOperator } from "../../operator/src/start/operator.ts";
-import { tellingLooks } from "./operator-looks.ts";
+import { reconcileLogger } from "./operator-idle.ts";
 import { createSkippingClock } from "./skipping-clock.ts";
 
 const config = checkConfig(readEnvironment());
@@ -18,7 +18,7 @@ process.on("message", ({ skipMs }: { readonly skipMs: number }) => clock.skip(sk
 const log = createLogger(config.logLevel, config.podName);
 const operator = createOperator(
   config,
-  process.send === undefined ? log : tellingLooks(log, (name) => process.send?.(name)),
+  process.send === undefined ? log : reconcileLogger(log, (name) => process.send?.(name)),
   {
     adminPort: Number(process.env["ADMIN_PORT"]),
     ...(process.env["SERVICE_ACCOUNT_FOLDER"] && { serviceAccountFolder: process.env["SERVICE_ACCOUNT_FOLDER"] }),

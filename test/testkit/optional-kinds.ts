@@ -5,7 +5,7 @@ import { put } from "./operator-installation.ts";
 import { waitUntil } from "./wait-until.ts";
 
 /** An operator checks about once a minute whether a missing kind has been installed. */
-export const KIND_LOOK_MS = 70_000;
+export const KIND_CHECK_MS = 70_000;
 const SERVED = { deadlineMs: 60_000 };
 
 export const SERVICE_MONITOR_KIND = kind("monitoring.coreos.com", "ServiceMonitor");

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { FederatedAnswer } from "../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../node/src/archive/archive.ts";
 import { ensureLocalIdentity } from "../../node/src/federation/identity/local-identity.ts";
 import { writeDurably } from "../../node/src/platform/files/durable-file.ts";
 import { provideNamespace } from "../demo/release.mjs";
@@ -49,7 +49,7 @@ export async function peerAt(cluster: E2eCluster, { namespace, name }: Place) {
   return { nodeID, endpoints: [{ name: "main", url: `https://${name}.${namespace}.svc:${FEDERATION_PORT}` }] };
 }
 
-export interface Questions extends AsyncDisposable {
+export interface RepeatedSearches extends AsyncDisposable {
   /** Node ids of peers that have responded. */
   readonly answered: ReadonlySet<string>;
   /** Searches in which a peer did not take part, with the reason. */
@@ -57,7 +57,7 @@ export interface Questions extends AsyncDisposable {
 }
 
 /** Searches an archive continuously. @param url - of its web port */
-export function questionsTo(url: string, token: string): Questions {
+export function searchRepeatedly(url: string, token: string): RepeatedSearches {
   const stopping = new AbortController();
   const answered = new Set<string>();
   const failures: string[] = [];
@@ -67,7 +67,7 @@ export function questionsTo(url: string, token: string): Questions {
     const question = `${url}/api/v1/search?q=table%20-question${at}&timeout_ms=${PATIENT_MS}`;
     const answer = await fetch(question, { headers: { authorization: `Bearer ${token}` } });
     if (answer.status !== 200) throw new Error(`status ${answer.status}`);
-    for (const { node_id, status } of ((await answer.json()) as FederatedAnswer).peers) {
+    for (const { node_id, status } of ((await answer.json()) as FederatedResponse).peers) {
       if (status === "ok") answered.add(node_id);
       else failures.push(`question ${at} to ${url}: ${node_id} ${status}`);
     }

@@ -6,7 +6,7 @@ import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/o
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createReflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
-import type { StandInReader } from "./pod-mounts.ts";
+import type { PodSimulatorReader } from "./pod-mounts.ts";
 
 const KINDS = ["PersistentVolumeClaim", "Pod", "Secret", "ConfigMap"] as const;
 
@@ -19,7 +19,7 @@ export interface PodCacheOptions {
 }
 
 export interface PodCaches extends AsyncDisposable {
-  readonly reader: StandInReader;
+  readonly reader: PodSimulatorReader;
 }
 
 export function startPodCaches({ client, namespaces, labelSelector }: PodCacheOptions): PodCaches {

@@ -24,7 +24,7 @@ export interface PodState {
 }
 
 /** The simulator's reads. An unchanged object has the same identity at every read. */
-export interface StandInReader {
+export interface PodSimulatorReader {
   list<T extends KubeObject>(kind: string): readonly T[];
   get<T extends KubeObject>(kind: string, key: ObjectKey): T | undefined;
 }
@@ -33,7 +33,7 @@ export interface StandInReader {
 export type Mounts = Readonly<Record<"keys" | "adminTls" | "access" | "trust" | "config" | "federation", DataObject>>;
 
 /** Undefined until all of it exists, as a pod would stay in ContainerCreating. */
-export function mountsOf(reader: StandInReader, namespace: string, node: string): Mounts | undefined {
+export function mountsOf(reader: PodSimulatorReader, namespace: string, node: string): Mounts | undefined {
   const get = (kind: "Secret" | "ConfigMap", suffix: string) => {
     const object = reader.get<DataObject>(kind, { namespace, name: `${node}-${suffix}` });
     return object?.data === undefined ? undefined : object;
@@ -94,7 +94,7 @@ export function remounted(before: PodState | undefined, mounted: PodState): PodS
 }
 
 /** The pod with a pushed document; undefined if its own is at least as new. */
-export function taking(before: PodState, name: "trust" | "federation", text: string): PodState | undefined {
+export function withPushedDocument(before: PodState, name: "trust" | "federation", text: string): PodState | undefined {
   const document = JSON.parse(text) as FederationDocument;
   const { sequence, digest } = document;
   if (sequence <= before.status[name].sequence) return undefined;

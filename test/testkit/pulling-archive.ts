@@ -16,14 +16,16 @@ import type { PolicyLine } from "../../node/src/federation/sync/report.ts";
 import { createSync, type Sync } from "../../node/src/federation/sync/sync.ts";
 import { createLogger } from "../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../node/src/start/archive/open-archive.ts";
-import type { ComparingService, VouchingService } from "../../node/src/web/routes/federation/sync-options.ts";
+import type { PieceListSigner, ReconcileService } from "../../node/src/web/routes/federation/sync-options.ts";
 import { CALLERS, configOf, federationApp, startedArchive } from "./archive-in-process.ts";
 import { type LoopbackCalls, loopbackCalls } from "./loopback-calls.ts";
 import { type TempDir, tempDir } from "./temp-dir.ts";
 import { waitUntil } from "./wait-until.ts";
 
-export const OPEN = { embargoSeconds: 0, exclude: [] };
-export const PUBLIC = [{ name: "default", access: "Public", ...OPEN }] as const satisfies NodeConfig["collections"];
+export const UNRESTRICTED = { embargoSeconds: 0, exclude: [] };
+export const PUBLIC = [
+  { name: "default", access: "Public", ...UNRESTRICTED },
+] as const satisfies NodeConfig["collections"];
 export const PEER = "a".repeat(64);
 const SELF = "b".repeat(64);
 export const DEADLINE_MS = 60_000;
@@ -40,7 +42,7 @@ const serviceKeys = new Map<string, KeyPairKeyObjectResult>();
 const ended: (() => Promise<unknown>)[] = [];
 
 /** Stops everything that was started, in reverse order. */
-export async function endAll(): Promise<void> {
+export async function stopArchives(): Promise<void> {
   for (const end of ended.splice(0).reverse()) await end();
 }
 
@@ -78,7 +80,7 @@ export async function holder(
   const sent = { blob: () => {}, bytes: () => {} };
   const inventories = new Inventories(held.archive.services.holdings);
   ended.push(() => inventories.close());
-  const comparing: ComparingService = {
+  const comparing: ReconcileService = {
     compare: async (collection, message, signal) => {
       const { value, place } = await inventories.ask("answer", collection, { collection, message }, signal);
       return { answer: value, place };
@@ -86,7 +88,7 @@ export async function holder(
   };
   const signer = () => ({ nodeId, serviceKey: serviceKeyOf(nodeId).privateKey });
   const lists = new OwnLists({ stored: held.archive.services.stored, signer, lifetime: new AbortController().signal });
-  const vouching: VouchingService = { pieceList: (file) => lists.signed(file) };
+  const vouching: PieceListSigner = { pieceList: (file) => lists.signed(file) };
   const sync = { isPrivate: () => true, hasStore: true, offers, comparing, vouching, sent };
   const app = await federationApp(held.archive, held.config, sync);
   const url = await app.listen({ port: 0, host: "127.0.0.1" });
@@ -192,7 +194,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
 }
 
 /** Serves a syncing archive to peers. @returns its address, and how many bytes peers read from it */
-export async function reachable({ archive, config, sync }: Puller) {
+export async function serveToPeers({ archive, config, sync }: Puller) {
   let bytes = 0;
   const count = (more: number): void => {
     bytes += more;
@@ -205,13 +207,13 @@ export async function reachable({ archive, config, sync }: Puller) {
   return { url, sentBytes: () => bytes };
 }
 
-export const soon = <T>(what: string, look: () => Promise<T | undefined | false> | T | undefined | false) =>
+export const eventually = <T>(what: string, look: () => Promise<T | undefined | false> | T | undefined | false) =>
   waitUntil(what, look, { deadlineMs: DEADLINE_MS });
 
-export async function line({ sync }: Puller, fits: (line: PolicyLine) => boolean): Promise<PolicyLine> {
+export async function untilPolicyLine({ sync }: Puller, fits: (line: PolicyLine) => boolean): Promise<PolicyLine> {
   let seen: readonly PolicyLine[] = [];
   try {
-    return await soon("the policy to stand so", async () => {
+    return await eventually("the policy to stand so", async () => {
       seen = await sync.list();
       return seen.find(fits);
     });
@@ -222,7 +224,9 @@ export async function line({ sync }: Puller, fits: (line: PolicyLine) => boolean
 export const missingFor = (reason: string) => (one: PolicyLine) => one.missing[0]?.reason === reason;
 
 /** A peer with scripted responses. */
-export async function engineered(answer: (path: string, response: ServerResponse, range: string | undefined) => void) {
+export async function scriptedServer(
+  answer: (path: string, response: ServerResponse, range: string | undefined) => void,
+) {
   const server: Server = createServer((request, response) => {
     const path = (request.url ?? "").replace("/api/v1/federation", "");
     answer(path, response, request.headers.range);
@@ -235,23 +239,23 @@ export async function engineered(answer: (path: string, response: ServerResponse
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-export function json(response: ServerResponse, value: unknown): void {
+export function sendJson(response: ServerResponse, value: unknown): void {
   response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(value));
 }
 
 /** Lists one file of a Public collection, regardless of what it then sends. */
-export function listing(
+export function oneFileListing(
   hash: string,
   size: number,
   blob: (response: ServerResponse, range: string | undefined) => void,
 ) {
-  return engineered((path, response, range) => {
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+  return scriptedServer((path, response, range) => {
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/sync/changes")) {
       const items = path.includes("since=")
         ? []
         : [{ seq: 1, op: "have", hash, size, t: 0, media: "application/gzip" }];
-      json(response, { epoch: "e", items, next: "e:1", more: false });
+      sendJson(response, { epoch: "e", items, next: "e:1", more: false });
     } else blob(response, range);
   });
 }

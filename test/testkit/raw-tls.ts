@@ -26,7 +26,7 @@ export async function rawTls(url: string, ca: string): Promise<RawConnection> {
 }
 
 /** Status and parsed body of the single HTTP response in `received`. */
-export function parseAnswer(received: string): { readonly status: number; readonly json: unknown } {
+export function parseResponse(received: string): { readonly status: number; readonly json: unknown } {
   const [head = "", body = ""] = received.split("\r\n\r\n", 2);
   const json: unknown = body.startsWith("{") ? JSON.parse(body) : undefined;
   return { status: Number(/^HTTP\/1\.1 (\d{3})/.exec(head)?.[1]), json };

@@ -17,7 +17,7 @@ export interface ClusterReader {
 const PAUSE_MS = 100;
 /** More than the 12 seconds that a read replica waits for an unresponsive primary before it serves the request itself. */
 const DEADLINE_MS = 20_000;
-const MOST_FAILURES = 20;
+const MAX_FAILURES = 20;
 
 /** Runs in the pod; prints a line for every few responses and one for each failure. */
 const PROGRAM = `
@@ -63,7 +63,7 @@ export async function readInCluster(
     soFar: async () => {
       const lines = (await kubectl(cluster, ["-n", namespace, "logs", name])).split("\n");
       const last = lines.findLast((line) => line.startsWith("answered "));
-      const failures = lines.filter((line) => line.startsWith("failed ")).slice(0, MOST_FAILURES);
+      const failures = lines.filter((line) => line.startsWith("failed ")).slice(0, MAX_FAILURES);
       return { answered: Number(last?.split(" ")[1] ?? 0), failures };
     },
   };

@@ -5,17 +5,17 @@ import { DatabaseSync } from "node:sqlite";
 import { toEntry } from "../../node/src/search/index/index-batch.ts";
 import type { BatchEntry } from "../../node/src/search/index/index-writer.ts";
 import type { Corpus, CorpusPage, KnownAnswer } from "./documentation-corpus.ts";
-import { asked } from "./federation-in-process.ts";
+import { federatedRequest } from "./federation-in-process.ts";
+import { NOTHING_INDEXED } from "./idle-thread.ts";
 import { openIndexInProcess } from "./index-in-process.ts";
 import { listedKey } from "./listed-captures.ts";
-import { NOTHING_INDEXED } from "./quiet-thread.ts";
 
 /** An entry with more answers is too ambiguous. */
 const MAX_ANSWERS = 3;
 const RANKS = 10;
 
 /** The same queries on every machine: entries ordered by a hash of their text, equally many from each book. */
-export function chooseQuestions(corpus: Corpus, count: number): KnownAnswer[] {
+export function chooseQueries(corpus: Corpus, count: number): KnownAnswer[] {
   const order = ({ query }: KnownAnswer): string => createHash("sha256").update(query).digest("hex");
   return corpus.answers.flatMap((answers) =>
     answers
@@ -95,7 +95,7 @@ export async function measureRelevance(
   const ours: number[] = [];
   const theirs: number[] = [];
   for (const { query, urls } of questions) {
-    const { hits } = await index.search.search(asked(query, { limit: RANKS }), AbortSignal.timeout(60_000));
+    const { hits } = await index.search.search(federatedRequest(query, { limit: RANKS }), AbortSignal.timeout(60_000));
     const found = hits.map(({ url }) => url);
     ours.push(reciprocalRank(found, urls));
     theirs.push(reciprocalRank(plain.search(query), urls));

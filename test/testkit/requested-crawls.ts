@@ -1,6 +1,6 @@
 /** User-requested crawls without a crawl thread, on an in-memory journal. */
 import { join } from "node:path";
-import type { Edit, EditService } from "../../node/src/archive/edits.ts";
+import type { Edit, EditService } from "../../node/src/archive/edits/edits.ts";
 import { CrawlStore } from "../../node/src/collect/crawl/crawl-store.ts";
 import { CrawlUrls } from "../../node/src/collect/crawl/crawl-urls.ts";
 import { RequestedCrawls, type RequestedCrawlsParts } from "../../node/src/collect/crawl/requested-crawls.ts";

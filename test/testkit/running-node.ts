@@ -1,16 +1,16 @@
 /** Sends commands to a running node through its control socket. A process for each would take a third of a second of CPU time. */
 import { federationUrl } from "../../node/src/contract/federation-url.ts";
 import type { CommandName, CommandParams, CommandResults } from "../../node/src/start/control/commands.ts";
-import { askRunningNode } from "../../node/src/start/control/control-client.ts";
+import { callRunningNode } from "../../node/src/start/control/control-client.ts";
 import type { PeerRow } from "../../node/src/start/control/reports.ts";
 
 /** @throws {Error} no node runs on the folder, or the command fails */
-export async function askNode<C extends CommandName>(
+export async function sendNodeCommand<C extends CommandName>(
   dataDir: string,
   name: C,
   params: CommandParams<C>,
 ): Promise<CommandResults[C]> {
-  const answer = await askRunningNode(dataDir, name, params);
+  const answer = await callRunningNode(dataDir, name, params);
   if (answer === undefined) throw new Error(`no node runs on ${dataDir}`);
   return answer.result;
 }
@@ -20,8 +20,8 @@ export async function addPeer(
   { dataDir }: { readonly dataDir: string },
   { url, nodeId }: { readonly url: string; readonly nodeId: string },
 ): Promise<void> {
-  await askNode(dataDir, "peer-add", { endpoint: federationUrl(url) ?? url, nodeId });
+  await sendNodeCommand(dataDir, "peer-add", { endpoint: federationUrl(url) ?? url, nodeId });
 }
 
 export const peersOf = ({ dataDir }: { readonly dataDir: string }): Promise<readonly PeerRow[]> =>
-  askNode(dataDir, "peer-list", {});
+  sendNodeCommand(dataDir, "peer-list", {});

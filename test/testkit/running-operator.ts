@@ -5,10 +5,10 @@ import { type Log, SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import type { Config } from "../../operator/src/config/config.ts";
 import { createOperator } from "../../operator/src/start/operator.ts";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
+import { reconcileLogger, type TrackedOperator, untilIdle } from "./operator-idle.ts";
 import type { Installation } from "./operator-installation.ts";
-import { type Followed, tellingLooks, untilIdle } from "./operator-looks.ts";
 import { startPodCaches } from "./pod-caches.ts";
-import { PodStandIn } from "./pod-stand-in.ts";
+import { PodSimulator } from "./pod-simulator.ts";
 import { createSkippingClock, type SkippingClock } from "./skipping-clock.ts";
 import { waitUntil } from "./wait-until.ts";
 
@@ -19,33 +19,36 @@ const REPORT_PERIOD_MS = 1_000;
 const STAND_IN_CONCURRENCY = 8;
 const IDLE_DEADLINE_MS = 60_000;
 /** Speed-up factor of the operator's clock. Its requests must still meet their deadlines on busy machines. */
-export const OPERATOR_PACE = 3;
+export const OPERATOR_CLOCK_SPEED = 3;
 
-export interface RunningStandIn extends AsyncDisposable {
-  readonly standIn: PodStandIn;
+export interface RunningPodSimulator extends AsyncDisposable {
+  readonly standIn: PodSimulator;
   readonly adminPort: number;
   /** Waits until it has completed another full pass. */
   looked(): Promise<void>;
 }
 
-export interface StandInOptions {
+export interface StartPodSimulatorOptions {
   /** Default: all. */
   readonly namespaces?: readonly string[];
-  /** As {@link PodStandInOptions.remount}; default true. */
+  /** As {@link PodSimulatorOptions.remount}; default true. */
   readonly remount?: boolean | undefined;
-  /** As {@link PodStandInOptions.address}. */
+  /** As {@link PodSimulatorOptions.address}. */
   readonly address?: string | undefined;
 }
 
 /** Simulates kubelet and node program until it is disposed of. */
-export async function startStandIn(admin: KubeClient, options: StandInOptions = {}): Promise<RunningStandIn> {
+export async function startPodSimulator(
+  admin: KubeClient,
+  options: StartPodSimulatorOptions = {},
+): Promise<RunningPodSimulator> {
   const { namespaces = [], remount = true, address } = options;
   const stop = new AbortController();
   const { signal } = stop;
   const caches = startPodCaches({ client: admin, namespaces });
   const { reader } = caches;
   const concurrency = STAND_IN_CONCURRENCY;
-  const standIn = new PodStandIn({ client: admin, signal, concurrency, remount, reader, address });
+  const standIn = new PodSimulator({ client: admin, signal, concurrency, remount, reader, address });
   const adminPort = await standIn.listen();
   let looks = 0;
   const kubelet = (async () => {
@@ -71,8 +74,8 @@ export async function startStandIn(admin: KubeClient, options: StandInOptions = 
   };
 }
 
-export interface RunningOperator extends Followed, AsyncDisposable {
-  readonly standIn: PodStandIn;
+export interface RunningOperator extends TrackedOperator, AsyncDisposable {
+  readonly standIn: PodSimulator;
   readonly healthPort: () => number | undefined;
   /** Of the metrics over HTTPS, when `metricsSecurePort` is set. */
   readonly securePort: () => number | undefined;
@@ -89,7 +92,7 @@ export interface OperatorOptions {
   readonly remount?: boolean;
 }
 
-export interface OperatorPlace {
+export interface OperatorTarget {
   readonly server: ApiServer;
   readonly admin: KubeClient;
   readonly installation: Installation;
@@ -97,15 +100,15 @@ export interface OperatorPlace {
   readonly namespace: string;
 }
 
-export async function startOperator(place: OperatorPlace, options: OperatorOptions = {}): Promise<RunningOperator> {
+export async function startOperator(place: OperatorTarget, options: OperatorOptions = {}): Promise<RunningOperator> {
   const { server, admin, installation, namespace } = place;
   const { log = SILENT, remount } = options;
   // Lease renewal must keep up with the real clock of the API server.
-  const pace = options.config?.leaderElection === true ? 1 : OPERATOR_PACE;
+  const pace = options.config?.leaderElection === true ? 1 : OPERATOR_CLOCK_SPEED;
   const { clock = createSkippingClock(undefined, pace) } = options;
   const watchNamespaces = [...installation.watchNamespaces];
   const address = new URL(server.url).hostname.replace(/^\[|\]$/g, "");
-  const pods = await startStandIn(admin, { namespaces: watchNamespaces, remount, address });
+  const pods = await startPodSimulator(admin, { namespaces: watchNamespaces, remount, address });
   let config: Config = {
     podName: "operator-0",
     namespace: installation.namespace,
@@ -135,7 +138,7 @@ export async function startOperator(place: OperatorPlace, options: OperatorOptio
     const stop = new AbortController();
     const operator = createOperator(
       config,
-      tellingLooks(log, (name) => looks.add(name)),
+      reconcileLogger(log, (name) => looks.add(name)),
       {
         adminPort: pods.adminPort,
         startJitterMs: 0,

@@ -3,7 +3,7 @@ import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import type { LoggedIn } from "./logged-in.ts";
 import { pngImage } from "./png-image.ts";
-import { addPeer, askNode } from "./running-node.ts";
+import { addPeer, sendNodeCommand } from "./running-node.ts";
 import { NodeArchive, sha256Of } from "./uploads.ts";
 import { waitUntil } from "./wait-until.ts";
 import { gzipEach, httpResponse, warcRecord } from "./warc-builder.ts";
@@ -73,7 +73,7 @@ export async function addSampleContent(node: ArchiveNodeProcess, person: LoggedI
   };
   await using archive = new NodeArchive(node);
   await addPeer(node, { url: `https://127.0.0.1:${await freePort()}`, nodeId: "ab".repeat(32) });
-  await askNode(node.dataDir, "policy-add", { name: "copies", include: ["default"], intervalSeconds: 300 });
+  await sendNodeCommand(node.dataDir, "policy-add", { name: "copies", include: ["default"], intervalSeconds: 300 });
   await send("/collection", { name: "town", access: "Public", exclude: EXCLUDED, do: "save" });
   const description = {
     title: "Town history",

@@ -6,17 +6,17 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { ArchiveWorld } from "./archive-world.ts";
 import { freePorts } from "./free-port.ts";
+import type { OperatorEnv } from "./operator-env.ts";
+import { type TrackedOperator, untilIdle } from "./operator-idle.ts";
 import { OPERATOR_NAMESPACE } from "./operator-installation.ts";
-import { type Followed, untilIdle } from "./operator-looks.ts";
-import type { RunningStandIn } from "./running-operator.ts";
+import type { RunningPodSimulator } from "./running-operator.ts";
 
 const ENTRY = fileURLToPath(new URL("operator-process.worker.ts", import.meta.url));
 /** A kubelet waits ten seconds before the first restart and then backs off; tests cannot wait that long. */
 const RESTART_DELAY_MS = 500;
 
-export interface SupervisedOperator extends Followed, AsyncDisposable {
+export interface SupervisedOperator extends TrackedOperator, AsyncDisposable {
   /** Exit code or signal of each exited process, in order. */
   readonly ends: readonly (number | string)[];
   /** Queries the current process; throws while none is listening. */
@@ -26,7 +26,7 @@ export interface SupervisedOperator extends Followed, AsyncDisposable {
 }
 
 /** @param pods - simulates its pods */
-export async function superviseOperator(world: ArchiveWorld, pods: RunningStandIn): Promise<SupervisedOperator> {
+export async function superviseOperator(world: OperatorEnv, pods: RunningPodSimulator): Promise<SupervisedOperator> {
   const { admin, namespace, server, installation } = world;
   const kubeconfig = await server.userKubeconfig(installation.user, []);
   const [metricsPort = 0] = await freePorts(1);

@@ -4,7 +4,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { BlobState } from "../../node/src/archive/archive.ts";
 import type { ArchiveNodeProcess } from "./archive-node-process.ts";
-import { type Answer, type NodeClient, nodeClient } from "./node-client.ts";
+import { type NodeClient, type NodeResponse, nodeClient } from "./node-client.ts";
 import { waitUntil } from "./wait-until.ts";
 import { gzipEach, httpResponse, warcinfo, warcRecord } from "./warc-builder.ts";
 
@@ -78,22 +78,26 @@ export class NodeArchive implements AsyncDisposable {
     return new NodeArchive({ token, client: this.#client });
   }
 
-  get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+  get(path: string, headers: Readonly<Record<string, string>> = {}): Promise<NodeResponse> {
     return this.#client.call(path, { headers: { ...this.#authorization, ...headers } });
   }
 
-  head(path: string, headers: Readonly<Record<string, string>> = {}): Promise<Answer> {
+  head(path: string, headers: Readonly<Record<string, string>> = {}): Promise<NodeResponse> {
     return this.#client.call(path, { method: "HEAD", headers: { ...this.#authorization, ...headers } });
   }
 
   /** @param body - sent as JSON */
-  send(method: "POST" | "PUT" | "DELETE", path: string, body?: object): Promise<Answer> {
+  send(method: "POST" | "PUT" | "DELETE", path: string, body?: object): Promise<NodeResponse> {
     const json = body === undefined ? {} : { "content-type": "application/json" };
     const headers = { ...this.#authorization, ...json };
     return this.#client.call(path, { method, headers, ...(body && { body: JSON.stringify(body) }) });
   }
 
-  upload(body: Uint8Array | AsyncIterable<Uint8Array>, collection = DEFAULT_COLLECTION, query = ""): Promise<Answer> {
+  upload(
+    body: Uint8Array | AsyncIterable<Uint8Array>,
+    collection = DEFAULT_COLLECTION,
+    query = "",
+  ): Promise<NodeResponse> {
     return this.#client.call(`/api/v1/collections/${collection}/warcs${query}`, {
       method: "POST",
       headers: { ...this.#authorization, "content-type": "application/warc" },
@@ -101,7 +105,7 @@ export class NodeArchive implements AsyncDisposable {
     });
   }
 
-  uploadWacz(body: Uint8Array, collection = DEFAULT_COLLECTION): Promise<Answer> {
+  uploadWacz(body: Uint8Array, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
     return this.#client.call(`/api/v1/collections/${collection}/wacz`, {
       method: "POST",
       headers: { ...this.#authorization, "content-type": "application/wacz" },
@@ -109,7 +113,7 @@ export class NodeArchive implements AsyncDisposable {
     });
   }
 
-  withdraw(hash: string, collection = DEFAULT_COLLECTION): Promise<Answer> {
+  withdraw(hash: string, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
     const path = `/api/v1/collections/${collection}/warcs/${hash}`;
     return this.#client.call(path, { method: "DELETE", headers: this.#authorization });
   }

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-export type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+export type SiteHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 export interface Website extends AsyncDisposable {
   readonly url: string;
@@ -13,7 +13,7 @@ export interface Website extends AsyncDisposable {
 
 /** @param address - each address is a site of its own: 127.0.0.1, 127.0.0.2 and so on */
 export async function startWebsite(
-  pages: Readonly<Record<string, string | Answer>> | ((path: string) => string | Answer | undefined),
+  pages: Readonly<Record<string, string | SiteHandler>> | ((path: string) => string | SiteHandler | undefined),
   address = "127.0.0.1",
 ): Promise<Website> {
   const asked: string[] = [];

@@ -10,7 +10,7 @@ import { tempDir } from "./temp-dir.ts";
 const CRAWL_MS = 120_000;
 const LINKS_PER_PAGE = 8;
 
-export function wgetIsThere(): boolean {
+export function hasWget(): boolean {
   try {
     execFileSync("wget", ["--version"], { stdio: "ignore" });
     return true;

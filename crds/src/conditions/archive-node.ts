@@ -73,7 +73,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       MinimumReplicasAvailable:
         "Reads and writes are served. Nothing to do, unless the message reports a problem with a crawl, an ingest source, Redis or similar.",
-      PrimaryAway:
+      PrimaryUnreachable:
         "Read replicas serve reads while the primary is unavailable. Uploads, crawls, backups and copies from peers wait for it. The message has the cause. If it does not return, run `kubectl archive promote`.",
       MinimumReplicasUnavailable: "No pod is ready. Run `kubectl describe pod` for the pods named in the message.",
       Hibernated: "`spec.replicas` is 0. Raise it to wake the node.",
@@ -269,7 +269,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     meaning:
       "Present and True only while stored files are damaged and neither the bucket nor a peer could repair them. Does not gate Ready: everything else is served.",
     reasons: {
-      NotMended:
+      NotRepaired:
         "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive rechecks them every hour.",
       Pending: READY_PENDING,
     },

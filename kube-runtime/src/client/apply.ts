@@ -11,7 +11,7 @@ import type { KubeClient } from "./client.ts";
 import type { Clock } from "./clock.ts";
 import { documentDigest } from "./digest.ts";
 import { firstDrift } from "./drift.ts";
-import { LastAnswers, type Shown } from "./last-answers.ts";
+import { type CacheState, LastResponses } from "./last-responses.ts";
 import type { KubeMetrics } from "./metrics.ts";
 import { apiVersionOf, type KubeObject, keyOf, keyText, type ObjectKey, type ResourceType } from "./objects.ts";
 
@@ -61,22 +61,22 @@ interface Target {
 }
 
 /** The digest of the document that each object last matched, after a write or a comparison. */
-type Verified = LastAnswers<string>;
+type Verified = LastResponses<string>;
 
 interface Lookup {
   readonly target: Target;
   readonly object: KubeObject;
   readonly cached: CachedObject | undefined;
   /** The state of the cache relative to the API server's last response, and the digest recorded then. */
-  readonly last: { readonly shown: Shown; readonly note: string | undefined };
+  readonly last: { readonly shown: CacheState; readonly note: string | undefined };
 }
 
 export function createApply(deps: ApplyDeps): Apply {
-  const verified: Verified = new LastAnswers(deps.clock);
+  const verified: Verified = new LastResponses(deps.clock);
   return async (object, options, signal) => {
     const target = targetOf(deps, object, options);
     const cached = deps.cached(target.resource, target.key);
-    const last = verified.look(target.id, cached?.object?.metadata.resourceVersion);
+    const last = verified.compare(target.id, cached?.object?.metadata.resourceVersion);
     const lookup = { target, object, cached, last };
     const done = fromMemory(lookup) ?? (await fromLive(deps, verified, lookup, signal));
     if (done !== undefined) {

@@ -12,8 +12,8 @@ const REMEMBERED = 20_000;
 export class OwnWrites {
   readonly #versions = new Set<string>();
 
-  note(answer: KubeObject): void {
-    const version = versionOf(answer);
+  note(response: KubeObject): void {
+    const version = versionOf(response);
     if (version === undefined) return;
     this.#versions.add(version);
     if (this.#versions.size > REMEMBERED) this.#versions.delete(this.#versions.values().next().value ?? "");

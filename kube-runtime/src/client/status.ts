@@ -7,7 +7,7 @@
 import type { KubeClient } from "./client.ts";
 import type { Clock } from "./clock.ts";
 import { documentDigest } from "./digest.ts";
-import { LastAnswers } from "./last-answers.ts";
+import { LastResponses } from "./last-responses.ts";
 import type { KubeMetrics } from "./metrics.ts";
 import { apiVersionOf, type KubeObject, keyOf, type ResourceType } from "./objects.ts";
 
@@ -58,24 +58,24 @@ export function createStatusWriter<T extends KubeObject & { readonly status?: S 
 ): WriteStatus<T, S> {
   const masked = new Set([...MASKED, ...(deps.maskedFields ?? [])]);
   const digest = (status: unknown) => documentDigest(maskFields(status ?? {}, masked));
-  const answers = new LastAnswers<Written>(deps.clock);
+  const responses = new LastResponses<Written>(deps.clock);
   /** The status written while the cache showed this exact object. Kept only as long as the cache lags. */
   const unseen = new WeakMap<T, S>();
   deps.metrics.statusWritten(deps.resource.kind, 0);
 
   return async (object, status, signal) => {
     const uid = object.metadata.uid ?? "";
-    const { shown, note: last } = answers.look(uid, object.metadata.resourceVersion);
+    const { shown, note: last } = responses.compare(uid, object.metadata.resourceVersion);
     const next = digest(status);
     const live = shown === "lagging" ? last?.answered : digest(object.status);
     if (isSame(next, live, last)) return { outcome: "unchanged" };
     const ready = readyStatus(status);
     const delayMs = (last?.atMs ?? -Infinity) + (deps.minIntervalMs ?? MIN_INTERVAL_MS) - deps.clock.monotonicMs();
     if (delayMs > 0 && ready === last?.ready) return { outcome: "deferred", delayMs };
-    const answer = await sendStatus(deps, object, status, signal);
-    const answered = digest(answer.status);
-    answers.put(uid, {
-      version: answer.metadata.resourceVersion,
+    const response = await sendStatus(deps, object, status, signal);
+    const answered = digest(response.status);
+    responses.put(uid, {
+      version: response.metadata.resourceVersion,
       cached: object.metadata.resourceVersion,
       note: { digest: next, answered, ready, atMs: deps.clock.monotonicMs() },
     });

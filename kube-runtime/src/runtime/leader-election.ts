@@ -194,7 +194,7 @@ export class LeaderElector {
     const { namespace, name } = this.#options;
     const collection = `/apis/${LEASES.group}/${LEASES.version}/namespaces/${namespace}/${LEASES.plural}`;
     const exists = lease.metadata.resourceVersion !== undefined;
-    const answer = await this.#options.client.request(
+    const response = await this.#options.client.request(
       {
         method: exists ? "PUT" : "POST",
         path: exists ? `${collection}/${name}` : collection,
@@ -204,7 +204,7 @@ export class LeaderElector {
       },
       signal,
     );
-    return answer as Lease; // the server returns the stored object
+    return response as Lease; // the server returns the stored object
   }
 
   #isFree(): boolean {
@@ -245,9 +245,9 @@ export class LeaderElector {
   }
 }
 
-async function orAbsent(answer: Promise<unknown>): Promise<unknown> {
+async function orAbsent(response: Promise<unknown>): Promise<unknown> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (error instanceof KubeError && error.code === "NOT_FOUND") return undefined;
     throw error;

@@ -34,7 +34,7 @@ export interface MetricsServer extends AsyncDisposable {
 
 const PATH = "/metrics";
 const REQUEST_TIMEOUT_MS = 10_000;
-const CERTIFICATE_LOOK_MS = 60_000;
+const CERTIFICATE_CHECK_MS = 60_000;
 /** Longer than any token that an API server signs. */
 const TOKEN_LIMIT = 8_192;
 
@@ -57,7 +57,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
   };
   const timer = setInterval(
     () => void look().catch(options.certificateFailed),
-    options.certificateLookMs ?? CERTIFICATE_LOOK_MS,
+    options.certificateLookMs ?? CERTIFICATE_CHECK_MS,
   );
   const { port } = server.address() as AddressInfo; // a TCP server that listens has one
   return {

@@ -9,7 +9,7 @@ export type ReconcileResult =
 export const DONE: ReconcileResult = { kind: "done" };
 
 /** @param delayMs - undefined when only an event can bring work */
-export function lookAgainAfter(delayMs: number | undefined): ReconcileResult {
+export function requeueAfter(delayMs: number | undefined): ReconcileResult {
   return delayMs === undefined ? DONE : { kind: "requeueAfter", delayMs };
 }
 

@@ -284,7 +284,7 @@ class ListWatch<T extends KubeObject> implements Reflector<T> {
     if (isUnavailable(before)) this.#log("info", {}, "a kind can be read now");
     if (this.#isServed) return;
     this.#isServed = true;
-    this.served.tell();
+    this.served.publish();
   }
 
   /** Whether the kind is optional and the API server reported it as absent or forbidden. */

@@ -183,7 +183,7 @@ export class Rivals {
     const { log } = this.#options;
     if (left.size === this.#left.size && [...left].every(([kept, by]) => this.#left.get(kept) === by)) return;
     this.#left = left;
-    this.leftChanged.tell();
+    this.leftChanged.publish();
     if (left.size === 0) log.info({}, "no other operator of this class keeps a namespace any more");
     else log.warn({ namespaces: Object.fromEntries(left) }, "other operators of this class keep these namespaces");
   }
@@ -211,10 +211,10 @@ export class Rivals {
     const folders = this.#seesAll ? [API] : watched.map((namespace) => `${API}/namespaces/${namespace}`);
     try {
       const query = { fieldSelector: `metadata.name=${name}` };
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         folders.map((folder) => client.request({ method: "GET", path: `${folder}/${LEASES.plural}`, query }, signal)),
       );
-      this.#leases = answers.flatMap((answer) => (answer as { readonly items?: readonly Lease[] }).items ?? []);
+      this.#leases = responses.flatMap((response) => (response as { readonly items?: readonly Lease[] }).items ?? []);
       return true;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;

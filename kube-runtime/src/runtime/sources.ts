@@ -91,7 +91,7 @@ function wake<T extends KubeObject>(
  *
  * @param keysOf - the objects that a message concerns
  */
-export function newsSource<T>(
+export function topicSource<T>(
   topic: Pick<Topic<T>, "listen">,
   keysOf: (news: T) => readonly ObjectKey[],
   priority: Priority = 0,

@@ -2,7 +2,7 @@
 export class Topic<T> {
   readonly #listeners = new Set<(news: T) => void>();
 
-  tell(news: T): void {
+  publish(news: T): void {
     for (const listener of this.#listeners) listener(news);
   }
 

@@ -13,7 +13,7 @@ test("networks open a collection to IP addresses in them, and to no other value 
   };
   const policy = new AccessPolicy([room]);
   const opens = (address: string) => [
-    policy.opensMore(address),
+    policy.isInReadingRoom(address),
     policy.allReadable({ kind: "anonymous", address }).length === 1,
   ];
   expect(opens("192.0.2.7")).toEqual([true, true]);

@@ -5,9 +5,9 @@
 import { BlockList, isIP, isIPv6 } from "node:net";
 import type { CollectionConfig } from "../contract/config-schema.ts";
 import { ALL_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
-import { type Caller, hasRole, hasRoleSomewhere, type Role } from "./caller.ts";
+import { type Caller, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
 import { AccessError } from "./errors.ts";
-import type { Audience, View } from "./view.ts";
+import type { Audience, View } from "./services/view.ts";
 
 export class AccessPolicy {
   readonly #list: () => readonly CollectionConfig[];
@@ -52,7 +52,7 @@ export class AccessPolicy {
    *
    * @throws {AccessError} `AUTH_REQUIRED`, `CONTENT_RESTRICTED`, `COLLECTION_UNKNOWN`
    */
-  readableWhole(caller: Caller, name: string): CollectionConfig {
+  downloadable(caller: Caller, name: string): CollectionConfig {
     const collection = this.readable(caller, name);
     if (!mayDownload(caller, collection)) throw new AccessError("CONTENT_RESTRICTED", { collection: name });
     return collection;
@@ -71,7 +71,7 @@ export class AccessPolicy {
   }
 
   /** Whether this IP address is in the reading room networks of any collection. */
-  opensMore(address: string): boolean {
+  isInReadingRoom(address: string): boolean {
     return [...this.#collections.values()].some((collection) => isInNetwork(collection, address));
   }
 
@@ -139,7 +139,7 @@ export class AccessPolicy {
   }
 
   /** All collections from which this caller may download whole files. Peers can list and copy these. */
-  allReadableWhole(caller: Caller): readonly CollectionConfig[] {
+  allDownloadable(caller: Caller): readonly CollectionConfig[] {
     return this.allReadable(caller).filter((collection) => mayDownload(caller, collection));
   }
 
@@ -174,13 +174,13 @@ export function audienceOf(caller: Caller): Audience | undefined {
  * @param collection - check the role in this collection instead
  * @throws {AccessError} `AUTH_REQUIRED`, `ROLE_TOO_LOW`
  */
-export function mustHaveRole(caller: Caller, role: Role, collection?: string): void {
+export function requireRole(caller: Caller, role: Role, collection?: string): void {
   if (!hasRole(caller, role, collection)) throw refusal(caller, role, collection);
 }
 
-/** The same where the role in one collection is enough. @throws as `mustHaveRole` */
-export function mustHaveRoleSomewhere(caller: Caller, role: Role): void {
-  if (!hasRoleSomewhere(caller, role)) throw refusal(caller, role);
+/** The same where the role in one collection is enough. @throws as `requireRole` */
+export function requireRoleInAnyCollection(caller: Caller, role: Role): void {
+  if (!hasRoleInAnyCollection(caller, role)) throw refusal(caller, role);
 }
 
 function refusal(caller: Caller, required: Role, collection?: string): AccessError {

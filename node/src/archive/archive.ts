@@ -4,33 +4,33 @@
  * aborts.
  */
 
-import type { OriginService } from "./captured-origins.ts";
+import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
 import type { CaptureOfPeer, HeldFile, SameName, WithdrawnCapture } from "./catalog/calls.ts";
-import type { FilesInput } from "./catalog/files-of-time.ts";
-import type { CdxService } from "./cdx-service.ts";
+import type { FilesInput } from "./catalog/files-by-time.ts";
 import type { ChecksumService } from "./checksums/checksums.ts";
-import type { CollectionList } from "./collection-list.ts";
-import type { TotalsService } from "./collection-totals.ts";
-import type { EditService } from "./edits.ts";
+import type { CollectionList } from "./collections/collection-list.ts";
+import type { TotalsService } from "./collections/collection-totals.ts";
+import type { EditService } from "./edits/edits.ts";
+import type { Tags } from "./edits/tags.ts";
 import type { FinishedFile } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/take-small.ts";
 import type { WaczReceipt } from "./ingest/take-wacz.ts";
-import type { JournalService } from "./journal-service.ts";
-import type { MissingResourceService } from "./missing-resources.ts";
-import type { OffloadService } from "./offload-service.ts";
-import type { PageService } from "./page-service.ts";
+import type { CdxService } from "./services/cdx-service.ts";
+import type { JournalService } from "./services/journal-service.ts";
+import type { MissingResourceService } from "./services/missing-resources.ts";
+import type { OffloadService } from "./services/offload-service.ts";
+import type { PageService } from "./services/page-service.ts";
 import type {
   CaptureListService,
   CaptureRecords,
   FileCaptureService,
   RawCaptureService,
-} from "./raw-capture-service.ts";
-import type { LeafSearchService, SearchService } from "./search-services.ts";
-import type { StoredFiles } from "./stored-files.ts";
-import type { Tags } from "./tags.ts";
+} from "./services/raw-capture-service.ts";
+import type { LeafSearchService, SearchService } from "./services/search-services.ts";
+import type { StoredFiles } from "./services/stored-files.ts";
+import type { PageWithdrawalService, WithdrawalService } from "./services/withdrawal-service.ts";
 import type { DamagedRange } from "./warc/record.ts";
-import type { PageWithdrawalService, WithdrawalService } from "./withdrawals.ts";
 
 export interface UploadOptions {
   readonly collection: string;
@@ -150,10 +150,10 @@ export interface BlobChanges {
   readonly more: boolean;
 }
 
-export type { JournalLines, JournalPage, JournalPlace, JournalService } from "./journal-service.ts";
-export type * from "./raw-capture-service.ts";
-export type * from "./search-services.ts";
-export type * from "./view.ts";
+export type { JournalLines, JournalPage, JournalPosition, JournalService } from "./services/journal-service.ts";
+export type * from "./services/raw-capture-service.ts";
+export type * from "./services/search-services.ts";
+export type * from "./services/view.ts";
 export type { CaptureOfPeer, HeldFile, OffloadService, SmallOutcome, StoredFiles, WithdrawalService };
 
 /** A compact listing of part of a collection's files, for comparing whole collections with a peer. */
@@ -183,7 +183,7 @@ export interface HoldingQueries {
   /** The highest sequence of a file that is held; 0 when there is none. */
   lastSequence(signal: AbortSignal): Promise<number>;
   /** Resolves when the next file is committed, withdrawn, or found to be lost from the bucket. */
-  nextNews(): Promise<void>;
+  nextChange(): Promise<void>;
   /** The files added and withdrawn after a sequence. */
   inventory(collection: string, after: number, signal: AbortSignal): Promise<Inventory>;
   /** The files of these hashes, one entry for each collection that holds one. */

@@ -73,7 +73,7 @@ export function hasRole(caller: Caller, role: Role, collection?: string): boolea
 /**
  * Whether the caller has the role in the whole archive or in any collection. Decides whether to offer a page for it.
  */
-export function hasRoleSomewhere(caller: Caller, role: Role): boolean {
+export function hasRoleInAnyCollection(caller: Caller, role: Role): boolean {
   if (hasRole(caller, role)) return true;
   const collections = caller.kind === "token" ? (caller.grants?.collections ?? {}) : {};
   return Object.values(collections).some((given) => includes(given, role));

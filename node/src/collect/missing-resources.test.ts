@@ -1,6 +1,6 @@
 /** Which resources of an archived page are reported as missing. */
 import { expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, store } from "../../../test/testkit/archive-in-process.ts";
+import { configOf, localWebApp, startedArchive, storeFile } from "../../../test/testkit/archive-in-process.ts";
 import { nodeClient } from "../../../test/testkit/node-client.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../../test/testkit/warc-builder.ts";
@@ -24,7 +24,7 @@ test("resources are found through styles, frames and redirects, and only those n
     const page = `<link rel="stylesheet" href="/site.css"><img src="/held.png"><img data-src="/late.png">
       <iframe src="/frame"></iframe><script src="/moved.js"></script><a href="/next">next</a>
       <script src="/app.js?v=3"></script>`;
-    await store(
+    await storeFile(
       archive,
       "default",
       gzipEach([

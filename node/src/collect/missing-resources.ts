@@ -3,14 +3,14 @@
  * styles and its frames. Nothing is fetched. Resources that scripts request are not included.
  */
 import { setImmediate as othersFirst } from "node:timers/promises";
-import type { MissingResource, PageResources } from "../archive/missing-resources.ts";
+import type { MissingResource, PageResources } from "../archive/services/missing-resources.ts";
 import type {
   CaptureListService,
   ListedCapture,
   RawCapture,
   RawCaptureService,
-} from "../archive/raw-capture-service.ts";
-import type { View } from "../archive/view.ts";
+} from "../archive/services/raw-capture-service.ts";
+import type { View } from "../archive/services/view.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";

@@ -1,11 +1,10 @@
 /** The node's public contract. This is the only part of the node that the operator may import. */
 export * from "./access-token.ts";
 export * from "./admin-api.ts";
-export * from "./archived-sites-trouble.ts";
+export * from "./archived-sites-check.ts";
 export * from "./backup-requests.ts";
 export * from "./canonical-json.ts";
 export * from "./coded-error.ts";
-export * from "./collection-trouble.ts";
 export * from "./config-schema.ts";
 export * from "./delegation.ts";
 export * from "./documents.ts";
@@ -25,5 +24,6 @@ export * from "./redis-url.ts";
 export * from "./replay-path.ts";
 export * from "./sequenced-documents.ts";
 export * from "./signature.ts";
+export * from "./source-and-crawl-checks.ts";
 export * from "./stored-documents.ts";
 export * from "./succession.ts";

@@ -18,7 +18,7 @@ import { GossipReports } from "./gossip/federation-reports.ts";
 import { Gossip } from "./gossip/gossip.ts";
 import { countDiscoveries, createGossipMetrics } from "./gossip/metrics.ts";
 import { OwnAddress } from "./gossip/own-address.ts";
-import { PeerFile, readKeptPeers } from "./gossip/peer-file.ts";
+import { PeerFile, readSavedPeers } from "./gossip/peer-file.ts";
 import { SameIdentity } from "./gossip/same-identity.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
 import type { KnownPeer, PeerDirectory } from "./peers/peer-calls.ts";
@@ -68,7 +68,7 @@ export function createGossip({ loaded, logger, registry, identity, state, peers 
     logger,
     clock: SYSTEM_CLOCK,
     random: Math.random,
-    letsIn: (nodeId) => trust.mayDial(nodeId),
+    mayDial: (nodeId) => trust.mayDial(nodeId),
     own,
     serviceKey: () => identity.keys().serviceKey,
     failureOf,
@@ -86,7 +86,7 @@ export function createGossip({ loaded, logger, registry, identity, state, peers 
   const memory: Component = {
     name: "peer table",
     start: async () => {
-      table.restore((await readKeptPeers(dataDir, Date.now())).filter(({ nodeId }) => nodeId !== ownNodeId()));
+      table.restore((await readSavedPeers(dataDir, Date.now())).filter(({ nodeId }) => nodeId !== ownNodeId()));
       successions.reconsider();
     },
     stop: () => file.flush(),

@@ -10,8 +10,8 @@ import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { createLogger } from "../platform/observability/logging.ts";
 import { signRevocation } from "../protocol/revocation.ts";
 import { createGossip } from "./create-gossip.ts";
-import { createPeering, foundAt, type PeeringParts } from "./create-peering.ts";
-import { forgetKeptPeer, readKeptPeers } from "./gossip/peer-file.ts";
+import { createPeering, type PeeringParts, recordFoundPeer } from "./create-peering.ts";
+import { readSavedPeers, removeSavedPeer } from "./gossip/peer-file.ts";
 import { firstFederationDocument, firstTrustDocument } from "./identity/first-documents.ts";
 import { PeerTable } from "./peers/peer-table.ts";
 
@@ -77,7 +77,7 @@ test("trust moves with a node over restarts, and ends for its new identity too w
 
 test("a removed peer does not return after a crash, nor if it was removed while the node was stopped", async () => {
   const folder = await mkdtemp(join(tmpdir(), "federation-"));
-  const kept = async () => (await readKeptPeers(folder, NOW.getTime())).map(({ nodeId }) => nodeId);
+  const kept = async () => (await readSavedPeers(folder, NOW.getTime())).map(({ nodeId }) => nodeId);
   try {
     const first = await startedIn(folder);
     for (const peer of [OWNER, MOVED]) first.table.learn(peer.record(1), "proven", "gossip");
@@ -87,7 +87,7 @@ test("a removed peer does not return after a crash, nor if it was removed while 
     await second.forget(OWNER.nodeId);
     expect(await kept()).toEqual([MOVED.nodeId]);
     await second.stop();
-    await forgetKeptPeer(folder, MOVED.nodeId);
+    await removeSavedPeer(folder, MOVED.nodeId);
     expect(await kept()).toEqual([]);
   } finally {
     await rm(folder, { recursive: true });
@@ -97,8 +97,8 @@ test("a removed peer does not return after a crash, nor if it was removed while 
 test("a node is not called by a host name that another node pointed at its address", () => {
   const table = new PeerTable(() => false);
   const found = OWNER.record(1, { endpoint: "https://owner.example/api" });
-  foundAt(table, found, "https://forger.example/api");
+  recordFoundPeer(table, found, "https://forger.example/api");
   expect(table.get(OWNER.nodeId)?.lastWorked).toBeUndefined();
-  foundAt(table, found, "https://owner.example:443/other");
+  recordFoundPeer(table, found, "https://owner.example:443/other");
   expect(table.get(OWNER.nodeId)?.lastWorked).toBe("https://owner.example/api");
 });

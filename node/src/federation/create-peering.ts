@@ -3,11 +3,11 @@
  */
 import type { Registry } from "prom-client";
 import packageJson from "../../package.json" with { type: "json" };
-import { FreeRoom } from "../archive/storage/free-room.ts";
+import { FreeSpace } from "../archive/storage/free-space.ts";
 import { movesTo } from "../contract/moves.ts";
+import { type AddressSources, advertisedAddresses } from "../platform/config/advertised-addresses.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
-import { type AddressSources, toldAddresses } from "../platform/config/told-addresses.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
@@ -82,7 +82,7 @@ export function createPeering(parts: PeeringParts): Peering {
     capabilities: loaded.config.capabilities,
     program: packageJson.version,
     freeBytes: freeSpaceOf(loaded.config),
-    ...toldAddresses({ options: loaded.federation, document, boundTo }),
+    ...advertisedAddresses({ options: loaded.federation, document, boundTo }),
   });
   const sessions = new PeerSessions(serviceKey, trust, nowMs);
   const metrics = createPeerMetrics(registry, {
@@ -99,7 +99,8 @@ export function createPeering(parts: PeeringParts): Peering {
     dialBacks: new DialBacks(() => performance.now()),
     onOtherNode: (found, at) => {
       if (successions.learn(found.record)) table.learn(found, "proven", "handshake");
-      else if (at.rule.kind === "learnt" && trust.isAdmitted(found.record.node_id)) foundAt(table, found, at.endpoint);
+      else if (at.rule.kind === "learnt" && trust.isAdmitted(found.record.node_id))
+        recordFoundPeer(table, found, at.endpoint);
     },
     tls: () => identity.keys().tls,
     certificate: (roomChars) => showCertificate(nodeId(), identity.keys().tls, roomChars),
@@ -111,7 +112,7 @@ export function createPeering(parts: PeeringParts): Peering {
     sessions,
     follows: (record) => successions.learn(record),
     isListed: (id) => isListed(id, document()?.discovery, loaded.embedded),
-    admitted: (id) => links.encourage(id),
+    admitted: (id) => links.resetBackoff(id),
     proxyKey: () => proxyKey(parts),
     ended: (result) => metrics.handshake("in", result),
   });
@@ -163,7 +164,7 @@ function outgoingLinks(logger: Logger, parts: PeerLinkParts) {
  * unidentified. The endpoint is stored only if the found node advertises that host itself: otherwise the claimant may
  * control the name and redirect it later.
  */
-export function foundAt(table: PeerTable, found: SignedPeerRecord, endpoint: string): void {
+export function recordFoundPeer(table: PeerTable, found: SignedPeerRecord, endpoint: string): void {
   table.learn(found, "verified", "handshake");
   const { node_id: nodeId, endpoint: own } = found.record;
   if (URL.parse(own)?.host === new URL(endpoint).host) table.worked(nodeId, own);
@@ -236,7 +237,7 @@ function proxyKey({ loaded, identity }: PeeringParts): string | undefined {
 /** The free space advertised to peers; none if the node does not store files for them. */
 function freeSpaceOf({ dataDir, capabilities, limits }: LoadedConfig["config"]) {
   if (!capabilities.includes("store")) return () => undefined;
-  const room = new FreeRoom({ dataDir, reserveBytes: limits.reserveBytes }, () => performance.now());
+  const room = new FreeSpace({ dataDir, reserveBytes: limits.reserveBytes }, () => performance.now());
   return (before: number | undefined) => room.advertised(before);
 }
 

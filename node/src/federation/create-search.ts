@@ -8,7 +8,7 @@ import type {
   FederatedSearchService,
   RawCapture,
 } from "../archive/archive.ts";
-import { createWithheld, type LeftToPeers, type Withheld } from "../archive/withheld.ts";
+import { createWithheld, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
 import type { CollectionConfig } from "../contract/config-schema.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
@@ -17,19 +17,19 @@ import { mayHold } from "../protocol/host-filter.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { TokenBuckets } from "../protocol/token-buckets.ts";
 import { scorePage } from "../search/query/score-page.ts";
-import { AskedPeers } from "./captures/ask-peers.ts";
 import { createFederatedCaptures, nearestOfTrustedPeers } from "./captures/federated-captures.ts";
 import { PeerCaptures } from "./captures/peer-capture.ts";
+import { PeerCaptureQueries } from "./captures/query-peers.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
-import type { AnswerCache } from "./search/answer-cache.ts";
 import { createFederatedSearch } from "./search/federated-search.ts";
-import { KnownStatistics } from "./search/known-statistics.ts";
 import { createFederatedMetrics } from "./search/metrics.ts";
 import { type AlternateAddresses, PeerClient } from "./search/peer-client.ts";
 import { PeerHealth } from "./search/peer-health.ts";
 import { PeerProfiles } from "./search/peer-profiles.ts";
+import type { SearchCache } from "./search/search-cache.ts";
 import { SpotChecks } from "./search/spot-checks.ts";
+import { StatisticsCache } from "./search/statistics-cache.ts";
 
 export interface SearchParts {
   readonly services: Pick<
@@ -38,7 +38,7 @@ export interface SearchParts {
   >;
   readonly collections: () => readonly CollectionConfig[];
   readonly leftToPeers: LeftToPeers;
-  readonly cache: AnswerCache;
+  readonly cache: SearchCache;
   readonly identity: NodeIdentity;
   readonly registry: Registry;
   readonly logger: Logger;
@@ -69,7 +69,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const clock = SYSTEM_CLOCK;
   const health = new PeerHealth(clock.monotonicMs);
   const anonymous = new TokenBuckets(ANONYMOUS_RATE, clock.monotonicMs);
-  const statistics = new KnownStatistics(clock.monotonicMs);
+  const statistics = new StatisticsCache(clock.monotonicMs);
   const profiles = new PeerProfiles({ calls, directory, clock, onProfile: statistics.noteProfile });
   const metrics = createFederatedMetrics(registry, () => health.openBreakers);
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
@@ -118,7 +118,7 @@ function createCaptureSearch(
   const deps = {
     captures: services.captures,
     lists: services.captureLists,
-    peers: new AskedPeers({
+    peers: new PeerCaptureQueries({
       calls: peers.calls,
       directory: peers.directory,
       withheld,

@@ -14,15 +14,15 @@ export const AUDIT = {
   rangeBytes: 64 * 1024,
   /** Maximum number of ranges in a request. */
   mostRanges: 4,
-  answerBytes: 4 * 1024,
-  answerMs: 30_000,
+  responseBytes: 4 * 1024,
+  responseMs: 30_000,
   /** Number of most recent faults that are reported. */
   toldFaults: 10,
 } as const;
 
 const Whole = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
-export const AuditQuestionSchema = Type.Object({
+export const AuditRequestSchema = Type.Object({
   hash: Sha256Hex,
   nonce: Type.String({ pattern: "^[A-Za-z0-9_-]{22,64}$" }),
   ranges: Type.Array(Type.Object({ offset: Whole, length: Type.Integer({ minimum: 1, maximum: AUDIT.rangeBytes }) }), {
@@ -30,9 +30,9 @@ export const AuditQuestionSchema = Type.Object({
     maxItems: AUDIT.mostRanges,
   }),
 });
-export type AuditChallenge = Static<typeof AuditQuestionSchema>;
+export type AuditChallenge = Static<typeof AuditRequestSchema>;
 
-export const AuditAnswerSchema = Type.Object({ digest: Sha256Hex });
+export const AuditResponseSchema = Type.Object({ digest: Sha256Hex });
 
 /** One node's audit results for another. */
 export const AuditFindingsSchema = Type.Object({

@@ -35,11 +35,11 @@ export function availabilityOf(size: number, here: Uint8Array): Availability {
 }
 
 /** @returns 1 for each piece that is there; `undefined` when the response is malformed or has a different file size */
-export function readAvailability(answer: unknown, size: number): Uint8Array | undefined {
-  if (!Value.Check(AvailabilitySchema, answer) || answer.size !== size) return undefined;
+export function readAvailability(response: unknown, size: number): Uint8Array | undefined {
+  if (!Value.Check(AvailabilitySchema, response) || response.size !== size) return undefined;
   const here = new Uint8Array(Math.ceil(size / pieceBytesOf(size)));
   let at = 0;
-  for (const [turn, length] of answer.have.split(",").map(Number).entries()) {
+  for (const [turn, length] of response.have.split(",").map(Number).entries()) {
     if (turn % 2 === 1) here.fill(1, at, at + length);
     at += length;
   }

@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { tieOf } from "../search/index/tie.ts";
+import { tieBreakerOf } from "../search/index/tie-breaker.ts";
 import { countOf, DOCUMENT_SAMPLE, joinSamples, packSample, sampleOf, unpackSample } from "./document-samples.ts";
 
 const hashes = (from: number, to: number): Uint32Array =>
   Uint32Array.from({ length: to - from }, (_none, at) =>
-    tieOf({ urlkey: `org,example)/docs/page-${from + at}.html`, digest: `sha1:${from + at}` }),
+    tieBreakerOf({ urlkey: `org,example)/docs/page-${from + at}.html`, digest: `sha1:${from + at}` }),
   );
 
 test("few documents are counted exactly, many within a few per cent, each once", () => {

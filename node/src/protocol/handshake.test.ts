@@ -3,18 +3,18 @@ import { describe, expect, test } from "vitest";
 import { canonicalJson } from "../contract/canonical-json.ts";
 import {
   firstRoundHash,
-  type Meeting,
-  proveAnswer,
-  proveCall,
-  provesAnswer,
-  provesCall,
-  transcriptOfAnswerer,
-  transcriptOfCaller,
+  type HandshakeContext,
+  initiatorTranscript,
+  responderTranscript,
+  signInitiatorProof,
+  signResponderProof,
+  verifyInitiatorProof,
+  verifyResponderProof,
 } from "./handshake.ts";
 import type { SignedPeerRecord } from "./peer-record.ts";
 
 const record = { record: { node_id: "aa", seq: 1 }, sig: "s" } as unknown as SignedPeerRecord;
-const meeting: Meeting = {
+const meeting: HandshakeContext = {
   from: "aa",
   to: "bb",
   authority: "b.example:8443",
@@ -22,7 +22,7 @@ const meeting: Meeting = {
   answered: { versions: ["1.0"], features: ["token", "feed"] },
   channel: Buffer.alloc(32, 7),
 };
-const changes: readonly (readonly [string, Partial<Meeting>])[] = [
+const changes: readonly (readonly [string, Partial<HandshakeContext>])[] = [
   ["another caller", { from: "ac" }],
   ["another answerer", { to: "bc" }],
   ["another authority", { authority: "m.example:8443" }],
@@ -36,30 +36,30 @@ describe("a proof", () => {
   const { privateKey, publicKey } = generateKeyPairSync("ed25519");
 
   test.each(changes)("does not hold for %s", (_name, change) => {
-    const answer = proveAnswer(transcriptOfAnswerer(meeting, "n", record), privateKey);
-    const call = proveCall(transcriptOfCaller(meeting, "c", record), privateKey);
-    expect(provesAnswer(transcriptOfAnswerer(meeting, "n", record), answer, publicKey)).toBe(true);
-    expect(provesCall(transcriptOfCaller(meeting, "c", record), call, publicKey)).toBe(true);
+    const answer = signResponderProof(responderTranscript(meeting, "n", record), privateKey);
+    const call = signInitiatorProof(initiatorTranscript(meeting, "c", record), privateKey);
+    expect(verifyResponderProof(responderTranscript(meeting, "n", record), answer, publicKey)).toBe(true);
+    expect(verifyInitiatorProof(initiatorTranscript(meeting, "c", record), call, publicKey)).toBe(true);
     const changed = { ...meeting, ...change };
-    expect(provesAnswer(transcriptOfAnswerer(changed, "n", record), answer, publicKey)).toBe(false);
-    expect(provesCall(transcriptOfCaller(changed, "c", record), call, publicKey)).toBe(false);
+    expect(verifyResponderProof(responderTranscript(changed, "n", record), answer, publicKey)).toBe(false);
+    expect(verifyInitiatorProof(initiatorTranscript(changed, "c", record), call, publicKey)).toBe(false);
   });
 
   test("does not hold for another nonce, challenge or record, nor one for the other side", () => {
-    const answer = proveAnswer(transcriptOfAnswerer(meeting, "n", record), privateKey);
-    const call = proveCall(transcriptOfCaller(meeting, "c", record), privateKey);
+    const answer = signResponderProof(responderTranscript(meeting, "n", record), privateKey);
+    const call = signInitiatorProof(initiatorTranscript(meeting, "c", record), privateKey);
     const newer = { ...record, sig: "t" };
-    expect(provesAnswer(transcriptOfAnswerer(meeting, "m", record), answer, publicKey)).toBe(false);
-    expect(provesAnswer(transcriptOfAnswerer(meeting, "n", newer), answer, publicKey)).toBe(false);
-    expect(provesCall(transcriptOfCaller(meeting, "d", record), call, publicKey)).toBe(false);
-    expect(provesCall(transcriptOfCaller(meeting, "c", newer), call, publicKey)).toBe(false);
-    const swapped = transcriptOfCaller(meeting, "c", record) as unknown as Parameters<typeof provesAnswer>[0];
-    expect(provesAnswer(swapped, call, publicKey)).toBe(false);
+    expect(verifyResponderProof(responderTranscript(meeting, "m", record), answer, publicKey)).toBe(false);
+    expect(verifyResponderProof(responderTranscript(meeting, "n", newer), answer, publicKey)).toBe(false);
+    expect(verifyInitiatorProof(initiatorTranscript(meeting, "d", record), call, publicKey)).toBe(false);
+    expect(verifyInitiatorProof(initiatorTranscript(meeting, "c", newer), call, publicKey)).toBe(false);
+    const swapped = initiatorTranscript(meeting, "c", record) as unknown as Parameters<typeof verifyResponderProof>[0];
+    expect(verifyResponderProof(swapped, call, publicKey)).toBe(false);
   });
 });
 
 test("the signed bytes match the test vector", () => {
-  expect(canonicalJson(transcriptOfCaller(meeting, "c", record))).toBe(
+  expect(canonicalJson(initiatorTranscript(meeting, "c", record))).toBe(
     '{"authority":"b.example:8443","challenge":"c","channel":"BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc",' +
       '"features":{"from":["token"],"to":["token","feed"]},"from":"aa",' +
       '"record":"sha256:755f6b04d387965ef0eae334c9b517b75fc81b5a90ea6f6f11bc1e9859e4e613","to":"bb",' +

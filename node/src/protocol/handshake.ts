@@ -24,13 +24,13 @@ const Challenge = Type.String({ minLength: 1, maxLength: ASFP_LIMITS.challengeCh
 const Bytes = Type.String({ minLength: 1, maxLength: 6_000, pattern: "^[A-Za-z0-9_-]+$" });
 
 /** Proof that the caller owns a certificate. The TLS connection authenticates only the server. */
-export const ShownCertificateSchema = Type.Object({
+export const PresentedCertificateSchema = Type.Object({
   /** DER in base64url: the node's own certificate, followed by its intermediates. */
   chain: Type.Array(Bytes, { minItems: 1, maxItems: 4 }),
   /** Signature over the node id, by the key of the first certificate. */
   sig: Bytes,
 });
-export type ShownCertificate = Static<typeof ShownCertificateSchema>;
+export type PresentedCertificate = Static<typeof PresentedCertificateSchema>;
 
 /** The fields that the original protocol requires. */
 const DOCUMENT_MEMBERS = {
@@ -47,7 +47,7 @@ const FULL_MEMBERS = {
   to: Type.Union([NodeIdSchema, Type.Null()]),
   record: SignedPeerRecordSchema,
   /** Absent if the certificate is self-signed. */
-  certificate: Type.Optional(ShownCertificateSchema),
+  certificate: Type.Optional(PresentedCertificateSchema),
 };
 
 /** The short form, without a proof. */
@@ -57,13 +57,13 @@ export const SecondRoundSchema = Type.Object({
   ...DOCUMENT_MEMBERS,
   ...FULL_MEMBERS,
   challenge: Challenge,
-  /** The caller's signature over `transcriptOfCaller`. */
+  /** The caller's signature over `initiatorTranscript`. */
   proof: Proof,
 });
 export type FirstRound = Static<typeof FirstRoundSchema>;
 export type SecondRound = Static<typeof SecondRoundSchema>;
 
-export const FirstAnswerSchema = Type.Object({
+export const FirstResponseSchema = Type.Object({
   status: Type.Literal("accepted"),
   challenge: Challenge,
   node_id: NodeIdSchema,
@@ -71,14 +71,14 @@ export const FirstAnswerSchema = Type.Object({
   version: Version,
   versions: Versions,
   features: Features,
-  /** The server's signature over `transcriptOfAnswerer`. */
+  /** The server's signature over `responderTranscript`. */
   proof: Proof,
   /** The same with `keyChannel` as channel binding, if a proxy terminates the server's TLS. */
   proxy_proof: Type.Optional(Proof),
   /** Epoch milliseconds. */
   server_time: Type.Integer({ minimum: 0 }),
 });
-export type FirstAnswer = Static<typeof FirstAnswerSchema>;
+export type FirstResponse = Static<typeof FirstResponseSchema>;
 
 export const SessionSchema = Type.Object({
   token: Type.String({ minLength: 1, maxLength: 1024, pattern: "^[A-Za-z0-9_.-]+$" }),
@@ -96,14 +96,14 @@ export const AcceptedSchema = Type.Object({
 export type Accepted = Static<typeof AcceptedSchema>;
 
 /** What both sides know before either has proven anything. */
-export interface Meeting {
+export interface HandshakeContext {
   /** Node ids of the caller and the server. */
   readonly from: string;
   readonly to: string;
   /** `host:port` as the caller dialled it. */
   readonly authority: string;
   readonly offered: Pick<FirstRound, "versions" | "features">;
-  readonly answered: Pick<FirstAnswer, "versions" | "features">;
+  readonly answered: Pick<FirstResponse, "versions" | "features">;
   /** TLS exporter of the connection, or `keyChannel`. */
   readonly channel: Uint8Array;
 }
@@ -118,7 +118,7 @@ export function keyChannel(spki: string): Uint8Array {
   return Buffer.from(spki, "utf8");
 }
 
-function contextFields({ from, to, authority, offered, answered, channel }: Meeting) {
+function contextFields({ from, to, authority, offered, answered, channel }: HandshakeContext) {
   return {
     from,
     to,
@@ -130,33 +130,33 @@ function contextFields({ from, to, authority, offered, answered, channel }: Meet
 }
 
 /** What the server signs. The channel binding makes a proof obtained over another connection useless. */
-export function transcriptOfAnswerer(context: Meeting, nonce: string, record: SignedPeerRecord) {
+export function responderTranscript(context: HandshakeContext, nonce: string, record: SignedPeerRecord) {
   return { ...contextFields(context), nonce, record: recordHash(record) };
 }
 
 /** What the caller signs. */
-export function transcriptOfCaller(context: Meeting, challenge: string, record: SignedPeerRecord) {
+export function initiatorTranscript(context: HandshakeContext, challenge: string, record: SignedPeerRecord) {
   return { ...contextFields(context), challenge, record: recordHash(record) };
 }
 
-export function proveAnswer(transcript: ReturnType<typeof transcriptOfAnswerer>, serviceKey: KeyObject): string {
+export function signResponderProof(transcript: ReturnType<typeof responderTranscript>, serviceKey: KeyObject): string {
   return signValue(DOMAINS.handshakeAnswer, transcript, serviceKey);
 }
 
-export function provesAnswer(
-  transcript: ReturnType<typeof transcriptOfAnswerer>,
+export function verifyResponderProof(
+  transcript: ReturnType<typeof responderTranscript>,
   proof: string,
   serviceKey: KeyObject,
 ): boolean {
   return isSignedBy(DOMAINS.handshakeAnswer, transcript, proof, serviceKey);
 }
 
-export function proveCall(transcript: ReturnType<typeof transcriptOfCaller>, serviceKey: KeyObject): string {
+export function signInitiatorProof(transcript: ReturnType<typeof initiatorTranscript>, serviceKey: KeyObject): string {
   return signValue(DOMAINS.handshakeProof, transcript, serviceKey);
 }
 
-export function provesCall(
-  transcript: ReturnType<typeof transcriptOfCaller>,
+export function verifyInitiatorProof(
+  transcript: ReturnType<typeof initiatorTranscript>,
   proof: string,
   serviceKey: KeyObject,
 ): boolean {

@@ -51,7 +51,7 @@ export interface PlainRequest {
   readonly headers: Headers;
 }
 
-export interface PlainAnswer {
+export interface PlainResponse {
   readonly status: number;
   readonly headers: Headers;
 }
@@ -82,14 +82,14 @@ export function signRequest(
 }
 
 /** @returns the signature headers for the response to a signed request */
-export function signAnswer(
-  answer: PlainAnswer & { readonly body: string | Uint8Array },
+export function signResponse(
+  response: PlainResponse & { readonly body: string | Uint8Array },
   request: PlainRequest,
   by: { readonly nodeId: string; readonly serviceKey: KeyObject },
   nowMs: number,
 ): Headers {
-  const digest = { "content-digest": contentDigest(answer.body) };
-  const message = responseOf({ status: answer.status, headers: digest }, request);
+  const digest = { "content-digest": contentDigest(response.body) };
+  const message = responseOf({ status: response.status, headers: digest }, request);
   return { ...digest, ...signatureOf(message, RESPONSE, parametersOf(by.nodeId, nowMs), by.serviceKey) };
 }
 
@@ -109,13 +109,13 @@ export async function requestSigner(
 }
 
 /** @throws {Error} the response is not signed by `serviceKey` for this request, or its body differs */
-export async function checkAnswer(
-  answer: PlainAnswer & { readonly body: Uint8Array },
+export async function verifyResponse(
+  response: PlainResponse & { readonly body: Uint8Array },
   request: PlainRequest,
   serviceKey: KeyObject,
 ): Promise<void> {
-  await verified(responseOf(answer, request), RESPONSE, () => serviceKey, []);
-  if (answer.headers["content-digest"] !== contentDigest(answer.body))
+  await verified(responseOf(response, request), RESPONSE, () => serviceKey, []);
+  if (response.headers["content-digest"] !== contentDigest(response.body))
     throw new Error("the body is not the signed one");
 }
 
@@ -171,6 +171,6 @@ function requestOf({ method, url, headers }: PlainRequest): RequestDescriptor {
   return { kind: "request", method, targetUri: url, fields: fieldsOf(headers) };
 }
 
-function responseOf({ status, headers }: PlainAnswer, request: PlainRequest): ResponseDescriptor {
+function responseOf({ status, headers }: PlainResponse, request: PlainRequest): ResponseDescriptor {
   return { kind: "response", status, fields: fieldsOf(headers), request: requestOf(request) };
 }

@@ -5,14 +5,14 @@ import { NodeIdSchema } from "../contract/documents.ts";
 export const PROBE = {
   feature: "probe",
   path: "/probe",
-  answerBytes: 1024,
+  responseBytes: 1024,
   /** Number of nodes asked to probe an unresponsive peer. */
   helpers: 3,
 } as const;
 
 export const ProbeRequestSchema = Type.Object({ node_id: NodeIdSchema });
 
-export const ProbeAnswerSchema = Type.Object({
+export const ProbeResponseSchema = Type.Object({
   node_id: NodeIdSchema,
   /** Whether the third node responded to the probe. */
   reached: Type.Boolean(),

@@ -11,7 +11,7 @@ import { Sha256Hex } from "../contract/sha256.ts";
 import { isSignedBy, signValue } from "../contract/signature.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
-export const RETAIN = { days: 30, mostDays: 90, answerBytes: 4 * 1024 } as const;
+export const RETAIN = { days: 30, mostDays: 90, responseBytes: 4 * 1024 } as const;
 
 export const RetainRequestSchema = Type.Object({ until_days: Type.Integer({ minimum: 1, maximum: RETAIN.mostDays }) });
 
@@ -47,9 +47,9 @@ interface ExpectedPromise extends Pick<SignedReceipt["receipt"], "hash" | "holde
  * Whether a holder has just promised this node to keep the file for at least `days` days. The clock is checked because
  * a holder whose clock is years behind would consider the promise expired once it is corrected.
  */
-export function isPromised(answer: unknown, { days, nowMs, ...of }: ExpectedPromise, serviceKey: KeyObject): boolean {
-  if (!Value.Check(SignedReceiptSchema, answer)) return false;
-  const { receipt, sig } = answer;
+export function isPromised(response: unknown, { days, nowMs, ...of }: ExpectedPromise, serviceKey: KeyObject): boolean {
+  if (!Value.Check(SignedReceiptSchema, response)) return false;
+  const { receipt, sig } = response;
   const isFitting = receipt.hash === of.hash && receipt.holder === of.holder && receipt.for === of.for;
   const isLong = receipt.until - receipt.at >= days * 24 * 3_600_000;
   const isNew = Math.abs(receipt.at - nowMs) <= ASFP_LIMITS.clockSlackMs;

@@ -10,7 +10,7 @@ import { base64Chars } from "./name-filter.ts";
 /** The values from the protocol's table of limits. */
 export const SEARCH_LIMITS = {
   requestBytes: 4 * 1024,
-  answerBytes: 1024 * 1024,
+  responseBytes: 1024 * 1024,
   queryBytes: 1024,
   /** Results displayed to a user. */
   size: 100,
@@ -190,7 +190,7 @@ export const StatsSchema = Type.Object({
 });
 export type StatsMessage = Static<typeof StatsSchema>;
 
-export const SearchAnswerSchema = Type.Object({
+export const SearchResponseSchema = Type.Object({
   query_id: Type.Optional(Type.String({ maxLength: 64 })),
   took_ms: Type.Optional(Type.Number({ minimum: 0 })),
   /** The timeout expired before the whole index was searched. */
@@ -210,4 +210,4 @@ export const SearchAnswerSchema = Type.Object({
   /** Parts of the query that were ignored because they occur on too many pages. */
   left_out: Type.Optional(Type.Array(Type.String({ maxLength: 255 }), { maxItems: 64 })),
 });
-export type SearchAnswerMessage = Static<typeof SearchAnswerSchema>;
+export type SearchResponseMessage = Static<typeof SearchResponseSchema>;

@@ -7,7 +7,7 @@ import Type, { type Static } from "typebox";
 import { canonicalJson } from "../contract/canonical-json.ts";
 import type { CrawlConfig } from "../contract/config-schema.ts";
 
-export const SHARED_CRAWL = { path: "/crawls", answerBytes: 1024 * 1024, answerMs: 10_000 } as const;
+export const SHARED_CRAWL = { path: "/crawls", responseBytes: 1024 * 1024, responseMs: 10_000 } as const;
 
 const Sites = Type.Array(Type.String({ minLength: 1, maxLength: 255 }), { maxItems: 1_000 });
 

@@ -29,10 +29,10 @@ export const AccessSchema = Type.Union([Type.Literal("Public"), Type.Literal("Fe
 export type CollectionAccess = Static<typeof AccessSchema>;
 
 /** `GET /collections`: the collections whose files the caller may download in full. */
-export const CollectionsAnswerSchema = Type.Object({
+export const CollectionsResponseSchema = Type.Object({
   collections: Type.Array(Type.Object({ name: Name, access: AccessSchema }), { maxItems: 1_000 }),
 });
-export type CollectionsAnswer = Static<typeof CollectionsAnswerSchema>;
+export type CollectionsResponse = Static<typeof CollectionsResponseSchema>;
 
 /** A file that the server holds. */
 export const ChangeSchema = Type.Object({
@@ -58,14 +58,14 @@ export const WithdrawnChangeSchema = Type.Object({
 export type WithdrawnChange = Static<typeof WithdrawnChangeSchema>;
 
 /** `GET /sync/changes`. */
-export const ChangesAnswerSchema = Type.Object({
+export const ChangesResponseSchema = Type.Object({
   epoch: Type.String({ minLength: 1, maxLength: 64 }),
   /** Items with an `op` other than `have` and `withdrawn` come from a later version and are ignored. */
   items: Type.Array(Type.Object({ op: Type.String({ maxLength: 32 }) }), { maxItems: SYNC_LIMITS.items }),
   next: Cursor,
   more: Type.Boolean(),
 });
-export type ChangesAnswer = Omit<Static<typeof ChangesAnswerSchema>, "items"> & {
+export type ChangesResponse = Omit<Static<typeof ChangesResponseSchema>, "items"> & {
   readonly items: readonly Change[];
   readonly withdrawn: readonly string[];
 };

@@ -9,7 +9,7 @@ import { DOMAINS } from "../contract/domains.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { isSignedBy, signValue } from "../contract/signature.ts";
 
-export const WITHDRAWAL_REQUESTS = { path: "/withdrawals", requestBytes: 16 * 1024, answerBytes: 4 * 1024 } as const;
+export const WITHDRAWAL_REQUESTS = { path: "/withdrawals", requestBytes: 16 * 1024, responseBytes: 4 * 1024 } as const;
 
 const Moment = Type.String({ pattern: "^[0-9]{4,14}$" });
 const Text = Type.String({ minLength: 1, maxLength: 500 });
@@ -42,7 +42,7 @@ export const SignedWithdrawalRequestSchema = Type.Object({
 export type SignedWithdrawalRequest = Static<typeof SignedWithdrawalRequestSchema>;
 export type WithdrawalRequest = SignedWithdrawalRequest["request"];
 
-export const WithdrawalAnswerSchema = Type.Object({
+export const WithdrawalResponseSchema = Type.Object({
   /** `received`: not decided yet. `not-held`: there is nothing to withdraw. */
   state: Type.Union([
     Type.Literal("received"),
@@ -53,7 +53,7 @@ export const WithdrawalAnswerSchema = Type.Object({
   /** A comment from the user who decided. */
   note: Type.Optional(Text),
 });
-export type WithdrawalAnswer = Static<typeof WithdrawalAnswerSchema>;
+export type WithdrawalResponse = Static<typeof WithdrawalResponseSchema>;
 
 export function signWithdrawalRequest(request: WithdrawalRequest, serviceKey: KeyObject): SignedWithdrawalRequest {
   return { request, sig: signValue(DOMAINS.withdrawalRequest, request, serviceKey) };

@@ -2,7 +2,7 @@
 
 import { withoutSession } from "../archive/captures/session-ids.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { earliestMoment } from "../archive/captures/timestamp.ts";
+import { earliestTimestamp } from "../archive/captures/timestamp.ts";
 import { type AccessScope, isVisible } from "../archive/catalog/access.ts";
 import type { CaptureRange, CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 
@@ -89,7 +89,7 @@ async function bestOfUrl(
   signal: AbortSignal,
 ): Promise<StoredCapture | undefined> {
   const urlkey = surt(wanted.url);
-  const at = earliestMoment(wanted.timestamp);
+  const at = earliestTimestamp(wanted.timestamp);
   const find = (fits: Wanted["fits"]) => nearest(captures, scope, { urlkey, at, fits }, signal);
   // Texts that were extracted from a page (conversions) are shown only if the page itself is not held.
   const found = (await find(({ type }) => type !== "conversion")) ?? (await find(() => true));

@@ -4,17 +4,17 @@
  */
 
 import { appendRequest } from "../archive/captures/post-append.ts";
-import type { PageRequest } from "../archive/page-service.ts";
+import type { PageRequest } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
-import { joined } from "../archive/warc/peek.ts";
+import { prepend } from "../archive/warc/peek.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
-import { LargeBodySlots } from "./long-bodies.ts";
+import { LargeBodySlots } from "./large-body-slots.ts";
 import type { RawCapture } from "./raw-capture.ts";
 import { type BodyKind, type BodyToRewrite, type RewrittenBody, rewriteBody } from "./rewriting/rewrite.ts";
 
@@ -71,7 +71,7 @@ export class PageRewriter {
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
   });
 
-  questionUrl(url: string, { method, contentType, body = new Uint8Array() }: PageRequest): string {
+  requestUrl(url: string, { method, contentType, body = new Uint8Array() }: PageRequest): string {
     const headers: [string, string][] = [["Content-Length", String(body.length)]];
     if (contentType !== undefined) headers.push(["Content-Type", contentType]);
     const http = { startLine: "", status: 0, method, headers, length: 0 };
@@ -103,7 +103,7 @@ export class PageRewriter {
       const foundKind = kind ?? (beginsAsHtml(first) ? "page" : undefined);
       const { bytes, headers } = await this.#rewrite(capture, { ...request, kind: foundKind, bytes: first }, signal);
       const length = isWhole ? bytes.length : undefined;
-      const body = joined(bytes, chunks);
+      const body = prepend(bytes, chunks);
       return { ...capture, headers, length, body, bytesInMemory: bytes.length, [Symbol.asyncDispose]: end };
     } catch (error) {
       await end();

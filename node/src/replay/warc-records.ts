@@ -2,7 +2,7 @@
 import { gzipSync } from "node:zlib";
 import { surt } from "../archive/captures/surt.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
-import type { CaptureRecords, NamedCapture } from "../archive/raw-capture-service.ts";
+import type { CaptureRecords, NamedCapture } from "../archive/services/raw-capture-service.ts";
 import type { BlobStore } from "../archive/storage/blob-store.ts";
 
 export interface CaptureRecordParts {

@@ -24,7 +24,7 @@ export function badQuery(hint: string): SearchError<"BAD_QUERY"> {
 }
 
 /** Whether the error is a timeout, of the index or of the caller. */
-export function isLate(error: unknown): boolean {
+export function isTimeout(error: unknown): boolean {
   if (error instanceof SearchError) return error.code === "DEADLINE_EXCEEDED";
   return error instanceof Error && error.name === "TimeoutError";
 }

@@ -1,7 +1,7 @@
 /** Text extraction from pages with wrong or unusual declarations of type and encoding. */
 
 import { expect, test } from "vitest";
-import { NOTHING_INDEXED } from "../../../test/testkit/quiet-thread.ts";
+import { NOTHING_INDEXED } from "../../../test/testkit/idle-thread.ts";
 import { warcRecord } from "../../../test/testkit/warc-builder.ts";
 import { memorySource } from "../archive/warc/byte-source.ts";
 import { decodeContent, openPayload } from "../archive/warc/payload.ts";
@@ -72,15 +72,12 @@ test("7-bit encodings with escape sequences are detected without a declaration",
   expect(decodeText(Buffer.concat([bytes, Buffer.from(" "), bytes]), undefined, false).text).toBe(`${text} ${text}`);
 });
 
-test.each(["\u00ad", "\u200b", "\u200d", "\u2060", "\ufeff"])(
-  "invisible %j does not split a word",
-  (invisible) => {
-    const body = Buffer.from(`<p>Donau${invisible}dampf${invisible}schiff`, "utf8");
-    const input = { url: "http://a.example/", mime: "text/html", contentType: "text/html; charset=utf-8", body };
-    expect(extractText(input, DEFAULT_CAPS, () => 0).body).toBe("Donaudampfschiff");
-    expect(queryForms(`donau${invisible}dampf`, [])).toEqual([["donaudampf"]]);
-  },
-);
+test.each(["\u00ad", "\u200b", "\u200d", "\u2060", "\ufeff"])("invisible %j does not split a word", (invisible) => {
+  const body = Buffer.from(`<p>Donau${invisible}dampf${invisible}schiff`, "utf8");
+  const input = { url: "http://a.example/", mime: "text/html", contentType: "text/html; charset=utf-8", body };
+  expect(extractText(input, DEFAULT_CAPS, () => 0).body).toBe("Donaudampfschiff");
+  expect(queryForms(`donau${invisible}dampf`, [])).toEqual([["donaudampf"]]);
+});
 
 test.each(["<!DOCTYPE html><p>", "\n <HTML>", "\ufeff<body class=a>", "<!-- a --><p>", "<title>x"])(
   "%j begins as a page",
@@ -89,9 +86,12 @@ test.each(["<!DOCTYPE html><p>", "\n <HTML>", "\ufeff<body class=a>", "<!-- a --
   },
 );
 
-test.each(["", "%PDF-1.4", "<?xml version='1.0'?>", "html", "<pre>", "PK\u0003\u0004"])("%j is not sniffed as HTML", (text) => {
-  expect(beginsAsHtml(Buffer.from(text))).toBe(false);
-});
+test.each(["", "%PDF-1.4", "<?xml version='1.0'?>", "html", "<pre>", "PK\u0003\u0004"])(
+  "%j is not sniffed as HTML",
+  (text) => {
+    expect(beginsAsHtml(Buffer.from(text))).toBe(false);
+  },
+);
 
 test.each(["none", "UTF-8", "utf8", "text/html", "binary"])("Content-Encoding: %s is ignored", async (coding) => {
   const block = `HTTP/1.1 200 OK\r\nContent-Encoding: ${coding}\r\n\r\nhello`;

@@ -3,12 +3,12 @@ import { expect, test } from "vitest";
 import { type IndexInProcess, openIndexInProcess } from "../../../test/testkit/index-in-process.ts";
 import { tempDir } from "../../../test/testkit/temp-dir.ts";
 import { surt } from "../archive/captures/surt.ts";
-import { checkAnswer } from "../federation/search/leaf-answer.ts";
+import { validateResponse } from "../federation/search/leaf-response.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import { makeDocument } from "./index/document.ts";
 import type { BatchEntry } from "./index/index-writer.ts";
 import { countUnits } from "./query/resolve.ts";
-import { parseQuestion } from "./query-parser.ts";
+import { parseQuery } from "./query-parser.ts";
 
 interface Page {
   readonly url: string;
@@ -36,8 +36,8 @@ async function ask(query: string, entries: readonly BatchEntry[]) {
   index.add(entries);
   const asked = { query, collections: ["web"], filters: {}, size: 20, features: true, stats: true };
   const response = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
-  const units = countUnits(parseQuestion(query).groups);
-  return { response, checked: checkAnswer(response, { nodeId: "a", size: 20, units }) };
+  const units = countUnits(parseQuery(query).groups);
+  return { response, checked: validateResponse(response, { nodeId: "a", size: 20, units }) };
 }
 
 test.each([
@@ -71,7 +71,7 @@ test("the response to hundreds of common words stays within the size limit", { t
   const clauses = Array.from({ length: 5 }, (_none, at) => words.slice(at * 40, at * 40 + 40).join("."));
   const { response, checked } = await ask(clauses.join(" "), pages);
   expect(checked?.leaf.stats?.units).toHaveLength(words.length);
-  expect(JSON.stringify(response).length).toBeLessThan(SEARCH_LIMITS.answerBytes);
+  expect(JSON.stringify(response).length).toBeLessThan(SEARCH_LIMITS.responseBytes);
 });
 
 test("a long query of rare words can be ranked exactly", async () => {

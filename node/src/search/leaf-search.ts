@@ -3,7 +3,7 @@
  * (possibly this one) can rank them with those of other indexes. At the deadline it returns partial results.
  */
 import { Compile } from "typebox/compile";
-import type { LeafQuestion, LeafSearchService } from "../archive/archive.ts";
+import type { LeafQuery, LeafSearchService } from "../archive/archive.ts";
 import { timestampText } from "../archive/captures/timestamp.ts";
 import { type Clock, Deadline } from "../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";
@@ -14,7 +14,7 @@ import {
   type OtherHitMessage,
   OtherHitSchema,
   SEARCH_LIMITS,
-  type SearchAnswerMessage,
+  type SearchResponseMessage,
   type SearchResultMessage,
   SearchResultSchema,
   type StatsMessage,
@@ -23,16 +23,16 @@ import { SCORING_SHARE, toSearchError } from "./local-search.ts";
 import { OwnProfile } from "./own-profile.ts";
 import type {
   Candidate,
-  CandidateAnswer,
+  CandidateResult,
   CollectionScope,
   FacetCount,
   FacetFilter,
+  IndexQuery,
   PresentedDocument,
-  Question,
-} from "./query/question.ts";
+} from "./query/index-query.ts";
 import { SCORER } from "./query/ranking.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
-import { parseQuestion } from "./query-parser.ts";
+import { parseQuery } from "./query-parser.ts";
 import { ANALYZER } from "./text/analyzer.ts";
 
 export interface LeafSearchDeps {
@@ -64,7 +64,7 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });
       const scopes = scopesOf(request.collections);
       const parsed =
-        typeof request.query === "string" ? parseQuestion(request.query, boundsOf(request.filters)) : request.query;
+        typeof request.query === "string" ? parseQuery(request.query, boundsOf(request.filters)) : request.query;
       const query = { ...parsed, scopes, languages: request.languages ?? [] };
       if (scopes.length === 0) return { ...emptyResponse(request), rest: 0, ...took(), timed_out: false };
       using deadline = new Deadline(clock, request.budgetMs, signal);
@@ -84,17 +84,17 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
 /** `undefined` if the deadline passed before there was any result. */
 async function respond(
   index: LeafSearchDeps["index"],
-  request: LeafQuestion,
-  query: Question,
+  request: LeafQuery,
+  query: IndexQuery,
   { leftMs, signal }: Deadline,
-): Promise<SearchAnswerMessage | undefined> {
+): Promise<SearchResponseMessage | undefined> {
   const limit = Math.max(RANKED_HITS, 2 * request.size);
   const range = { limit, shown: request.size, isRankedAgain: request.features, softMs: leftMs * SCORING_SHARE };
   const found = await untilAborted(index.candidates(query, range, signal), signal);
   return found && { ...toMessage(request, found), timed_out: found.isCut };
 }
 
-function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filters"] = {}) {
+function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuery["filters"] = {}) {
   const filters: FacetFilter[] = [
     ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
     ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
@@ -104,13 +104,13 @@ function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuestion["filter
 }
 
 /** An empty result: nothing is visible, or time ran out. */
-function emptyResponse({ stats }: LeafQuestion): SearchAnswerMessage {
+function emptyResponse({ stats }: LeafQuery): SearchResponseMessage {
   const samples = { docs: "", units: [] };
   const none = { epoch: "", docs: 0, units: [], samples, analyzer: ANALYZER, scorer: SCORER };
   return { total: { value: 0, relation: "gte" }, ...(stats ? { stats: none } : {}), levels: [], results: [] };
 }
 
-function toMessage(request: LeafQuestion, found: CandidateAnswer): SearchAnswerMessage {
+function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMessage {
   const candidates = new Map(found.candidates.map((candidate) => [candidate.doc, candidate]));
   const shown = new Set(found.shown.map(({ doc }) => doc));
   const last = found.levels.at(-1);
@@ -196,7 +196,7 @@ function featuresOf({ level, impacts, depth, simhash, look }: Candidate): Featur
   };
 }
 
-function statsOf({ statistics: { documents, units, samples, languages, estimated } }: CandidateAnswer): StatsMessage {
+function statsOf({ statistics: { documents, units, samples, languages, estimated } }: CandidateResult): StatsMessage {
   const packed = samples.units.map(packSample);
   const fits = packed.reduce((sum, { length }) => sum + length, 0) <= SAMPLES_CHARS;
   return {
@@ -211,7 +211,7 @@ function statsOf({ statistics: { documents, units, samples, languages, estimated
   };
 }
 
-function toLevel({ level, total, totalIsLowerBound, facets }: CandidateAnswer["levels"][number]): LevelMessage {
+function toLevel({ level, total, totalIsLowerBound, facets }: CandidateResult["levels"][number]): LevelMessage {
   const short = (values: readonly FacetCount[]) =>
     values.filter(({ value }) => value.length <= SEARCH_LIMITS.valueChars);
   return {

@@ -4,20 +4,20 @@
  */
 import type { SearchHit, SearchRequest, SearchService } from "../archive/archive.ts";
 import { timestampText } from "../archive/captures/timestamp.ts";
-import { badQuery, isLate, SearchError, type SearchErrorCode } from "./errors.ts";
+import { badQuery, isTimeout, SearchError, type SearchErrorCode } from "./errors.ts";
 import { FullTextError } from "./index/errors.ts";
 import type { SearchMetrics, SearchOutcome } from "./metrics.ts";
-import type { CollectionScope, FacetFilter, MatchAnswer, PageRange, Question } from "./query/question.ts";
-import { parseQuestion } from "./query-parser.ts";
+import type { CollectionScope, FacetFilter, IndexQuery, MatchResult, PageRange } from "./query/index-query.ts";
+import { parseQuery } from "./query-parser.ts";
 import { SnapshotSeal } from "./snapshot.ts";
 
 export interface LocalSearchDeps {
   readonly index: {
     readonly match: (
-      query: Question,
+      query: IndexQuery,
       range: PageRange & { readonly softMs?: number },
       signal: AbortSignal,
-    ) => Promise<MatchAnswer>;
+    ) => Promise<MatchResult>;
   };
   /** The current visibility rules of a collection; `undefined` if it does not exist. */
   readonly scopeOf: (collection: string) => CollectionScope | undefined;
@@ -32,7 +32,7 @@ const MAX_PAGED = 1_000;
 /** Fraction of the time used for scoring. The rest is for presenting and sending hits. */
 export const SCORING_SHARE = 0.6;
 
-function toHit(document: MatchAnswer["hits"][number]): SearchHit {
+function toHit(document: MatchResult["hits"][number]): SearchHit {
   const { url, collection, title, snippet, host, mime, language, score, simhash } = document;
   const { count, first, last } = document.captures;
   return {
@@ -70,7 +70,7 @@ const OUTCOME_OF: Readonly<Record<SearchErrorCode, SearchOutcome>> = {
 };
 
 function outcomeOf(error: unknown): SearchOutcome {
-  if (isLate(error)) return "deadline_exceeded";
+  if (isTimeout(error)) return "deadline_exceeded";
   return error instanceof SearchError ? OUTCOME_OF[error.code] : "failed";
 }
 
@@ -84,7 +84,7 @@ async function search(
   const startedMs = deps.nowMs();
   const scopes = request.collections.flatMap((name) => deps.scopeOf(name) ?? []);
   const upTo = request.snapshot === undefined ? undefined : deps.seal.open(request.snapshot);
-  const parsed = request.parsed ?? parseQuestion(request.q, request);
+  const parsed = request.parsed ?? parseQuery(request.q, request);
   const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
     field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
   const query = {
@@ -118,7 +118,7 @@ function taggedPages(keys: readonly string[]): readonly FacetFilter[] {
   return (keys.length === 0 ? [""] : keys).map((value) => ({ field: "tag", value }));
 }
 
-function suggestionOf(q: string, corrections: MatchAnswer["corrections"]): Pick<LocalResult, "suggestion"> {
+function suggestionOf(q: string, corrections: MatchResult["corrections"]): Pick<LocalResult, "suggestion"> {
   if (corrections.length === 0) return {};
   return { suggestion: corrections.reduce((text, { word, instead }) => text.replace(word, () => instead), q) };
 }

@@ -2,8 +2,8 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
-import { asked, federationOf, type PeerAnswers } from "../../../test/testkit/federation-in-process.ts";
-import { answerWith, own } from "../../../test/testkit/one-page-archives.ts";
+import { federatedRequest, federationOf, type PeerHandler } from "../../../test/testkit/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../../test/testkit/one-page-archives.ts";
 
 /** All values of a metric that are not 0, by their labels. */
 async function valuesOf(registry: Registry, name: string): Promise<Readonly<Record<string, number>>> {
@@ -20,13 +20,13 @@ test("duration, cache use, coverage and exactness of searches are counted by out
   const clock = createFakeClock();
   const registry = new Registry();
   let isWell = true;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     clock.advance(300);
-    return { status: isWell ? 200 : 500, body: isWell ? answerWith("peer", 3) : undefined };
+    return { status: isWell ? 200 : 500, body: isWell ? onePageResponse("peer", 3) : undefined };
   };
   const settings = { cacheMs: 60_000 };
-  const federation = federationOf(own, { peers: { peer }, clock, registry, settings });
-  const search = (q: string) => federation.search(asked(q), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { peer }, clock, registry, settings });
+  const search = (q: string) => federation.search(federatedRequest(q), new AbortController().signal);
   await search("word");
   await search("word");
   isWell = false;
@@ -57,6 +57,6 @@ test("duration, cache use, coverage and exactness of searches are counted by out
 
 test("a response that equals that of a single index is counted as exact", async () => {
   const registry = new Registry();
-  await federationOf(own, { registry }).search(asked("word"), new AbortController().signal);
+  await federationOf(localServices, { registry }).search(federatedRequest("word"), new AbortController().signal);
   expect(await valuesOf(registry, "archivestream_search_ranking_total")).toEqual({ exact: 1 });
 });

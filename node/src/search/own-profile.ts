@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { ProfileDocument } from "../archive/archive.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
-import type { CollectionScope } from "./query/question.ts";
+import type { CollectionScope } from "./query/index-query.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
 
 /** A summary is served for this long before it is checked against the index. */

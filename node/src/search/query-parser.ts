@@ -4,11 +4,11 @@
  * is a word, so there are no syntax errors. Only queries that are too expensive or empty are refused.
  */
 import { surt } from "../archive/captures/surt.ts";
-import { earliestMoment, latestMoment } from "../archive/captures/timestamp.ts";
+import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
 import { badQuery } from "./errors.ts";
-import type { Clause, CollectionScope, FacetFilter, Question } from "./query/question.ts";
+import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 
-export interface QuestionBounds {
+export interface QueryBounds {
   /** Inclusive, 4 to 14 digits. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
@@ -139,11 +139,11 @@ function isOr({ negated, field, phrase, word }: Part): boolean {
  * @param scopes - only a query with scopes finds anything
  * @throws {SearchError} `BAD_QUERY` with what to change
  */
-export function parseQuestion(
+export function parseQuery(
   text: string,
-  bounds: QuestionBounds = {},
+  bounds: QueryBounds = {},
   scopes: readonly CollectionScope[] = [],
-): Question {
+): IndexQuery {
   const { groups, excluded, filters, excludedFilters, years } = parseText(text);
   return {
     groups,
@@ -151,12 +151,12 @@ export function parseQuestion(
     filters: [...filters, ...(bounds.filters ?? [])],
     excludedFilters,
     from: latest(
-      bound(bounds.from, earliestMoment, "from"),
-      bound(years?.from.toString().padStart(4, "0"), earliestMoment, "year"),
+      bound(bounds.from, earliestTimestamp, "from"),
+      bound(years?.from.toString().padStart(4, "0"), earliestTimestamp, "year"),
     ),
     to: earliest(
-      bound(bounds.to, latestMoment, "to"),
-      bound(years?.to.toString().padStart(4, "0"), latestMoment, "year"),
+      bound(bounds.to, latestTimestamp, "to"),
+      bound(years?.to.toString().padStart(4, "0"), latestTimestamp, "year"),
     ),
     scopes,
   };

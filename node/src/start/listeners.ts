@@ -2,7 +2,7 @@
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import { siteOf } from "../collect/crawl/scope.ts";
-import { archivedSitesTrouble } from "../contract/archived-sites-trouble.ts";
+import { archivedSitesTrouble } from "../contract/archived-sites-check.ts";
 import type { CollectionConfig, NodeConfig } from "../contract/config-schema.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
@@ -12,7 +12,7 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createAdminApp } from "../web/admin-app.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
-import { strangerReads } from "../web/limits/stranger-slots.ts";
+import { createUntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../web/limits/upload-slots.ts";
 import { Listener } from "../web/listener.ts";
 import { createMetricsApp } from "../web/metrics-app.ts";
@@ -48,11 +48,11 @@ export function admission(
   work: RunningWork,
   collections: () => readonly CollectionConfig[],
   counter?: SharedCounter,
-): Pick<PublicAppOptions, "access" | "slots" | "strangers" | "body"> {
+): Pick<PublicAppOptions, "access" | "slots" | "untrusted" | "body"> {
   return {
     access: new AccessPolicy(collections),
     slots: new UploadSlots(limits.concurrentUploads, work),
-    strangers: strangerReads(() => performance.now(), counter),
+    untrusted: createUntrustedLimits(() => performance.now(), counter),
     body: { ...UPLOAD_PACE, maxBytes: limits.uploadBytes },
   };
 }
@@ -80,7 +80,7 @@ export async function readerListeners(
     const app = await createArchiveApp({ ...options, listener: "web", sites });
     listeners.push(new Listener("web", app, parseHostPort(web, "listen.web")));
   } else if (embedded) {
-    const app = await createArchiveApp({ ...shared, listener: "web", sites, isForThisMachine: true });
+    const app = await createArchiveApp({ ...shared, listener: "web", sites, isLocalOnly: true });
     const onNoPort = (error: unknown) =>
       shared.logger.warn(
         { err: error },
@@ -100,9 +100,9 @@ function separateSites(
   state: NodeState,
 ): NodeConfig["archivedSites"] {
   if (archivedSites === undefined) return undefined;
-  const trouble = archivedSitesTrouble({ archivedSites });
-  if (trouble !== undefined) {
-    state.note()(`archivedSites has no effect: ${trouble.path}: ${trouble.problem}`);
+  const problem = archivedSitesTrouble({ archivedSites });
+  if (problem !== undefined) {
+    state.note()(`archivedSites has no effect: ${problem.path}: ${problem.problem}`);
     return undefined;
   }
   const { url, archive } = archivedSites;

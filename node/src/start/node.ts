@@ -3,11 +3,11 @@
  * created in `replica.ts`.
  */
 import { AccessPolicy } from "../archive/access.ts";
-import { ChangeLog } from "../archive/change-log.ts";
+import { ChangeLog } from "../archive/edits/change-log.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
-import { createLackingFiles } from "../buckets/backup/lacking-files.ts";
+import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { createBuckets } from "../buckets/create-buckets.ts";
 import { takeBackJournal } from "../buckets/offload/readers/bucket-journal.ts";
 import { createCrawls } from "../collect/crawl/crawls.ts";
@@ -51,7 +51,7 @@ import { Notifications } from "./notifications/notifications.ts";
 import { createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
-import { createLogins, forPeople, lockComponent, type Node, tokenReporter } from "./running-node.ts";
+import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
 import { createTakeBack } from "./take-back.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
@@ -71,7 +71,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   const identity = await openIdentity(loaded, now);
   const nodeId = () => identity.keys().nodeId;
   const tokenChanged = tokenReporter(state, logger);
-  if (identity.token.trouble !== undefined) tokenChanged(identity.token.trouble);
+  if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
 
   // The stored files, their captures and their text.
   const archive = openArchive({ config, logger, registry, state, signer: identity.keys });
@@ -99,7 +99,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     config,
     archive: services,
     calls: peers.links,
-    shown: new AccessPolicy(config.collections).allReadableWhole(TRUSTED_PEER).map(({ name }) => name),
+    shown: new AccessPolicy(config.collections).allDownloadable(TRUSTED_PEER).map(({ name }) => name),
     signer: identity.keys,
     serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
     bans: peers.bans,
@@ -301,7 +301,9 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       record: (subject) => changes.record("", { action: "command", subject }),
       webUrl: () => {
         const web = readers.find(({ name, isOpen }) => name === "web" && isOpen);
-        return web === undefined ? `https://${forPeople(federation.boundTo)}` : `http://${forPeople(web.boundTo)}`;
+        return web === undefined
+          ? `https://${displayAddress(federation.boundTo)}`
+          : `http://${displayAddress(web.boundTo)}`;
       },
     },
     logger,
@@ -311,7 +313,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   const watched = identity.watch({
     keysChanged: (keys) => {
       federation.useTls(keys.tls);
-      mtls?.useTls({ ...keys.tls, asksClients: true });
+      mtls?.useTls({ ...keys.tls, requestsClientCertificate: true });
       peers.successions.reconsider();
       void gossip.gossip.keysChanged();
       logger.info({ certificateNotAfter: keys.tls.notAfter }, "keys reloaded");
@@ -333,7 +335,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       ...probes,
       createRestore({ config, nodeId, logger }),
       archive,
-      createLackingFiles({ config, state, logger, holdings: services.holdings, offloads: services.offloads }),
+      createMissingFileCheck({ config, state, logger, holdings: services.holdings, offloads: services.offloads }),
       watcher,
       ...renewal,
       ...shared.components,

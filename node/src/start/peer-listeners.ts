@@ -14,7 +14,7 @@ import type { ReceivedRequests } from "../federation/withdrawals/received-reques
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { parseHostPort } from "../platform/config/host-port.ts";
-import { signAnswer } from "../protocol/message-signature.ts";
+import { signResponse } from "../protocol/message-signature.ts";
 import { Listener } from "../web/listener.ts";
 import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
 import type { RecognisedCallers } from "../web/requests/authenticate.ts";
@@ -59,7 +59,7 @@ export async function createPeerListeners(
   const mutual = await createArchiveApp({
     ...options,
     listener: "mtls",
-    tls: { ...options.tls, asksClients: true },
+    tls: { ...options.tls, requestsClientCertificate: true },
     certificates: {
       connected: (connection) => callers.connected(connection),
       recognise,
@@ -84,13 +84,13 @@ function peerRoutes(
     handshakes: peers.handshakes,
     signed: {
       callerOf: (request) => peers.signed.callerOf(request),
-      sign: (answer, request) => signAnswer({ ...answer, headers: {} }, request, identity.keys(), Date.now()),
+      sign: (response, request) => signResponse({ ...response, headers: {} }, request, identity.keys(), Date.now()),
       recognise,
     },
     peers: {
       isPrivate,
       monotonicMs,
-      hear: gossip.hear,
+      hear: gossip.receive,
       reaches: gossip.reaches,
       findingOf: ({ nodeId, isTrusted }) => {
         const entry = peers.table.get(nodeId);

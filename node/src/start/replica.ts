@@ -4,9 +4,9 @@
  */
 
 import { Follower } from "../archive/replica/follower.ts";
-import { ReplicaMemory } from "../archive/replica/memory.ts";
 import { createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
+import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
@@ -15,8 +15,8 @@ import { throughPrimary } from "../federation/captures/through-primary.ts";
 import { createCoordination } from "../federation/coordination/create-coordination.ts";
 import { readToken } from "../federation/identity/access-token.ts";
 import { type NodeIdentity, openIdentity } from "../federation/identity/node-identity.ts";
-import { KnownStatistics } from "../federation/search/known-statistics.ts";
 import { createReplicaSearch } from "../federation/search/local-only-search.ts";
+import { StatisticsCache } from "../federation/search/statistics-cache.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import { FileWatcher } from "../platform/config/file-watcher.ts";
@@ -46,7 +46,7 @@ import { connectToPrimary, memberStatus, rejoining } from "./role.ts";
 import { createLogins, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 
 /** Allowance for the round trip to the primary. */
-const WAY_MS = 500;
+const ROUND_TRIP_MS = 500;
 
 export async function createReplica(loaded: LoadedConfig, primaryUrl: string, logger: Logger): Promise<Node> {
   const { config } = loaded;
@@ -56,7 +56,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   const state = new NodeState();
   const work = new RunningWork();
   const tokenChanged = tokenReporter(state, logger);
-  if (identity.token.trouble !== undefined) tokenChanged(identity.token.trouble);
+  if (identity.token.problem !== undefined) tokenChanged(identity.token.problem);
   const { dataDir, objectStore } = config;
   const reads = new ReadCounts(() => performance.now());
   const archive = openArchive({
@@ -76,7 +76,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   const rejoin = rejoining({ loaded, identity, connection, services, state, logger });
   const following = {
     primary: createPrimary(connection, () => readToken(identity.tokenFile)),
-    memory: new ReplicaMemory(dataFiles(dataDir).replica),
+    memory: new ReplicaProgress(dataFiles(dataDir).replica),
     state,
     logger,
   };
@@ -100,8 +100,9 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   });
   createReplicaMetrics(registry, { files: () => follower.behind ?? 0, seconds: () => follower.secondsBehind });
   const primary = {
-    isAway: () => follower.isCutOff,
-    queryTimeoutMs: () => WAY_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
+    isUnreachable: () => follower.isDisconnected,
+    queryTimeoutMs: () =>
+      ROUND_TRIP_MS + (identity.federation.current?.search?.timeoutMs ?? SEARCH_LIMITS.defaultTimeoutMs),
     send: (...sent: Parameters<PrimaryForwarding["send"]>) => connection.request(...sent),
   };
   const logins = createLogins(identity, services.edits);
@@ -207,7 +208,7 @@ async function publicListeners({
       createReplicaSearch({
         local: services.search,
         clock: SYSTEM_CLOCK,
-        statistics: new KnownStatistics(SYSTEM_CLOCK.monotonicMs),
+        statistics: new StatisticsCache(SYSTEM_CLOCK.monotonicMs),
         get self() {
           return nodeId();
         },

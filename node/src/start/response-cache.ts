@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import packageJson from "../../package.json" with { type: "json" };
 import type { ArchiveServices, FederatedSearchService } from "../archive/archive.ts";
 import type { Coordination } from "../federation/coordination/coordination.ts";
-import { AnswerCache } from "../federation/search/answer-cache.ts";
+import { SearchCache } from "../federation/search/search-cache.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";
 
@@ -27,7 +27,7 @@ const RECALL_MS = 50;
 
 export class ResponseCache implements Component {
   readonly name = "response cache";
-  readonly cache: AnswerCache;
+  readonly cache: SearchCache;
   readonly #services: ResponseCacheParts["services"];
   readonly #lifetime = new AbortController();
   readonly #process = randomUUID();
@@ -37,7 +37,7 @@ export class ResponseCache implements Component {
 
   constructor({ services, store, configDigest }: ResponseCacheParts) {
     this.#services = services;
-    this.cache = new AnswerCache(store, () => {
+    this.cache = new SearchCache(store, () => {
       const textOut = services.withdrawals.textOutUpTo();
       const withdrawn = textOut === this.#withdrawn.sequence ? this.#withdrawn.digest : `${this.#process} ${textOut}`;
       const { withdrawnPages, collectionList } = services;
@@ -69,7 +69,7 @@ export class ResponseCache implements Component {
 
   async #follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const news = this.#services.holdings.nextNews();
+      const news = this.#services.holdings.nextChange();
       // Until the digest is current again, the keys are those of this process alone.
       const isCurrent = await this.#catchUp(signal).catch(() => false);
       if (isCurrent) await untilAborted(news, signal);

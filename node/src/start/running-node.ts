@@ -1,6 +1,6 @@
 /** What a primary and a read replica have in common as processes. */
 import { createHmac } from "node:crypto";
-import type { EditService } from "../archive/edits.ts";
+import type { EditService } from "../archive/edits/edits.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -24,7 +24,7 @@ export interface Node {
 }
 
 /** Returns a function that reports each change of the access token. @returns takes the reason why no token is accepted */
-export function tokenReporter(state: NodeState, logger: Logger): (trouble: string | undefined) => void {
+export function tokenReporter(state: NodeState, logger: Logger): (problem: string | undefined) => void {
   const note = state.note();
   return (trouble) => {
     note(trouble);
@@ -34,7 +34,7 @@ export function tokenReporter(state: NodeState, logger: Logger): (trouble: strin
 }
 
 /** Converts a listen address into one that a local user can open. @param address - `host:port` */
-export function forPeople(address: string): string {
+export function displayAddress(address: string): string {
   return address.replace(/^(127\.0\.0\.1|\[::1\]|0\.0\.0\.0|\[::\])(?=:)/, "localhost");
 }
 

@@ -1,8 +1,8 @@
 /** Creates the part of a primary that recovers its files from the read replicas of the same archive. */
 import type { ArchiveServices } from "../archive/archive.ts";
-import { ReplicaMemory } from "../archive/replica/memory.ts";
 import { MissingFiles } from "../archive/replica/missing-files.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
+import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { replicaUrls } from "../archive/replica/replica-urls.ts";
 import { TakeBack } from "../archive/replica/take-back.ts";
 import { readToken } from "../federation/identity/access-token.ts";
@@ -38,7 +38,7 @@ export function createTakeBack(parts: TakeBackParts): TakeBack {
       ...services,
       state,
       logger,
-      memory: new ReplicaMemory(dataFiles(config.dataDir).replica),
+      memory: new ReplicaProgress(dataFiles(config.dataDir).replica),
     }),
     replicas: urls.map((url) => {
       // A read replica serves the same member calls as the primary.

@@ -1,7 +1,7 @@
 /** Connects incoming and outgoing withdrawal requests to the archive's contents. */
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
-import type { WithdrawalService } from "../archive/withdrawals.ts";
+import type { WithdrawalService } from "../archive/services/withdrawal-service.ts";
 import { addressProblem } from "../contract/address-in-time.ts";
 import type { CollectionConfig } from "../contract/config-schema.ts";
 import type { PageWithdrawal } from "../contract/page-withdrawal.ts";
@@ -44,13 +44,13 @@ export function createWithdrawalRequests(parts: WithdrawalRequestParts): Withdra
         const matching = await collectionsWith(request, shownTo(peer), services, signal);
         return matching.length > 0;
       },
-      carryOut: async (request, author, signal) => {
+      execute: async (request, author, signal) => {
         const { file, reason } = request;
         for (const collection of await collectionsWith(request, parts.collections(), services, signal)) {
           if (file !== undefined) await parts.withdraw(collection, file, signal);
           else {
-            const asked = `${request.from.slice(0, 12)}… asked for it: ${reason}`.slice(0, REASON_CHARS);
-            await services.withdrawnPages.withdraw(collection, { ...pageOf(request), reason: asked }, author);
+            const requested = `${request.from.slice(0, 12)}… asked for it: ${reason}`.slice(0, REASON_CHARS);
+            await services.withdrawnPages.withdraw(collection, { ...pageOf(request), reason: requested }, author);
           }
         }
       },

@@ -65,7 +65,7 @@ export interface AppTls {
   readonly cert: string;
   readonly ca?: string | undefined;
   /** Requests a client certificate without verifying it. The code that reads it must verify it. */
-  readonly asksClients?: boolean;
+  readonly requestsClientCertificate?: boolean;
 }
 
 /** Options for `createServer` and for `setSecureContext` alike. */
@@ -75,7 +75,7 @@ export function tlsOptions(tls: AppTls) {
     cert: tls.cert,
     minVersion: "TLSv1.3" as const,
     // A resumed session has no certificate that could be checked.
-    ...(tls.asksClients === true
+    ...(tls.requestsClientCertificate === true
       ? { requestCert: true, rejectUnauthorized: false, secureOptions: constants.SSL_OP_NO_TICKET }
       : {}),
     ...(tls.ca === undefined ? {} : { ca: tls.ca, requestCert: true, rejectUnauthorized: true }),
@@ -200,7 +200,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   if (status === 401) reply.header("www-authenticate", 'Bearer realm="archive"');
   if (problem.retryAfterMs !== undefined) reply.header("retry-after", String(Math.ceil(problem.retryAfterMs / 1000)));
   const unread = request.raw.complete ? 0 : Number(request.headers["content-length"] ?? Number.POSITIVE_INFINITY);
-  if (unread > DRAIN_BYTES && request.method !== "GET" && request.method !== "HEAD") endSoon(request);
+  if (unread > DRAIN_BYTES && request.method !== "GET" && request.method !== "HEAD") closeAfterLinger(request);
   // These headers were set for the response that failed.
   for (const name of CONTENT_HEADERS) reply.removeHeader(name);
   if (wantsPage(request)) {
@@ -218,7 +218,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
 }
 
 /** Limits the time in which the rest of a rejected body is drained. */
-export function endSoon({ raw }: FastifyRequest): void {
+export function closeAfterLinger({ raw }: FastifyRequest): void {
   const timer = setTimeout(() => {
     if (!raw.complete) raw.socket.destroy();
   }, LINGER_MS);

@@ -2,9 +2,9 @@
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices, FederatedSearchService } from "../archive/archive.ts";
-import type { ChangeLogService } from "../archive/change-log.ts";
+import type { ChangeLogService } from "../archive/edits/change-log.ts";
 import type { PartialUploadService } from "../archive/ingest/partial-uploads.ts";
-import type { CaptureSearchService, RawCaptureService } from "../archive/raw-capture-service.ts";
+import type { CaptureSearchService, RawCaptureService } from "../archive/services/raw-capture-service.ts";
 import type { CrawlService } from "../collect/crawl/crawl-service.ts";
 import type { ComparisonService } from "../collect/quality/comparisons.ts";
 import type { MissingFetchService } from "../collect/quality/missing-fetches.ts";
@@ -13,12 +13,12 @@ import { FEDERATION_PATH } from "../contract/federation-url.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import { CAPTURES_PATH } from "../protocol/search-messages.ts";
 import { type AppOptions, createApp } from "./app.ts";
-import { COSTLY, limitStrangers } from "./limits/limit-strangers.ts";
-import type { StrangerReads } from "./limits/stranger-slots.ts";
+import { COSTLY, limitUntrusted } from "./limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
 import type { UploadSlots } from "./limits/upload-slots.ts";
 import type { Logins } from "./login/logins.ts";
 import type { OpenIdLogin } from "./login/openid-login.ts";
-import { keepAnswersPrivate } from "./login/private-answers.ts";
+import { keepResponsesPrivate } from "./login/private-responses.ts";
 import { describeRoutes } from "./openapi.ts";
 import type { CollectionOwner } from "./pages/collection-settings-page.ts";
 import type { ArchiveState } from "./pages/state/archive-state.ts";
@@ -27,7 +27,7 @@ import { addClientCertificates, type ClientCertificates } from "./requests/clien
 import type { BodyLimits } from "./requests/paced-body.ts";
 import { addPrimaryForwarding, type PrimaryForwarding } from "./requests/primary-forwarding.ts";
 import { addSignedRequests, type SignedRequests } from "./requests/signed-requests.ts";
-import { namesThisMachine, type SiteHosts } from "./requests/site-request.ts";
+import { isLocalHost, type SiteHosts } from "./requests/site-request.ts";
 import { addStrictJson } from "./requests/strict-json.ts";
 import { watchMethods } from "./requests/wrong-methods.ts";
 import { HttpProblem } from "./responses/problem.ts";
@@ -38,7 +38,7 @@ import { collectionRoutes } from "./routes/collections.ts";
 import { captureListRoutes } from "./routes/federation/captures.ts";
 import { type CopiesRoutesOptions, copiesRoutes } from "./routes/federation/copies.ts";
 import { type CrawlRoutesOptions, crawlRoutes } from "./routes/federation/crawls.ts";
-import { type HandshakeAnswers, handshakeRoutes } from "./routes/federation/handshake.ts";
+import { type HandshakeResponder, handshakeRoutes } from "./routes/federation/handshake.ts";
 import { type PeersRoutesOptions, peersRoutes } from "./routes/federation/peers.ts";
 import { probeRoutes } from "./routes/federation/probe.ts";
 import { profileRoutes } from "./routes/federation/profile.ts";
@@ -80,11 +80,11 @@ export interface PublicAppOptions extends AppOptions {
   readonly state: NodeState;
   readonly body: BodyLimits;
   readonly slots: UploadSlots;
-  readonly strangers: StrangerReads;
+  readonly untrusted: UntrustedLimits;
   /** For a plain HTTP listener: browsers see each archived site on its own host. */
   readonly sites?: SiteHosts;
   /** `Host` must name this machine, which prevents DNS rebinding. */
-  readonly isForThisMachine?: boolean;
+  readonly isLocalOnly?: boolean;
   /** On the listener that read replicas call. */
   readonly hasReplicas?: boolean;
   /** Services of the primary. Read replicas forward requests to it. */
@@ -104,7 +104,7 @@ export interface PublicAppOptions extends AppOptions {
   readonly primary?: PrimaryForwarding | undefined;
   /** On the listener that peers call. */
   readonly leafSearch?: Pick<LeafSearchRoutesOptions, "isPrivate" | "hasSearch" | "monotonicMs">;
-  readonly handshakes?: HandshakeAnswers;
+  readonly handshakes?: HandshakeResponder;
   readonly peers?: Omit<PeersRoutesOptions, "callerOf">;
   readonly signed?: SignedRequests;
   /** Only peers with a certificate are served. */
@@ -125,9 +125,9 @@ const QUERY_DEADLINE_MS = 30_000;
 export async function createArchiveApp(options: PublicAppOptions): Promise<FastifyInstance> {
   const app = createApp(options);
   const refuseOtherMethods = watchMethods(app);
-  if (options.isForThisMachine === true) refuseOtherHosts(app);
-  addCors(app, options.isForThisMachine === true ? [CAPTURE_PATH, TICKET_PATH] : undefined);
-  keepAnswersPrivate(app, options.logins, options.access);
+  if (options.isLocalOnly === true) refuseOtherHosts(app);
+  addCors(app, options.isLocalOnly === true ? [CAPTURE_PATH, TICKET_PATH] : undefined);
+  keepResponsesPrivate(app, options.logins, options.access);
   addStrictJson(app);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);
@@ -153,7 +153,7 @@ export function captureOptions({
   access,
   callerOf,
   logins,
-  strangers,
+  untrusted,
 }: Omit<PublicAppOptions, "listener">) {
   return {
     ...services,
@@ -162,7 +162,7 @@ export function captureOptions({
     callerOf,
     logins,
     siteAccess: logins.sites,
-    strangers,
+    untrusted,
     deadlineMs: QUERY_DEADLINE_MS,
   };
 }
@@ -187,9 +187,9 @@ export async function createReplayApp(options: PublicAppOptions): Promise<Fastif
   const app = createApp(options);
   const refuseOtherMethods = watchMethods(app);
   addCors(app);
-  keepAnswersPrivate(app, options.logins, options.access);
+  keepResponsesPrivate(app, options.logins, options.access);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary);
-  await limitStrangers(app, options.callerOf, options.strangers);
+  await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);
   await app.register(captureRoutes, captures);
   await app.register(mementoRoutes, captures);
@@ -198,8 +198,8 @@ export async function createReplayApp(options: PublicAppOptions): Promise<Fastif
 }
 
 async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, logins, state, body, slots, strangers, primaryOnly } = options;
-  await limitStrangers(app, callerOf, strangers);
+  const { services, access, callerOf, logins, state, body, slots, untrusted, primaryOnly } = options;
+  await limitUntrusted(app, callerOf, untrusted);
   const isDraining = () => state.phase === "Draining";
   await app.register(warcRoutes, {
     ...services,
@@ -207,7 +207,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
     callerOf,
     body,
     slots,
-    strangers,
+    untrusted,
     isDraining,
     changes: primaryOnly?.changes,
   });
@@ -219,13 +219,13 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
     await app.register(partialUploadRoutes, { ...primaryOnly, access, callerOf, body, slots, isDraining });
     await app.register(checkRoutes, { ...primaryOnly, access, callerOf });
   }
-  const shared = { ...services, access, callerOf, strangers, deadlineMs: QUERY_DEADLINE_MS };
-  const asked = { federated: options.federated, mementos: options.mementos, nodeId: options.nodeId };
-  await app.register(searchRoutes, { ...shared, ...asked });
+  const shared = { ...services, access, callerOf, untrusted, deadlineMs: QUERY_DEADLINE_MS };
+  const requested = { federated: options.federated, mementos: options.mementos, nodeId: options.nodeId };
+  await app.register(searchRoutes, { ...shared, ...requested });
   const { sites } = options;
   await app.register(consoleRoutes, {
     ...shared,
-    ...asked,
+    ...requested,
     logins,
     openId: options.openId,
     services,
@@ -249,7 +249,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
 
 /** The peer-to-peer routes, except for captures. */
 async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, strangers } = options;
+  const { services, access, callerOf, untrusted } = options;
   app.addHook("onRoute", (route) => {
     route.config = { ...route.config, ...COSTLY };
   });
@@ -271,12 +271,12 @@ async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Prom
     await app.register(copiesRoutes, { ...services, access, callerOf, ...options.copies });
   }
   if (options.sync !== undefined)
-    await app.register(syncRoutes, { ...services, access, callerOf, strangers, ...options.sync });
+    await app.register(syncRoutes, { ...services, access, callerOf, untrusted, ...options.sync });
 }
 
 function refuseOtherHosts(app: FastifyInstance): void {
   app.addHook("onRequest", async ({ headers }) => {
-    if (!namesThisMachine(headers.host)) throw new HttpProblem("bad-request", "Host: use localhost on this port");
+    if (!isLocalHost(headers.host)) throw new HttpProblem("bad-request", "Host: use localhost on this port");
   });
 }
 

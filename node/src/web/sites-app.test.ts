@@ -1,12 +1,12 @@
 /** How the listener for local readers responds to pages of other origins, and on the hosts of archived sites. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { configOf, localWebApp, startedArchive, store } from "../../../test/testkit/archive-in-process.ts";
+import { configOf, localWebApp, startedArchive, storeFile } from "../../../test/testkit/archive-in-process.ts";
 import { type NodeClient, nodeClient } from "../../../test/testkit/node-client.ts";
 import { type TempDir, tempDir } from "../../../test/testkit/temp-dir.ts";
 import { gzipEach, pageRecord } from "../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../archive/access.ts";
 import { ANONYMOUS } from "../archive/caller.ts";
-import type { CdxService } from "../archive/cdx-service.ts";
+import type { CdxService } from "../archive/services/cdx-service.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import { findRequestedCapture } from "./responses/find-requested-capture.ts";
 
@@ -37,7 +37,7 @@ afterAll(async () => {
 });
 
 test("pages of other origins read captures, which rewritten pages need, and nothing else", async () => {
-  await store(archive, "default", gzipEach([pageRecord("https://font.example/font.woff2", "a font")]));
+  await storeFile(archive, "default", gzipEach([pageRecord("https://font.example/font.woff2", "a font")]));
   const capture = await client.call("/default/2026id_/https://font.example/font.woff2");
   expect(capture).toMatchObject({ status: 200, text: "a font", headers: { "access-control-allow-origin": "*" } });
   for (const path of [
@@ -87,7 +87,7 @@ test("a response for a volatile URL is found among long URLs, of which only a pa
   const records = (count: number, path: string) =>
     Array.from({ length: count }, (_, index) => pageRecord(`https://long.example/${path}&${index}=${long}`));
   const few = [...records(10, "few?a"), pageRecord("https://long.example/few?id=7&_=1714979289000")];
-  await store(archive, "default", gzipEach([...few, ...records(200, "many?a")]));
+  await storeFile(archive, "default", gzipEach([...few, ...records(200, "many?a")]));
   expect((await askSimilar("https://long.example/few?id=7&_=1714979289999")).url).toContain("few?id=7");
   const { url, characters } = await askSimilar("https://long.example/many?_=1714979289999");
   expect(url).toBeUndefined();
@@ -110,8 +110,8 @@ test("the link to another clock leads back to a page of the same site", async ()
 });
 
 test("archived pages that are open in a reading room cannot read its collection", async () => {
-  await store(archive, "default", gzipEach([pageRecord("https://evil.example/", "a public page")]));
-  await store(archive, "room", gzipEach([pageRecord("https://secret.example/", "a secret")]));
+  await storeFile(archive, "default", gzipEach([pageRecord("https://evil.example/", "a public page")]));
+  await storeFile(archive, "room", gzipEach([pageRecord("https://secret.example/", "a secret")]));
   expect((await client.call("/memento/2026id_/https://secret.example/")).text).toBe("a secret");
   for (const collection of ["memento", "room"]) {
     const host = `20260102030405---evil-example---s443---${collection}.localhost`;
@@ -122,7 +122,7 @@ test("archived pages that are open in a reading room cannot read its collection"
 });
 
 test("a reading room shows its pages in a frame that opens its collection alone", async () => {
-  await store(archive, "room", gzipEach([pageRecord("https://framed.example/", "a page to read here")]));
+  await storeFile(archive, "room", gzipEach([pageRecord("https://framed.example/", "a page to read here")]));
   const { headers } = await client.call("/room/2026/https://framed.example/");
   const page = await client.call(String(headers["location"]));
   const [, address = ""] = /<iframe[^>]* src="([^"]*)"/.exec(page.text) ?? [];

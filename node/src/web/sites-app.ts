@@ -5,8 +5,8 @@
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
 import { type AppOptions, createApp } from "./app.ts";
-import { limitStrangers } from "./limits/limit-strangers.ts";
-import type { StrangerReads } from "./limits/stranger-slots.ts";
+import { limitUntrusted } from "./limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
 import { SITE_PATH } from "./requests/site-request.ts";
 import { siteCallers } from "./routes/site-access.ts";
 import { type SiteRoutesOptions, siteRoutes } from "./routes/sites.ts";
@@ -14,7 +14,7 @@ import { type SiteRoutesOptions, siteRoutes } from "./routes/sites.ts";
 /** Any path outside `SITE_PATH` is an archived page of the site, and is routed here. */
 const START_PATH = `${SITE_PATH}start`;
 
-type SiteCaptures = SiteRoutesOptions & { readonly strangers: Pick<StrangerReads, "share" | "costly"> };
+type SiteCaptures = SiteRoutesOptions & { readonly untrusted: Pick<UntrustedLimits, "share" | "costly"> };
 
 export async function addSites(app: FastifyInstance, options: AppOptions, captures: SiteCaptures): Promise<void> {
   const sites = await createSites(options, captures);
@@ -34,7 +34,7 @@ export async function createSites(
 ): Promise<{ readonly answer: RequestListener; readonly close: () => Promise<void> }> {
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
   const sites = createApp({ ...options, listener: `${options.listener}-sites` });
-  await limitStrangers(sites, captures.callerOf, captures.strangers);
+  await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteRoutes, captures);
   await sites.ready();
   return {

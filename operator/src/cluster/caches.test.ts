@@ -9,12 +9,12 @@ import type { WatchEvent } from "@archivestream/kube-runtime/client/watch-stream
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { archiveNode } from "../../../test/testkit/archive-node-builder.ts";
-import { NOTHING, SETTINGS } from "../../../test/testkit/archive-node-status.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../../test/testkit/archive-node-status.ts";
 import { waitUntil } from "../../../test/testkit/wait-until.ts";
 import { DocumentIssuer } from "../controllers/archive-node/documents.ts";
 import { effectiveNode } from "../controllers/archive-node/effective.ts";
 import { plan } from "../controllers/archive-node/plan.ts";
-import { archiveNodeStatus } from "../controllers/archive-node/status.ts";
+import { archiveNodeStatus } from "../controllers/archive-node/status/status.ts";
 import { type Caches, createCaches } from "./caches.ts";
 import type { Child } from "./ownership.ts";
 
@@ -60,8 +60,8 @@ function family(index: number): ReadonlyMap<string, readonly string[]> {
     createdAt: CREATED,
     now: NOW,
   });
-  const { apply, pods, growth } = plan({ node, observed: NOTHING, documents, settings: SETTINGS });
-  const input = { node, notImplemented: [], observed: NOTHING, documents, growth, blocked: undefined, now: NOW };
+  const { apply, pods, growth } = plan({ node, observed: NEW_NODE_FACTS, documents, settings: SETTINGS });
+  const input = { node, notImplemented: [], observed: NEW_NODE_FACTS, documents, growth, blocked: undefined, now: NOW };
   const texts = new Map<string, string[]>();
   const add = (kind: string, text: string) => texts.set(kind, [...(texts.get(kind) ?? []), text]);
   add("ArchiveNode", stored(object, { status: archiveNodeStatus(object, input) }));

@@ -33,10 +33,10 @@ export interface CertificateFact {
   /** Secret that `spec.tls` names; absent when the operator generates the certificate. */
   readonly source?: string;
   /** Why that Secret cannot be used; until it can, the pods serve what they had. */
-  readonly trouble?: CertificateTrouble;
+  readonly trouble?: CertificateProblem;
 }
 
-export interface CertificateTrouble {
+export interface CertificateProblem {
   readonly reason: "SecretNotFound" | "SecretInvalid";
   readonly message: string;
 }
@@ -101,7 +101,7 @@ export class FactBoard {
     this.#facts.set(kind, nodes);
     if (said.size === 0) nodes.delete(node);
     else nodes.set(node, said);
-    this.changes.tell({ kind, node: parseKey(node), now: fact, before } as FactChange); // all are of kind K
+    this.changes.publish({ kind, node: parseKey(node), now: fact, before } as FactChange); // all are of kind K
   }
 
   /** Drops all facts about a deleted node, without emitting a change. */

@@ -5,10 +5,10 @@ import type { ObjectMetadata } from "@archivestream/kube-runtime/client/secret-o
 import type { Manager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { PORTS } from "@archivestream/node/contract";
 import { archiveNodeController } from "../controllers/archive-node/controller.ts";
-import { DataRetention, DELETION_RECHECK_MS } from "../controllers/archive-node/data-retention.ts";
+import { DataRetention, DELETION_RECHECK_MS } from "../controllers/archive-node/deletion/data-retention.ts";
 import { DocumentIssuer } from "../controllers/archive-node/documents.ts";
 import type { OperatorSettings } from "../controllers/archive-node/effective.ts";
-import { watchReferences } from "../controllers/archive-node/references.ts";
+import { watchReferences } from "../controllers/archive-node/references/references.ts";
 import { Allotments } from "../controllers/discovery/allotments.ts";
 import { discoveryController } from "../controllers/discovery/controller.ts";
 import { federationPeerController } from "../controllers/federation-peer/controller.ts";
@@ -40,7 +40,7 @@ export interface ControllersDeps
   /** Namespaces whose ArchiveNodes another operator acts on, each with the namespace of that operator. */
   readonly leftToOthers: () => ReadonlyMap<string, string>;
   /** Leaves a namespace to another operator that cannot be seen. */
-  readonly leaveNamespace: (namespace: string) => void;
+  readonly yieldNamespace: (namespace: string) => void;
   readonly workers: number;
   readonly polling: PollingOverrides;
 }
@@ -64,8 +64,8 @@ export function addControllers(deps: ControllersDeps): void {
   const identity = nodeIdentityController(context, {
     secrets,
     operatorNamespace: settings.operatorNamespace,
-    leaveNamespace: deps.leaveNamespace,
-    leavingMs: (node) => (dataRetention.isUnderWay(node) ? DELETION_RECHECK_MS : undefined),
+    yieldNamespace: deps.yieldNamespace,
+    pendingDeletionMs: (node) => (dataRetention.isDeleting(node) ? DELETION_RECHECK_MS : undefined),
   });
   const adminClient = new AdminClient(identity.credentials);
   const poller = new AdminPoller({

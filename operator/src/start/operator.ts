@@ -112,7 +112,7 @@ export function createOperator(config: Config, log: Log, overrides: Overrides = 
     },
     className: config.className,
     leftToOthers: () => leadership?.rivals.left ?? NOTHING_LEFT,
-    leaveNamespace: (namespace) => leadership?.rivals.leave(namespace),
+    yieldNamespace: (namespace) => leadership?.rivals.leave(namespace),
     ownNodesChanged: leadership?.rivals.leftChanged ?? new Topic(),
     workers: config.workers,
     resyncMs: config.resyncMs,

@@ -2,7 +2,7 @@
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Background } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { createReflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
-import { type BoundSource, newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { type BoundSource, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { NamedObjectWatch, WATCHED_SECRETS } from "../cluster/named-watch.ts";
 import { type KnownKind, RESOURCES } from "../cluster/resource-types.ts";
@@ -22,11 +22,11 @@ export function watchNamed({ client, clock, log }: ControllerContext, name: stri
   const changes = new Topic<ObjectKey>();
   const watch = new NamedObjectWatch({
     reflector: (namespace) => createReflector({ ...options, namespace }),
-    changed: (node) => changes.tell(node),
+    changed: (node) => changes.publish(node),
   });
   return {
     watch,
-    source: newsSource(changes, (node) => [node]),
+    source: topicSource(changes, (node) => [node]),
     background: { name, run: (signal) => watch.run(signal) },
   };
 }

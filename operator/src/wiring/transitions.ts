@@ -46,9 +46,9 @@ function isSame(was: Condition | undefined, is: Condition): boolean {
 /** For kinds that only report. States that are in progress, were requested, or await a decision get no Event. */
 export function notesOfReport(badWhenTrue: readonly string[], waiting: readonly string[]) {
   return (before: Conditioned | undefined, after: Conditioned): EventNote[] => {
-    const isUnderWay = after.conditions?.some(({ type }) => type === "Reconciling") ?? false;
+    const isInProgress = after.conditions?.some(({ type }) => type === "Reconciling") ?? false;
     const isQuiet = (_was: Condition | undefined, { type, status, reason }: Condition) =>
-      waiting.includes(reason) || (type === "Ready" && status === "False" && isUnderWay);
+      waiting.includes(reason) || (type === "Ready" && status === "False" && isInProgress);
     return notesOf({ types: ["Ready", ...badWhenTrue], badWhenTrue: new Set(badWhenTrue), isQuiet }, before, after);
   };
 }

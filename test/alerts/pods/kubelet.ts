@@ -7,8 +7,8 @@ import { type KubeObject, keyOf, keyText } from "@archivestream/kube-runtime/cli
 import { wholeSeconds } from "../../../node/src/contract/whole-seconds.ts";
 import { RESOURCES } from "../../../operator/src/cluster/resource-types.ts";
 import { type PodCaches, startPodCaches } from "../../testkit/pod-caches.ts";
-import type { StandInReader } from "../../testkit/pod-mounts.ts";
-import { PodStandIn } from "../../testkit/pod-stand-in.ts";
+import type { PodSimulatorReader } from "../../testkit/pod-mounts.ts";
+import { PodSimulator } from "../../testkit/pod-simulator.ts";
 import { mountedFiles, type Pod } from "./pod-files.ts";
 import { PodProcess } from "./pod-process.ts";
 
@@ -62,8 +62,8 @@ export class Kubelet implements AsyncDisposable {
   async #run(): Promise<void> {
     const { signal } = this.#stop;
     const { reader } = this.#caches;
-    const claimsOnly: StandInReader = { ...reader, list: (kind) => (kind === "Pod" ? [] : reader.list(kind)) };
-    const provisioner = new PodStandIn({ client: this.#client, signal, reader: claimsOnly });
+    const claimsOnly: PodSimulatorReader = { ...reader, list: (kind) => (kind === "Pod" ? [] : reader.list(kind)) };
+    const provisioner = new PodSimulator({ client: this.#client, signal, reader: claimsOnly });
     while (!signal.aborted) {
       const uids = new Set(this.pods.map(({ metadata }) => metadata.uid));
       const orphans = [...this.#slots.values()].filter(({ uid }) => !uids.has(uid));
@@ -97,7 +97,7 @@ export class Kubelet implements AsyncDisposable {
 
   /** @returns `undefined` while the pod has no claim */
   #slotOf(pod: Pod): Slot | undefined {
-    const { namespace, name } = pod.metadata;
+    const { namespace = "", name } = pod.metadata;
     const [claimName = ""] = pod.spec.volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []);
     const claim = this.#caches.reader.get<Claim>("PersistentVolumeClaim", { namespace, name: claimName });
     if (claim === undefined) return undefined;

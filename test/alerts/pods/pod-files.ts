@@ -1,6 +1,6 @@
 /** The files that a pod mounts from Secrets and ConfigMaps. Pure. */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import type { StandInReader } from "../../testkit/pod-mounts.ts";
+import type { PodSimulatorReader } from "../../testkit/pod-mounts.ts";
 
 interface Source {
   readonly name?: string;
@@ -41,11 +41,11 @@ type DataObject = KubeObject & { readonly data?: Readonly<Record<string, string>
 type Files = readonly (readonly [path: string, content: Buffer])[];
 
 /** @returns contents by path in the container; `undefined` while a required Secret or ConfigMap is missing */
-export function mountedFiles(reader: StandInReader, pod: Pod): Files | undefined {
+export function mountedFiles(reader: PodSimulatorReader, pod: Pod): Files | undefined {
   const filesOf = (kind: "Secret" | "ConfigMap", source: Source | undefined, folder: string): Files | undefined => {
     if (source === undefined) return [];
     const name = source.secretName ?? source.name ?? "";
-    const { data } = reader.get<DataObject>(kind, { namespace: pod.metadata.namespace, name }) ?? {};
+    const { data } = reader.get<DataObject>(kind, { namespace: pod.metadata.namespace ?? "", name }) ?? {};
     if (data === undefined) return source.optional === true ? [] : undefined;
     const items = source.items ?? Object.keys(data).map((key) => ({ key, path: key }));
     const encoding = kind === "Secret" ? "base64" : "utf8";

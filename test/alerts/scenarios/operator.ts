@@ -111,7 +111,7 @@ export const OPERATOR_FAULTS: Scenarios = {
     // The operator relies on the schema. A CRD without one admits an object that its code does not expect.
     const definition = {
       resource: clusterResource("CustomResourceDefinition"),
-      key: { name: "syncpolicies.archivestream.io" },
+      key: { namespace: "", name: "syncpolicies.archivestream.io" },
     };
     const value = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
     const patch = [{ op: "replace", path: "/spec/versions/0/schema/openAPIV3Schema/properties/spec", value }];

@@ -4,8 +4,8 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { processorMs } from "../processes.ts";
 import { percentile, table } from "../table.ts";
@@ -29,7 +29,7 @@ interface Counts {
 
 export async function run(): Promise<void> {
   await using node = await startArchiveNode();
-  await using caller = await engineeredPeer();
+  await using caller = await scriptedPeer();
   await runNodeCommand("peer", "add", caller.endpoint, "--node-id", caller.nodeId, "--data", node.dataDir);
   const isAccepted = async () => (await attempt(caller, node)) === 0;
   await waitUntil("the caller to be trusted", isAccepted, { deadlineMs: TRUST_MS, everyMs: 500 });
@@ -49,7 +49,7 @@ export async function run(): Promise<void> {
 }
 
 /** How long to wait before the next attempt; 0 when it was accepted. */
-async function attempt(caller: EngineeredPeer, { url, nodeId }: Target): Promise<number> {
+async function attempt(caller: ScriptedPeer, { url, nodeId }: Target): Promise<number> {
   const { status, body, connection } = await caller.handshake(url, nodeId);
   await connection[Symbol.asyncDispose]();
   if (status === 200) return 0;
@@ -78,7 +78,7 @@ async function phase(
   ];
 }
 
-async function counted(caller: EngineeredPeer, node: Target, counts: Counts): Promise<number> {
+async function counted(caller: ScriptedPeer, node: Target, counts: Counts): Promise<number> {
   const startedMs = performance.now();
   const waitMs = await attempt(caller, node);
   if (waitMs === 0) counts.acceptedMs.push(performance.now() - startedMs);
@@ -86,7 +86,7 @@ async function counted(caller: EngineeredPeer, node: Target, counts: Counts): Pr
   return waitMs;
 }
 
-async function atRate(caller: EngineeredPeer, node: Target, counts: Counts, untilMs: number): Promise<void> {
+async function atRate(caller: ScriptedPeer, node: Target, counts: Counts, untilMs: number): Promise<void> {
   const running: Promise<number>[] = [];
   for (let dueMs = performance.now(); dueMs < untilMs; dueMs += 1_000 / RATE_PER_SECOND) {
     await pause(Math.max(0, dueMs - performance.now()));
@@ -95,7 +95,7 @@ async function atRate(caller: EngineeredPeer, node: Target, counts: Counts, unti
   await Promise.all(running);
 }
 
-async function withoutPause(caller: EngineeredPeer, node: Target, counts: Counts, untilMs: number): Promise<void> {
+async function withoutPause(caller: ScriptedPeer, node: Target, counts: Counts, untilMs: number): Promise<void> {
   const one = async () => {
     while (performance.now() < untilMs) await pause(await counted(caller, node, counts));
   };

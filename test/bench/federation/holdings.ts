@@ -13,8 +13,8 @@ import { ItemSet } from "../../../node/src/federation/sync/reconcile/item-set.ts
 import { firstMessage } from "../../../node/src/federation/sync/reconcile/reconcile.ts";
 import { ID_BYTES, RECONCILE_TYPE } from "../../../node/src/protocol/reconcile-message.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { DEFAULT_COLLECTION } from "../../testkit/uploads.ts";
 import { processorMs } from "../processes.ts";
@@ -38,7 +38,7 @@ export async function run(): Promise<void> {
   await using peers = new AsyncDisposableStack();
   const tokens: string[] = [];
   for (let at = 0; at < PEERS; at += 1) {
-    tokens.push(await sessionOf(peers.use(await engineeredPeer()), node));
+    tokens.push(await sessionOf(peers.use(await scriptedPeer()), node));
   }
   rows.push([`${PEERS} peers connected`, ...(await used(node))]);
   const path = `/sync/reconcile?collection=${DEFAULT_COLLECTION}`;
@@ -69,7 +69,7 @@ function fill(folder: string): void {
 }
 
 /** Follows `retry_after_ms`: the node accepts ten handshakes per network and minute. */
-async function sessionOf(peer: EngineeredPeer, { url, nodeId }: ArchiveNodeProcess): Promise<string> {
+async function sessionOf(peer: ScriptedPeer, { url, nodeId }: ArchiveNodeProcess): Promise<string> {
   for (;;) {
     const { status, body } = await peer.handshake(url, nodeId);
     if (status === 200) return (body["session"] as { readonly token: string }).token;

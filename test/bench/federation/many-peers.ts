@@ -4,17 +4,17 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
-import type { FederatedAnswer, LeafSearchService } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse, LeafSearchService } from "../../../node/src/archive/archive.ts";
 import { PROFILE } from "../../../node/src/protocol/profile.ts";
 import type { SearchRequestMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { BatchEntry } from "../../../node/src/search/index/index-writer.ts";
-import { BAD_ANSWERS, type BadAnswer } from "../../testkit/bad-answers.ts";
-import { crowdedNode } from "../../testkit/crowded-node.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
-import { asked, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
+import { BAD_RESPONSES, type BadResponse } from "../../testkit/bad-responses.ts";
+import { federatedRequest, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
 import { openIndexInProcess } from "../../testkit/index-in-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
 import { pageEntry } from "../../testkit/page-entry.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { makePage, randomNumbers, usualWords } from "../synthetic-pages.ts";
@@ -56,30 +56,30 @@ async function measure({ healthy, faulty }: Scenario): Promise<(string | number)
   const entries = Array.from({ length: PAGES }, (_none, n) => entryOf(n));
   const whole = open("whole.db");
   whole.add(entries);
-  const peers: EngineeredPeer[] = [];
+  const peers: ScriptedPeer[] = [];
   for (let n = 0; n < healthy; n += 1) {
     const index = open(`${n}.db`);
     index.add(entries.filter((_entry, at) => at % healthy === n));
-    peers.push(cleanUp.use(await engineeredPeer({ answer: leafHandler(index.leaf) })));
+    peers.push(cleanUp.use(await scriptedPeer({ answer: leafHandler(index.leaf) })));
   }
-  const kinds = Object.keys(BAD_ANSWERS) as BadAnswer[];
+  const kinds = Object.keys(BAD_RESPONSES) as BadResponse[];
   for (let n = 0; n < faulty; n += 1) {
-    const sendFaulty = BAD_ANSWERS[kinds[n % kinds.length] ?? "silent"];
+    const sendFaulty = BAD_RESPONSES[kinds[n % kinds.length] ?? "silent"];
     peers.push(
       cleanUp.use(
-        await engineeredPeer({
+        await scriptedPeer({
           answer: (request, response) => handleUnlessSearch(request, response) || sendFaulty(response),
         }),
       ),
     );
   }
-  const node = await crowdedNode(peers, cleanUp);
+  const node = await nodeWithPeers(peers, cleanUp);
   const client = cleanUp.use(nodeClient(node.url, { ca: node.caPem }));
-  const search = async (q: string): Promise<FederatedAnswer> => {
+  const search = async (q: string): Promise<FederatedResponse> => {
     const path = `/api/v1/search?q=${encodeURIComponent(q)}&limit=${SHOWN}`;
     const { status, json, text } = await client.call(path, { headers: { authorization: `Bearer ${node.token}` } });
     if (status !== 200) throw new Error(`search got status ${status}: ${text}`);
-    return json as FederatedAnswer;
+    return json as FederatedResponse;
   };
   const isConnected = async (): Promise<boolean> =>
     (await search("first")).peers.filter(({ status }) => status === "ok" || status === "not_needed").length === healthy;
@@ -92,7 +92,7 @@ async function measure({ healthy, faulty }: Scenario): Promise<(string | number)
   const sentBefore = searchesSent();
   for (let n = 0; n < QUERIES; n += 1) {
     const q = usualWords(random, 2);
-    const central = await whole.search.search(asked(q, { limit: SHOWN }), new AbortController().signal);
+    const central = await whole.search.search(federatedRequest(q, { limit: SHOWN }), new AbortController().signal);
     const startedMs = performance.now();
     const found = await search(q);
     took.push(performance.now() - startedMs);

@@ -14,11 +14,11 @@ import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import { createTransport } from "@archivestream/kube-runtime/client/transport.ts";
 import { OPEN_FENCE } from "@archivestream/kube-runtime/client/write-fence.ts";
 import { type ApiServer, startApiServer } from "../../cluster/api-server.ts";
-import { reportCalm } from "../../testkit/calm-federation.ts";
+import { reportHealthy } from "../../testkit/healthy-federation.ts";
 import { CONFIG_MAPS } from "../../testkit/kube-connection.ts";
-import { grantRights, OPERATOR_USER, put, putKinds, shippedRules } from "../../testkit/operator-installation.ts";
+import { grantPermissions, OPERATOR_USER, put, putKinds, shippedRules } from "../../testkit/operator-installation.ts";
 import { startPodCaches } from "../../testkit/pod-caches.ts";
-import { PodStandIn } from "../../testkit/pod-stand-in.ts";
+import { PodSimulator } from "../../testkit/pod-simulator.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { AuditTail } from "./audit.ts";
 
@@ -64,7 +64,7 @@ export async function startBench(signal: AbortSignal, cleanUp: AsyncDisposableSt
   });
   cleanUp.defer(() => transport.close());
   const admin = createKubeClient(transport);
-  await grantRights(admin, await shippedRules(), signal);
+  await grantPermissions(admin, await shippedRules(), signal);
   await putKinds(admin, signal);
   for (const name of [NAMESPACE, RAW_NAMESPACE])
     await put(admin, { apiVersion: "v1", kind: "Namespace", metadata: { name } }, signal);
@@ -87,8 +87,8 @@ export async function playPods({ admin, signal: ofBench }: Bench, namespace: str
   const signal = AbortSignal.any([stop.signal, ofBench]);
   const caches = startPodCaches({ client: admin, namespaces: [namespace], labelSelector: LABELS.node });
   const { reader } = caches;
-  const pods = new PodStandIn({ client: admin, signal, concurrency: WRITERS, remount: false, reader });
-  reportCalm(pods);
+  const pods = new PodSimulator({ client: admin, signal, concurrency: WRITERS, remount: false, reader });
+  reportHealthy(pods);
   const adminPort = await pods.listen();
   const playing = (async () => {
     while (!signal.aborted) {

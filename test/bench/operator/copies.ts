@@ -32,7 +32,7 @@ import { makeServiceKeys } from "../../../operator/src/controllers/node-identity
 import { nodeFederation, serversOf } from "../../../operator/src/documents/federation-content.ts";
 import { resolvePeer } from "../../../operator/src/model/resolved-peers.ts";
 import { resolvePolicies } from "../../../operator/src/model/resolved-policies.ts";
-import { NOTHING, SETTINGS } from "../../testkit/archive-node-status.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../testkit/archive-node-status.ts";
 import { OPERATOR_NAMESPACE } from "../../testkit/operator-installation.ts";
 import { type Bench, NAMESPACE } from "./cluster.ts";
 import { INDEX_LABEL, nodeName, peerUrl } from "./objects.ts";
@@ -159,7 +159,7 @@ function render(objects: readonly StoredObject[]) {
   });
   const { apply, pods } = plan({
     node,
-    observed: NOTHING,
+    observed: NEW_NODE_FACTS,
     documents,
     settings,
     called: serversOf(federation.federation),

@@ -2,8 +2,8 @@
 import { text } from "node:stream/consumers";
 import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
 import { openScope } from "../../../node/src/replay/cdx/joined-captures.ts";
-import { type CdxAnswer, createCdxService } from "../../../node/src/replay/cdx/pywb/dialect.ts";
-import { waybackAnswer } from "../../../node/src/replay/cdx/wayback/dialect.ts";
+import { type CdxResponse, createCdxService } from "../../../node/src/replay/cdx/pywb/dialect.ts";
+import { waybackResponse } from "../../../node/src/replay/cdx/wayback/dialect.ts";
 import { captureOf, memoryCaptures } from "../../testkit/memory-captures.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
@@ -60,11 +60,11 @@ export const cdx: FuzzTarget = {
     const params = new URLSearchParams(Buffer.from(bytes).toString("utf8"));
     const signal = AbortSignal.timeout(DEADLINE_MS);
     await check(() => service.query("default", params, signal));
-    await check(() => waybackAnswer({ captures: reader, scope: openScope("cdx"), now: new Date(0) }, params, signal));
+    await check(() => waybackResponse({ captures: reader, scope: openScope("cdx"), now: new Date(0) }, params, signal));
   },
 };
 
-async function check(ask: () => Promise<CdxAnswer>): Promise<void> {
+async function check(ask: () => Promise<CdxResponse>): Promise<void> {
   try {
     const { contentType, lines } = await ask();
     const answer = await text(lines);

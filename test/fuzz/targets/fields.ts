@@ -1,8 +1,8 @@
 /** HTTP header fields of requests to the node, and of replayed responses. One `Name: value` per line. */
 import { validateHeaderName, validateHeaderValue } from "node:http";
-import { earliestMoment } from "../../../node/src/archive/captures/timestamp.ts";
+import { earliestTimestamp } from "../../../node/src/archive/captures/timestamp.ts";
 import { parseRange } from "../../../node/src/web/requests/byte-range.ts";
-import { promisedSha256 } from "../../../node/src/web/requests/digest-fields.ts";
+import { declaredSha256 } from "../../../node/src/web/requests/digest-fields.ts";
 import { replayHeaders } from "../../../node/src/web/responses/capture-headers.ts";
 import { HttpProblem } from "../../../node/src/web/responses/problem.ts";
 import { type FuzzTarget, mustHold, plainSeeds, unlessRefused } from "../target.ts";
@@ -48,14 +48,14 @@ function checkRequest(headers: Readonly<Record<string, string>>): void {
     if (typeof range !== "object") continue;
     mustHold(range.start >= 0 && range.start <= range.end && range.end < size, "a range outside the file");
   }
-  const promised = unlessRefused(HttpProblem, () => promisedSha256(headers));
+  const promised = unlessRefused(HttpProblem, () => declaredSha256(headers));
   mustHold(promised === undefined || /^[0-9a-f]{64}$/.test(promised), "an invalid hash");
 }
 
 /** Node throws if a response has a field that it cannot write. */
 function checkAnswer(lines: readonly string[], headers: readonly (readonly [string, string])[]): void {
   const [digits = "", url = ""] = lines;
-  const timestamp = earliestMoment(digits.replace(/\D/g, "").slice(0, 14));
+  const timestamp = earliestTimestamp(digits.replace(/\D/g, "").slice(0, 14));
   const body = (async function* () {})();
   const capture = { url, timestamp, status: 200, headers, length: 0, body, [Symbol.asyncDispose]: async () => {} };
   for (const [name, value] of replayHeaders(capture, { collection: "default", purpose: "mp" })) {

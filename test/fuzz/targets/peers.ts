@@ -5,14 +5,14 @@ import Value from "typebox/value";
 import { signDelegation } from "../../../node/src/contract/delegation.ts";
 import {
   DocumentHandshakeSchema,
-  FirstAnswerSchema,
+  FirstResponseSchema,
   FirstRoundSchema,
   firstRoundHash,
   SecondRoundSchema,
 } from "../../../node/src/protocol/handshake.ts";
 import { checkPeerRecord, type PeerRecord, signPeerRecord } from "../../../node/src/protocol/peer-record.ts";
 import { openChallenge, openSession, sealChallenge, sealSession } from "../../../node/src/protocol/sealed.ts";
-import { ChangesAnswerSchema, formatCursor, parseCursor } from "../../../node/src/protocol/sync-messages.ts";
+import { ChangesResponseSchema, formatCursor, parseCursor } from "../../../node/src/protocol/sync-messages.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
@@ -91,9 +91,9 @@ export const peers: FuzzTarget = {
     if (cursor !== undefined) mustHold(Number.isSafeInteger(cursor.seq), "a cursor beyond what numbers can count");
     const value = parsed(text);
     if (value === undefined) return;
-    for (const schema of [DocumentHandshakeSchema, FirstRoundSchema, SecondRoundSchema, FirstAnswerSchema])
+    for (const schema of [DocumentHandshakeSchema, FirstRoundSchema, SecondRoundSchema, FirstResponseSchema])
       Value.Check(schema, value);
-    Value.Check(ChangesAnswerSchema, value);
+    Value.Check(ChangesResponseSchema, value);
     checkRecord(value, service.privateKey, isAsSigned(value));
     for (const key of [service.privateKey, stranger.privateKey]) checkSignedAnew(value, key);
   },

@@ -1,8 +1,8 @@
 /** Search queries: no text makes the parser fail, and each is converted to index terms. */
 
 import { SearchError } from "../../../node/src/search/errors.ts";
-import { countUnits, resolveQuestion, type TermLookup } from "../../../node/src/search/query/resolve.ts";
-import { parseQuestion } from "../../../node/src/search/query-parser.ts";
+import { countUnits, resolveQuery, type TermLookup } from "../../../node/src/search/query/resolve.ts";
+import { parseQuery } from "../../../node/src/search/query-parser.ts";
 import { type FuzzTarget, plainSeeds, unlessRefused } from "../target.ts";
 
 const SEEDS = [
@@ -50,10 +50,10 @@ export const query: FuzzTarget = {
   ],
   maxCpuMs: 500,
   exercise: (bytes) => {
-    const parsed = unlessRefused(SearchError, () => parseQuestion(Buffer.from(bytes).toString("utf8")));
+    const parsed = unlessRefused(SearchError, () => parseQuery(Buffer.from(bytes).toString("utf8")));
     if (parsed === undefined) return;
     const scopes = [{ name: "default", cutoff: undefined, exclude: [] }];
-    const { groups } = resolveQuestion({ ...parsed, scopes }, lookup, new Set());
+    const { groups } = resolveQuery({ ...parsed, scopes }, lookup, new Set());
     const units = groups.flatMap((group) => group.units).length;
     if (units !== countUnits(parsed.groups)) throw new Error(`${units} units, not as many as every index counts`);
   },

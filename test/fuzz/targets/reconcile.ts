@@ -1,11 +1,11 @@
 /** Set reconciliation messages: rejected, or answered by either side within the size limit. */
 import { hash } from "node:crypto";
 import { ItemSet } from "../../../node/src/federation/sync/reconcile/item-set.ts";
-import { answer, firstMessage, hear } from "../../../node/src/federation/sync/reconcile/reconcile.ts";
+import { answer, firstMessage, processReply } from "../../../node/src/federation/sync/reconcile/reconcile.ts";
 import { ReconcileError } from "../../../node/src/protocol/errors.ts";
 import { type FuzzTarget, mustHold, plainSeeds, unlessRefused } from "../target.ts";
 
-const MOST_BYTES = 4_096;
+const MAX_BYTES = 4_096;
 const setOf = (name: string, size: number): ItemSet =>
   ItemSet.of({
     times: Float64Array.from({ length: size }, (_, at) => Math.floor(at / 3) * 2 ** 20),
@@ -19,7 +19,7 @@ export const reconcile: FuzzTarget = {
   watched: /\/node\/src\//,
   seeds: () => {
     const first = [own, other, few, setOf("", 0)].map(firstMessage);
-    return plainSeeds([...first, ...first.map((message) => answer(own, message, MOST_BYTES))]);
+    return plainSeeds([...first, ...first.map((message) => answer(own, message, MAX_BYTES))]);
   },
   words: [
     Uint8Array.of(0x61),
@@ -31,10 +31,10 @@ export const reconcile: FuzzTarget = {
   maxCpuMs: 1_000,
   exercise: (bytes) => {
     for (const set of [own, few]) {
-      const told = unlessRefused(ReconcileError, () => answer(set, bytes, MOST_BYTES));
-      mustHold(told === undefined || told.length <= MOST_BYTES, "an answer that is too long");
-      const heard = unlessRefused(ReconcileError, () => hear(set, bytes, MOST_BYTES));
-      mustHold((heard?.reply?.length ?? 0) <= MOST_BYTES, "a request that is too long");
+      const told = unlessRefused(ReconcileError, () => answer(set, bytes, MAX_BYTES));
+      mustHold(told === undefined || told.length <= MAX_BYTES, "an answer that is too long");
+      const heard = unlessRefused(ReconcileError, () => processReply(set, bytes, MAX_BYTES));
+      mustHold((heard?.reply?.length ?? 0) <= MAX_BYTES, "a request that is too long");
       mustHold((heard?.ours ?? 0) <= set.size, "more files than there are");
     }
   },

@@ -3,7 +3,7 @@
  * Content-Type and URL.
  */
 import { makeDocument } from "../../../node/src/search/index/document.ts";
-import type { PlacedUnit } from "../../../node/src/search/query/features.ts";
+import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";
 import { DEFAULT_CAPS, extractText } from "../../../node/src/search/text/text-extractor.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
@@ -65,7 +65,7 @@ export const text: FuzzTarget = {
     for (const part of [page.title, page.headings, page.body]) mustHold(part.isWellFormed(), "half a character");
     mustHold(!page.title.includes("\n") || !mime.includes("html"), "a title of several lines");
     const document = makeDocument(captureOf(url, mime), page);
-    const marks = [0, 1, 2, 3, 4].map((word): PlacedUnit => ({ place: word, unit: word }));
+    const marks = [0, 1, 2, 3, 4].map((word): Occurrence => ({ position: word, unit: word }));
     const snippet = makeSnippet({ text: "", word: 0, ...document.passages[0], isLast: true }, marks);
     mustHold(!/[<>"']/.test(snippet.replace(MARKS, "")), `markup in a snippet: ${snippet}`);
     for (const number of document.terms) {

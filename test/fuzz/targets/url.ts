@@ -1,7 +1,7 @@
 /** URLs of captures and look-ups: sort keys, key ranges, hosts and words. */
 
 import { surt } from "../../../node/src/archive/captures/surt.ts";
-import { earliestMoment } from "../../../node/src/archive/captures/timestamp.ts";
+import { earliestTimestamp } from "../../../node/src/archive/captures/timestamp.ts";
 import { CdxError } from "../../../node/src/replay/cdx/errors.ts";
 import { keyRange, MATCH_TYPES } from "../../../node/src/replay/cdx/pywb/range.ts";
 import { hostOf, urlDepth, urlWords } from "../../../node/src/search/text/url-words.ts";
@@ -63,6 +63,6 @@ export const url: FuzzTarget = {
     mustHold(!/[/?#\s]/.test(hostOf(text).normalize()) || /\s/.test(text), "a host with a path in it");
     mustHold(urlDepth(text) >= 0 && urlWords(text).length <= 2_000, "words beyond the cap");
     const digits = text.replace(/\D/g, "").slice(0, 14);
-    mustHold(/^\d{14}$/.test(earliestMoment(digits)), "a moment that is not 14 digits");
+    mustHold(/^\d{14}$/.test(earliestTimestamp(digits)), "a moment that is not 14 digits");
   },
 };

@@ -2,14 +2,14 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { possible } from "../../testkit/no-hard-links.ts";
+import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { type SystemCalls, systemCalls } from "../../testkit/system-calls.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { pageRecord } from "../../testkit/warc-builder.ts";
 
 await using probe = await tempDir("compiler");
-const compiled = test.skipIf(!possible(() => systemCalls(probe.path)));
+const compiled = test.skipIf(!runsWithoutError(() => systemCalls(probe.path)));
 
 const JOURNAL = "flush journal.ndjson";
 

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { readdir } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { possible } from "../../testkit/no-hard-links.ts";
+import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-const withPrlimit = test.skipIf(!possible(() => execFileSync("prlimit", ["--version"], { stdio: "pipe" })));
+const withPrlimit = test.skipIf(!runsWithoutError(() => execFileSync("prlimit", ["--version"], { stdio: "pipe" })));
 
 /** @param files - how many more may be opened; absent: the original limit */
 async function limitHandles(pid: number, files: number | undefined, before: string): Promise<void> {

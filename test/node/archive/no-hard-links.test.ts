@@ -3,13 +3,13 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { fatVolume, possible, withoutLinks } from "../../testkit/no-hard-links.ts";
+import { fatVolume, runsWithoutError, withoutLinks } from "../../testkit/no-hard-links.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, sampleFile } from "../../testkit/uploads.ts";
 
 const VOLUME_BYTES = 512 * 1024 ** 2;
-const onFat = test.skipIf(!possible(() => fatVolume(VOLUME_BYTES)[Symbol.dispose]()));
-const withCompiler = test.skipIf(!possible(() => execFileSync("cc", ["--version"], { stdio: "pipe" })));
+const onFat = test.skipIf(!runsWithoutError(() => fatVolume(VOLUME_BYTES)[Symbol.dispose]()));
+const withCompiler = test.skipIf(!runsWithoutError(() => execFileSync("cc", ["--version"], { stdio: "pipe" })));
 
 async function expectStores(dataDir: string, env: Readonly<Record<string, string>>): Promise<void> {
   const files = ["a", "b"].map((name) => sampleFile({ name, pages: 3 }));

@@ -11,7 +11,7 @@ import { readArchive } from "../../../node/src/archive/warc/record-reader.ts";
 import { seededRandom } from "../../fuzz/random.ts";
 import { fixturePath } from "../../testkit/fixtures.ts";
 import { testSeed } from "../../testkit/seeded-random.ts";
-import { crawledByWget, wgetIsThere } from "../../testkit/wget-crawl.ts";
+import { crawledByWget, hasWget } from "../../testkit/wget-crawl.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const FLIPS = FULL ? 10_000 : 150;
@@ -115,7 +115,7 @@ function isRest(
   return begins && range.offset + range.length === rest.end;
 }
 
-test.skipIf(!wgetIsThere())(
+test.skipIf(!hasWget())(
   `a crawl of ${CUT_PAGES} pages by GNU wget, gzipped and plain, cut after every ${FULL ? "" : `${CUT_STEP}th `}byte`,
   async () => {
     const bytes = await crawledByWget(CUT_PAGES);
@@ -126,7 +126,7 @@ test.skipIf(!wgetIsThere())(
   TIMEOUT_MS,
 );
 
-test.skipIf(!wgetIsThere())(
+test.skipIf(!hasWget())(
   `${FLIPS} flips of a crawl by GNU wget`,
   async () => {
     const bytes = await crawledByWget(PAGES);

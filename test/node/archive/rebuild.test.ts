@@ -7,7 +7,7 @@ import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
 import { exitCodeOf, messageOf } from "../../../node/src/start/cli/exit-code.ts";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandHere, runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -30,7 +30,7 @@ async function refusalOf(dataDir: string): Promise<{ readonly exitCode: number; 
   return { exitCode: exitCodeOf(error), message: messageOf(error) };
 }
 
-const rebuild = (dataDir: string) => runCommandHere("rebuild", "--data", dataDir);
+const rebuild = (dataDir: string) => runCommandInProcess("rebuild", "--data", dataDir);
 
 /** Everything that the indexes return about the files. */
 async function answersOf(archive: NodeArchive, files: readonly SampleFile[]) {
@@ -153,9 +153,9 @@ test("files keep their collections through a rebuild without the journal and wit
   await configured(async (archive) =>
     expect([await archive.hashes(open), await archive.hashes(secret)]).toEqual([[], []]),
   );
-  const wrong = await runCommandHere("rebuild", "--data", dir.path, "--adopt", secret);
+  const wrong = await runCommandInProcess("rebuild", "--data", dir.path, "--adopt", secret);
   expect([wrong.exitCode, wrong.stderr]).toEqual([2, expect.stringContaining("only default") as string]);
-  expect((await runCommandHere("rebuild", "--config", settings.configFile, "--adopt", secret)).exitCode).toBe(0);
+  expect((await runCommandInProcess("rebuild", "--config", settings.configFile, "--adopt", secret)).exitCode).toBe(0);
   await configured(async (archive) => {
     expect(await archive.hashes(open)).toEqual([]);
     expect(await archive.hashes(secret)).toHaveLength(2);

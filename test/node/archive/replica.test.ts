@@ -10,9 +10,9 @@ import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { certificateKey } from "../../../node/src/platform/outgoing/spki.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import type { Place } from "../../testkit/copying-nodes.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { addPeer } from "../../testkit/running-node.ts";
+import type { SyncNode } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
@@ -27,7 +27,7 @@ afterEach(async () => {
 
 async function membersOf(
   count: number,
-): Promise<ArchiveMembers & { readonly primary: Place; readonly replica: Place }> {
+): Promise<ArchiveMembers & { readonly primary: SyncNode; readonly replica: SyncNode }> {
   const members = await archiveMembers(count);
   cleanUp.push(members);
   const [primary, replica] = members.places;
@@ -36,7 +36,7 @@ async function membersOf(
 }
 
 /** Starts a member unless it is running, and returns a client for it. */
-async function started(place: Place): Promise<NodeArchive> {
+async function started(place: SyncNode): Promise<NodeArchive> {
   const archive = new NodeArchive(await place.start());
   cleanUp.push(archive);
   return archive;

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandHere, runNodeCommand } from "../../testkit/node-command.ts";
+import { runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -81,7 +81,7 @@ test("a withdrawn file is removed from all responses and the disk, also after a 
     await expectGone(archive, gone);
     await expectHeld(archive, kept);
   }
-  const rebuilt = await runCommandHere("rebuild", "--data", dir.path);
+  const rebuilt = await runCommandInProcess("rebuild", "--data", dir.path);
   expect(rebuilt.exitCode).toBe(0);
   expect(rebuilt.stdout).toContain("rebuilt: 1 files, 2 captures");
   expect(rebuilt.stdout).not.toContain("send it again");
@@ -172,7 +172,7 @@ test("a journal line that is not in the catalog is applied by the next start, an
     expect(await blobFiles(dir.path)).toEqual([second.sha256]);
   }
   await cutOff(second);
-  expect((await runCommandHere("rebuild", "--data", dir.path, "--adopt", "default")).exitCode).toBe(0);
+  expect((await runCommandInProcess("rebuild", "--data", dir.path, "--adopt", "default")).exitCode).toBe(0);
   await using archive = await openFolder(dir.path);
   for (const file of files) await expectGone(archive, file);
   expect(await blobFiles(dir.path)).toEqual([]);

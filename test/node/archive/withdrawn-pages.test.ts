@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { openFolder } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { runCommandHere } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -51,8 +51,8 @@ test(
       expect((await archive.send("DELETE", `${PAGES}/${id}`)).status).toBe(204);
       expect(await found(archive)).toEqual({ captures: 2, early: 0, late: 1 });
     }
-    expect(await runCommandHere("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
-    const byCommand = await runCommandHere("withdraw-page", OTHER, "--reason", "a test", "--data", dir.path);
+    expect(await runCommandInProcess("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
+    const byCommand = await runCommandInProcess("withdraw-page", OTHER, "--reason", "a test", "--data", dir.path);
     expect(byCommand).toMatchObject({ exitCode: 0 });
     await using archive = await openFolder(dir.path);
     await archive.searchable(sha256Of(FILE));

@@ -14,7 +14,7 @@ import { Bucket, type BucketSettings } from "../../../node/src/archive/s3/bucket
 import { fingerprint, sendFile } from "../../../node/src/archive/s3/send-file.ts";
 import { configuredBucket } from "../../../node/src/archive/s3/settings.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { offloaded, SOON } from "../../testkit/archive-with-bucket.ts";
+import { BUCKET_WAIT, offloaded } from "../../testkit/archive-with-bucket.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_DOMAIN, S3_PROGRAM, S3_ROLE } from "../../testkit/s3-service.ts";
@@ -43,7 +43,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     const file = sampleFile({ name: "first", pages: 1, padding: randomBytes(300_000) });
     expect((await archive.upload(file.bytes)).status).toBe(201);
     const message = async () => (await configured.status()).objectStore?.message;
-    await waitUntil("the complaint", async () => (await message())?.includes(`for role ${S3_ROLE}`), SOON);
+    await waitUntil("the complaint", async () => (await message())?.includes(`for role ${S3_ROLE}`), BUCKET_WAIT);
     await writeFile(tokenFile, await s3.token(nowSeconds() + 3_600));
     await offloaded(dataDir, file);
     const [url] = file.urls;
@@ -63,7 +63,7 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that stays open gets new credent
   await writeFile(tokenFile, await s3.token(until));
   expect(await bucket.find("one", signal)).toBeUndefined();
   await writeFile(tokenFile, await s3.token(nowSeconds() + 3_600));
-  await waitUntil("the credentials to expire with their token", async () => nowSeconds() > until + 1, SOON);
+  await waitUntil("the credentials to expire with their token", async () => nowSeconds() > until + 1, BUCKET_WAIT);
   expect(await bucket.find("one", signal)).toBeUndefined();
 });
 

@@ -9,7 +9,7 @@ import { restoreSnapshot } from "../../../node/src/buckets/offload/readers/resto
 import { IndexSnapshots } from "../../../node/src/buckets/offload/snapshots/index-snapshots.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
-import { configOf, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { PUBLIC } from "../../testkit/pulling-archive.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -48,7 +48,7 @@ test.skipIf(S3_PROGRAM === undefined)(
     }
     expect(await snapshots.snapshot(undefined, signal)).toEqual({ state: "unneeded" });
     const file = sampleFile({ name: "only", pages: 2 });
-    await store(primary, "default", file.bytes);
+    await storeFile(primary, "default", file.bytes);
     await primary.searchable(signal);
     await rm(dataFiles(first.path).fullText);
     const available = async () => {

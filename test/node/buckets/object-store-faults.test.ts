@@ -1,7 +1,13 @@
 /** Faults of the bucket that holds an archive's files must never lose a file or cause a wrong response. */
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { archiveWithBucket, bucketPlace, expectWhole, isOnVolume, SOON } from "../../testkit/archive-with-bucket.ts";
+import {
+  archiveWithBucket,
+  BUCKET_WAIT,
+  bucketSetup,
+  expectServedIntact,
+  isOnVolume,
+} from "../../testkit/archive-with-bucket.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -11,15 +17,19 @@ import { waitUntil } from "../../testkit/wait-until.ts";
 const sample = (name: string) => sampleFile({ name, pages: 1, padding: randomBytes(300_000) });
 
 test.skipIf(S3_PROGRAM === undefined)("an unavailable bucket is detected without any upload", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   place.away(true);
   await using world = await archiveWithBucket(place);
   await using _node = await world.start();
-  await waitUntil("the complaint", async () => (await world.configured.status()).objectStore?.isWell === false, SOON);
+  await waitUntil(
+    "the complaint",
+    async () => (await world.configured.status()).objectStore?.isWell === false,
+    BUCKET_WAIT,
+  );
 });
 
 test.skipIf(S3_PROGRAM === undefined)("neither an unavailable bucket nor a kill loses a file", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   await using world = await archiveWithBucket(place);
   const kept = sample("kept");
   const gone = sample("gone");
@@ -38,9 +48,13 @@ test.skipIf(S3_PROGRAM === undefined)("neither an unavailable bucket nor a kill 
   expect(await node.archive.search(kept.word)).toEqual(kept.urls);
   expect((await node.archive.upload(late.bytes)).status).toBe(201);
   expect((await node.archive.withdraw(gone.sha256)).status).toBe(204);
-  await waitUntil("the complaint", async () => (await world.configured.status()).objectStore?.isWell === false, SOON);
+  await waitUntil(
+    "the complaint",
+    async () => (await world.configured.status()).objectStore?.isWell === false,
+    BUCKET_WAIT,
+  );
   expect((await world.configured.status()).objectStore?.message).toMatch(/cannot be reached/);
-  await expectWhole(node, late);
+  await expectServedIntact(node, late);
   expect(await place.s3.get(node.object(gone))).toEqual(gone.bytes);
   const rebuilding = ["rebuild", "--data", world.dataDir, "--config", world.configured.configFile];
   await node.kill();
@@ -52,13 +66,13 @@ test.skipIf(S3_PROGRAM === undefined)("neither an unavailable bucket nor a kill 
   expect(await runNodeCommand(...rebuilding)).toMatchObject({ exitCode: 0 });
   await using again = await world.start();
   await world.offloaded(late);
-  for (const file of [kept, late]) await expectWhole(again, file);
+  for (const file of [kept, late]) await expectServedIntact(again, file);
   await expect(place.s3.get(node.object(gone))).rejects.toThrow("404");
   expect((await again.archive.content(gone.sha256)).status).toBe(410);
 });
 
 test.skipIf(S3_PROGRAM === undefined)("a node killed during an upload to the bucket resumes it", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   await using world = await archiveWithBucket(place);
   const files: SampleFile[] = [];
   for (const name of ["one", "two", "three"]) {
@@ -71,20 +85,20 @@ test.skipIf(S3_PROGRAM === undefined)("a node killed during an upload to the buc
         () => true,
         () => false,
       );
-    await waitUntil("the object", isSent, { ...SOON, everyMs: 1 });
+    await waitUntil("the object", isSent, { ...BUCKET_WAIT, everyMs: 1 });
     await node.kill();
   }
   await using node = await world.start();
   for (const file of files) {
     await world.offloaded(file);
-    await expectWhole(node, file);
+    await expectServedIntact(node, file);
   }
 });
 
 test.skipIf(S3_PROGRAM === undefined)(
   "an object that was replaced or deleted is never served, and can be uploaded again",
   async () => {
-    await using place = await bucketPlace();
+    await using place = await bucketSetup();
     await using world = await archiveWithBucket(place);
     const replaced = sample("replaced");
     const deleted = sample("deleted");
@@ -112,14 +126,14 @@ test.skipIf(S3_PROGRAM === undefined)(
       expect(refused.text).toContain("upload the file again");
       expect((await node.archive.upload(file.bytes)).status).toBe(200);
       // Also its captures, which the rebuild could not read.
-      await expectWhole(node, file);
+      await expectServedIntact(node, file);
     }
     // A new file makes the node check the bucket immediately.
     expect((await node.archive.upload(sample("next").bytes)).status).toBe(201);
     await waitUntil(
       "both to be in the bucket again",
       () => files.every((file) => !isOnVolume(world.dataDir, file)),
-      SOON,
+      BUCKET_WAIT,
     );
     for (const file of files) expect(await place.s3.get(node.object(file))).toEqual(file.bytes);
   },

@@ -11,9 +11,18 @@ import { createOffloading } from "../../../node/src/buckets/offload/offloading.t
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { configOf, store } from "../../testkit/archive-in-process.ts";
-import { bucketPlace, objectOf, offloaded } from "../../testkit/archive-with-bucket.ts";
-import { DEADLINE_MS, endAll, holder, line, PEER, PUBLIC, puller, soon } from "../../testkit/pulling-archive.ts";
+import { configOf, storeFile } from "../../testkit/archive-in-process.ts";
+import { bucketSetup, objectOf, offloaded } from "../../testkit/archive-with-bucket.ts";
+import {
+  DEADLINE_MS,
+  eventually,
+  holder,
+  PEER,
+  PUBLIC,
+  puller,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/pulling-archive.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
@@ -21,7 +30,7 @@ import { sampleFile } from "../../testkit/uploads.ts";
 const MIB = 1024 ** 2;
 const OWN = "c".repeat(64);
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 async function offloading(config: NodeConfig, { services }: Archive, nodeId: string) {
   const component = createOffloading({
@@ -42,26 +51,26 @@ async function contentOf({ services }: Archive, hash: string): Promise<Buffer> {
 }
 
 test.skipIf(S3_PROGRAM === undefined)("a peer copies a file that its holder has in the bucket only", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   const a = await holder(PUBLIC, PEER, { objectStore: place.objectStore });
   const file = sampleFile({ name: "far", pages: 2, padding: randomBytes(5 * MIB) });
-  await store(a.archive, "default", file.bytes);
+  await storeFile(a.archive, "default", file.bytes);
   await using _ = await offloading(a.config, a.archive, OWN);
   await offloaded(a.dir, file);
   const b = await puller({ address: () => a.url });
-  await line(b, ({ held }) => held === 1);
+  await untilPolicyLine(b, ({ held }) => held === 1);
   expect(Buffer.compare(await contentOf(b.archive, file.sha256), file.bytes)).toBe(0);
 });
 
 test.skipIf(S3_PROGRAM === undefined)("a rewritten object is recognised by its content", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   await using bucket = new Bucket(configuredBucket(place.objectStore));
   const a = await holder(PUBLIC, PEER, { objectStore: place.objectStore });
   const sample = sampleFile({ name: "anew", pages: 2, padding: randomBytes(6 * MIB) });
   const { bytes, sha256: hash } = sample;
   const file = { hash, size: bytes.length };
   const signal = AbortSignal.timeout(DEADLINE_MS);
-  await store(a.archive, "default", bytes);
+  await storeFile(a.archive, "default", bytes);
   await using node = await offloading(a.config, a.archive, OWN);
   await offloaded(a.dir, sample);
   // In two parts, as another program might copy it, so the service reports different metadata for the same bytes.
@@ -73,7 +82,7 @@ test.skipIf(S3_PROGRAM === undefined)("a rewritten object is recognised by its c
   await expect(contentOf(a.archive, hash)).rejects.toMatchObject({ code: "BUCKET_LOST" });
   // A read makes the node verify its content.
   const isWhole = async () => Buffer.compare(await contentOf(a.archive, hash), bytes) === 0;
-  await soon("the file to be read again", () => isWhole().catch(() => false));
+  await eventually("the file to be read again", () => isWhole().catch(() => false));
   // A damaged copy on the volume is dropped in favour of the one in the bucket.
   await writeFile(a.archive.services.stored.pathOf(hash), "damaged");
   expect(await node.recover(file, signal)).toBe(true);
@@ -81,26 +90,26 @@ test.skipIf(S3_PROGRAM === undefined)("a rewritten object is recognised by its c
 });
 
 test.skipIf(S3_PROGRAM === undefined)("a file whose object was replaced is restored from a peer", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   await using folder = await tempDir("object-store-mended");
   const { objectStore } = place;
   const a = await holder();
   const file = sampleFile({ name: "lost", pages: 2, padding: randomBytes(2 * MIB) });
-  await store(a.archive, "default", file.bytes);
+  await storeFile(a.archive, "default", file.bytes);
   const b = await puller({
     address: () => a.url,
     dataDir: folder.path,
     objectStore,
     scrubPace: { restMs: 0, passMs: 100, againMs: 100, bytesPerSecond: 1024 * MIB },
     beforeSync: async (archive) => {
-      await store(archive, "default", file.bytes);
+      await storeFile(archive, "default", file.bytes);
       await using _ = await offloading({ ...configOf(folder.path, PUBLIC), objectStore }, archive, OWN);
       await offloaded(folder.path, file);
       await place.s3.put(objectOf(OWN, file), Buffer.alloc(file.bytes.length));
       await expect(contentOf(archive, file.sha256)).rejects.toMatchObject({ code: "BUCKET_LOST" });
     },
   });
-  await soon("the copy of the peer", async () => (await contentOf(b.archive, file.sha256)).equals(file.bytes));
+  await eventually("the copy of the peer", async () => (await contentOf(b.archive, file.sha256)).equals(file.bytes));
   // Before the folder is removed.
-  await endAll();
+  await stopArchives();
 });

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { Bucket } from "../../../node/src/archive/s3/bucket.ts";
 import { fingerprint } from "../../../node/src/archive/s3/send-file.ts";
 import { configuredBucket } from "../../../node/src/archive/s3/settings.ts";
-import { archiveWithBucket, bucketPlace, expectWhole, SOON } from "../../testkit/archive-with-bucket.ts";
+import { archiveWithBucket, BUCKET_WAIT, bucketSetup, expectServedIntact } from "../../testkit/archive-with-bucket.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -20,7 +20,7 @@ async function* chunksOf(bytes: Buffer): AsyncGenerator<Buffer, void> {
 }
 
 test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and read from the bucket", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   await using world = await archiveWithBucket(place);
   await using bucket = new Bucket(configuredBucket(place.objectStore));
   const small = sampleFile({ name: "small", pages: 2, padding: randomBytes(20_000) });
@@ -39,7 +39,7 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
       const { etag } = await fingerprint(chunksOf(file.bytes), file.bytes.length);
       expect(object?.etag.replaceAll('"', "")).toBe(etag);
       expect(Buffer.compare(await place.s3.get(node.object(file)), file.bytes)).toBe(0);
-      await expectWhole(node, file);
+      await expectServedIntact(node, file);
     }
     expect((await node.archive.upload(small.bytes)).status).toBe(200);
     expect((await world.configured.status()).objectStore).toEqual({ isWell: true });
@@ -49,14 +49,14 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
   expect(rebuilt.stdout).toContain("rebuilt: 2 files, 5 captures");
   await using node = await world.start();
   for (const file of [small, large]) {
-    await expectWhole(node, file);
+    await expectServedIntact(node, file);
     await node.archive.searchable(file.sha256);
     expect(await node.archive.search(file.word)).toHaveLength(file.urls.length);
   }
 });
 
 test.skipIf(S3_PROGRAM === undefined)("backups include files that are only in the bucket", async () => {
-  await using place = await bucketPlace();
+  await using place = await bucketSetup();
   const { all } = place.s3.secrets;
   const file = sampleFile({ name: "kept", pages: 2, padding: randomBytes(6 * MIB) });
   await using world = await archiveWithBucket(place);
@@ -69,17 +69,17 @@ test.skipIf(S3_PROGRAM === undefined)("backups include files that are only in th
     await using withBackups = await archiveWithBucket(place, { dataDir: world.dataDir, backup: { destination: all } });
     await using _node = await withBackups.start();
     const { status } = withBackups.configured;
-    await waitUntil("the backup", async () => (await status()).backup?.result === "Succeeded", SOON);
+    await waitUntil("the backup", async () => (await status()).backup?.result === "Succeeded", BUCKET_WAIT);
   }
   await using restored = await archiveWithBucket(place, { restoreFrom: all });
   await using node = await restored.start();
-  await expectWhole(node, file);
+  await expectServedIntact(node, file);
 });
 
 test.skipIf(S3_PROGRAM === undefined)(
   "nodes with one bucket and one prefix do not touch each other's files",
   async () => {
-    await using place = await bucketPlace();
+    await using place = await bucketSetup();
     await using original = await archiveWithBucket(place);
     await using folder = await tempDir("copied-volume");
     const file = sampleFile({ name: "shared", pages: 1, padding: randomBytes(300_000) });
@@ -98,12 +98,16 @@ test.skipIf(S3_PROGRAM === undefined)(
         (bytes) => bytes.equals(file.bytes),
         () => false,
       );
-    await waitUntil("an object of its own", () => has(second), SOON);
-    await waitUntil("the mark to name it", async () => (await copied.configured.status()).objectStore?.isWell, SOON);
+    await waitUntil("an object of its own", () => has(second), BUCKET_WAIT);
+    await waitUntil(
+      "the mark to name it",
+      async () => (await copied.configured.status()).objectStore?.isWell,
+      BUCKET_WAIT,
+    );
     expect((await first.archive.withdraw(file.sha256)).status).toBe(204);
     // A new file makes the node check the bucket immediately.
     expect((await first.archive.upload(sampleFile({ name: "next", pages: 1 }).bytes)).status).toBe(201);
-    await waitUntil("the object of the first to go", async () => !(await has(first)), SOON);
-    await expectWhole(second, file);
+    await waitUntil("the object of the first to go", async () => !(await has(first)), BUCKET_WAIT);
+    await expectServedIntact(second, file);
   },
 );

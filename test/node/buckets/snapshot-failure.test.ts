@@ -2,7 +2,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
-import { archiveWithBucket, SOON } from "../../testkit/archive-with-bucket.ts";
+import { archiveWithBucket, BUCKET_WAIT } from "../../testkit/archive-with-bucket.ts";
 import { s3Bucket } from "../../testkit/s3-bucket.ts";
 import { s3Proxy } from "../../testkit/s3-proxy.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
@@ -27,10 +27,10 @@ test.skipIf(S3_PROGRAM === undefined || process.env["ARCHIVE_TEST_FULL"] !== "1"
     await using node = await world.start();
     expect((await node.archive.upload(sampleFile({ name: "accepted", pages: 2 }).bytes)).status).toBe(201);
 
-    await waitUntil("the failure", async () => (await status()).objectStore?.reason === "SnapshotFailed", SOON);
+    await waitUntil("the failure", async () => (await status()).objectStore?.reason === "SnapshotFailed", BUCKET_WAIT);
     expect((await status()).objectStore).toMatchObject({ isWell: false, message: expect.stringContaining("503") });
     proxy.release();
-    await waitUntil("the recovery", async () => (await status()).objectStore?.isWell, SOON);
+    await waitUntil("the recovery", async () => (await status()).objectStore?.isWell, BUCKET_WAIT);
     expect(JSON.parse(await readFile(snapshotFile, "utf8"))).toHaveProperty("current.snapshot.id");
   },
 );

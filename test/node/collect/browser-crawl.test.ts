@@ -9,17 +9,17 @@ import { selfSigned } from "../../../node/src/federation/identity/certificate.ts
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type Answer, startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const WAIT_MS = 30_000;
 
 const json =
-  (body: object): Answer =>
+  (body: object): SiteHandler =>
   (_request, response) =>
     void response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
 
 /** Echoes the request in upper case. */
-const shout: Answer = (request, response) => {
+const shout: SiteHandler = (request, response) => {
   let text = "";
   request.setEncoding("utf8").on("data", (chunk: string) => {
     text += chunk;
@@ -125,7 +125,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     const udp = `127.0.0.1:${stun.address().port}`;
     await using secret = await startWebsite({ "/": "<p>an internal service</p>" });
     const host = new URL(secret.url).host;
-    const slow: Answer = (_request, response) => void setTimeout(() => response.end(), 2_000);
+    const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end(), 2_000);
     await using site = await startWebsite({
       "/slow": slow,
       "/": `<!doctype html><h1>Begin</h1><link rel="preconnect" href="${secret.url}"><link rel="prefetch" href="${secret.url}/"><img src="${secret.url}/">
@@ -175,7 +175,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   });
 
   test("lists that load slowly are read to their end: in a scrolling element, and behind a button", async () => {
-    const part: Answer = (request, response) => void setTimeout(() => response.end(`part ${request.url}`), 600);
+    const part: SiteHandler = (request, response) => void setTimeout(() => response.end(`part ${request.url}`), 600);
     const page = `<!doctype html><body style="margin: 0"><button>Show more</button>
       <main style="height: 90vh; overflow: auto"><div style="height: 2000px"></div><hr><button hidden>Load more</button></main>
       <script>

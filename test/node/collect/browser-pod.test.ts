@@ -8,10 +8,10 @@ import { type OpenContext, openContext } from "../../../node/src/collect/browser
 import { ALPN, LINK_PATHS } from "../../../node/src/collect/browser/browser-link.ts";
 import { type BrowserServer, startBrowserServer } from "../../../node/src/collect/browser/browser-server.ts";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
-import type { Answer } from "../../../node/src/collect/browser/recording-proxy.ts";
-import { introduction } from "../../../node/src/collect/crawl/introduction.ts";
+import type { ProxyHandler } from "../../../node/src/collect/browser/recording-proxy.ts";
+import { FreeSpace } from "../../../node/src/collect/crawl/free-space.ts";
 import { PageFetcher } from "../../../node/src/collect/crawl/page-fetcher.ts";
-import { VolumeRoom } from "../../../node/src/collect/crawl/volume-room.ts";
+import { crawlHeaders } from "../../../node/src/collect/crawl/request-headers.ts";
 import { readNodeKeys } from "../../../node/src/federation/identity/key-files.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { createLogger } from "../../../node/src/platform/observability/logging.ts";
@@ -56,7 +56,7 @@ function useBrowserAt({ keys, port }: Place): void {
   vi.stubEnv("ARCHIVE_NODE_BROWSER_KEYS", keys);
 }
 
-function open(place: Place, answer: Answer = async () => undefined) {
+function open(place: Place, answer: ProxyHandler = async () => undefined) {
   useBrowserAt(place);
   const { signal } = new AbortController();
   return openContext({ handler: answer, nowMs: Date.now, podWaitMs: PATIENCE_MS, signal });
@@ -66,7 +66,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   test("all requests of its pages are served by the node", async () => {
     const { keys, nodeId } = await makeNode("museum");
     const asked: string[] = [];
-    const answer: Answer = async ({ url }, response) => {
+    const answer: ProxyHandler = async ({ url }, response) => {
       asked.push(url);
       if (url.endsWith("/data")) response.end("ferns");
       else if (url.endsWith("/")) {
@@ -102,10 +102,10 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
       "/1": '<script>document.title = "First"</script>',
       "/2": '<script>document.title = "Second"</script>',
     });
-    const headersFor = introduction({}, []);
+    const headersFor = crawlHeaders({}, []);
     const pages = new PageFetcher({
       folder: folder.path,
-      room: new VolumeRoom(folder.path, 0),
+      room: new FreeSpace(folder.path, 0),
       nowMs: Date.now,
       leftBytes: () => MAX_BYTES,
       isNamed: () => true,

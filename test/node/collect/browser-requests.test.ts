@@ -3,9 +3,9 @@ import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
 import type { FetchedPage } from "../../../node/src/collect/crawl/fetched-page.ts";
-import { introduction } from "../../../node/src/collect/crawl/introduction.ts";
+import { FreeSpace } from "../../../node/src/collect/crawl/free-space.ts";
 import { PageFetcher } from "../../../node/src/collect/crawl/page-fetcher.ts";
-import { VolumeRoom } from "../../../node/src/collect/crawl/volume-room.ts";
+import { crawlHeaders } from "../../../node/src/collect/crawl/request-headers.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { startWebsite } from "../../testkit/website.ts";
@@ -25,12 +25,12 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   let recorded: string[];
 
   beforeEach(async () => {
-    const headersFor = introduction(SETTINGS, ["http://127.0.0.1/"]);
+    const headersFor = crawlHeaders(SETTINGS, ["http://127.0.0.1/"]);
     folder = await tempDir("browser-requests");
     recorded = [];
     pages = new PageFetcher({
       folder: folder.path,
-      room: new VolumeRoom(folder.path, 0),
+      room: new FreeSpace(folder.path, 0),
       nowMs: Date.now,
       leftBytes: () => MAX_BYTES,
       isNamed: () => true,

@@ -5,10 +5,10 @@ import type { SourceConfig } from "../../../node/src/contract/config-schema.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
-import { pacedProxy } from "../../testkit/paced-proxy.ts";
 import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
@@ -77,7 +77,7 @@ test.skipIf(S3_PROGRAM === undefined).each(ENDS)("the download of a large file r
   await using data = await tempDir("large-object");
   const { bytes, sha256 } = sampleFile({ name: "large", pages: 2, padding: randomBytes(4 * MIB) });
   await s3.put("large/file.warc.gz", bytes);
-  await using proxy = await pacedProxy(() => Number(new URL(s3.endpoint).port), 2 * MIB);
+  await using proxy = await throttlingProxy(() => Number(new URL(s3.endpoint).port), 2 * MIB);
   const from = {
     s3: `http://127.0.0.1:${proxy.port}`,
     bucket: s3.name,

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
-import { type Answer, startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const WAIT_MS = 120_000;
 const STYLE =
@@ -18,7 +18,7 @@ fetch("/part/" + Math.random()).then((answer) => answer.ok ? answer.text() : "")
 </script>`;
 
 /** It does not count as a page. */
-const sendPart: Answer = (_request, response) => {
+const sendPart: SiteHandler = (_request, response) => {
   response.writeHead(200, { "content-type": "text/plain" });
   response.end("<p>Ferns have spores and no seeds, and grow in the shade.</p>");
 };

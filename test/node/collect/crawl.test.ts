@@ -12,7 +12,7 @@ import { nodeClient } from "../../testkit/node-client.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type Answer, startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON_MS = 60_000;
 const crawlOf = (seed: string, more: Partial<CrawlConfig> = {}): CrawlConfig => ({
@@ -99,7 +99,7 @@ test("a page behind a cookie is stored, and no other site gets the cookie", asyn
       response.end("a picture");
     },
   });
-  const page: Answer = (request, response) => {
+  const page: SiteHandler = (request, response) => {
     if (request.headers.cookie === "seen=1") {
       response.setHeader("content-type", "text/html");
       response.end(`<p>Behind the cookie</p><img src="${other.url}/">`);
@@ -128,7 +128,7 @@ test("a page behind a cookie is stored, and no other site gets the cookie", asyn
 
 test("for a page that sets a cookie and reloads, only the final content is stored", async () => {
   const gate =
-    (cookie: string, text: string, headers = {}): Answer =>
+    (cookie: string, text: string, headers = {}): SiteHandler =>
     (request, response) => {
       const isKnown = request.headers.cookie?.includes(cookie) === true;
       response.writeHead(200, { "content-type": "text/html", ...(isKnown ? {} : headers) });
@@ -220,7 +220,7 @@ test("a feed adds the pages of its new entries, on any site", async () => {
 test("identical content under two URLs is stored once, and both URLs replay", async () => {
   const film = "a film ".repeat(5_000);
   const html =
-    (text: string): Answer =>
+    (text: string): SiteHandler =>
     (_request, response) => {
       response.writeHead(200, { "content-type": "text/html" });
       response.end(text);
@@ -288,7 +288,7 @@ test("a redirect to another site captures the target page, and a moved site is c
   await using other = await startWebsite(pages);
   await using current = await startWebsite(pages);
   const to =
-    (url: string): Answer =>
+    (url: string): SiteHandler =>
     (_request, response) =>
       response.writeHead(302, { location: url }).end();
   await using short = await startWebsite({ "/x7": to(`${other.url}/news`), "/robots.txt": "User-agent: *\nDisallow:" });
@@ -354,7 +354,7 @@ test("a page is captured once whatever session ids its links have, and all of th
 test("a crawl resumes after kill -9, and does not restart once it has finished", async () => {
   const names = Array.from({ length: 60 }, (_, index) => `/page-${index}.html`);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
-  const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
+  const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
   await using site = await startWebsite({ "/": links, ...Object.fromEntries(names.map((name) => [name, slow])) });
   await using folder = await disposable();
   await using configured = await configuredNode({
@@ -384,12 +384,12 @@ test("a crawl resumes after kill -9, and does not restart once it has finished",
 test("a crawl follows a redirected robots.txt, applies its delay, and truncates endless bodies", async () => {
   const times = new Map<string, number>();
   const noted =
-    (name: string, answer: Answer): Answer =>
+    (name: string, answer: SiteHandler): SiteHandler =>
     (request, response) => {
       times.set(name, performance.now());
       answer(request, response);
     };
-  const endless: Answer = (_request, response) => {
+  const endless: SiteHandler = (_request, response) => {
     response.writeHead(200, { "content-type": "text/html" });
     const more = () => void (response.destroyed || response.write(Buffer.alloc(64 * 1024), more));
     more();
@@ -417,7 +417,7 @@ test("a crawl follows a redirected robots.txt, applies its delay, and truncates 
 });
 
 test("captures of a private collection stay there when the crawl's collection changes", async () => {
-  const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 50);
+  const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 50);
   const names = Array.from({ length: 200 }, (_, index) => `/page-${index}.html`);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
   await using site = await startWebsite({ "/": links, ...Object.fromEntries(names.map((name) => [name, slow])) });

@@ -7,7 +7,7 @@ import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type Answer, startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SOON = { deadlineMs: 60_000 };
 const LINKS = ["slow", "print/1", "print/2", "gone", "closed/a", "map.zip", "../blog/"];
@@ -19,7 +19,7 @@ let person: LoggedIn;
 let crawl: string;
 let isSlow = true;
 
-const slow: Answer = (_request, response) => {
+const slow: SiteHandler = (_request, response) => {
   if (!isSlow) response.writeHead(200, { "content-type": "text/html" }).end("<p>Moss grows slowly</p>");
 };
 

@@ -3,9 +3,9 @@ import { request } from "node:http";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { PageBrowser } from "../../../node/src/collect/browser/page-browser.ts";
 import { RecordingProxy } from "../../../node/src/collect/browser/recording-proxy.ts";
-import { introduction } from "../../../node/src/collect/crawl/introduction.ts";
+import { FreeSpace } from "../../../node/src/collect/crawl/free-space.ts";
 import { PageFetcher } from "../../../node/src/collect/crawl/page-fetcher.ts";
-import { VolumeRoom } from "../../../node/src/collect/crawl/volume-room.ts";
+import { crawlHeaders } from "../../../node/src/collect/crawl/request-headers.ts";
 import { selfSigned } from "../../../node/src/federation/identity/certificate.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
@@ -21,11 +21,11 @@ beforeEach(async () => {
 });
 afterEach(() => folder.remove());
 
-const headersFor = introduction({}, []);
+const headersFor = crawlHeaders({}, []);
 const fetcher = () =>
   new PageFetcher({
     folder: folder.path,
-    room: new VolumeRoom(folder.path, 0),
+    room: new FreeSpace(folder.path, 0),
     nowMs: Date.now,
     leftBytes: () => MAX_BYTES,
     isNamed: () => true,

@@ -1,11 +1,11 @@
 /** Crawls that a user starts with `archive-node crawl`, with and without a running node. */
 import { expect, test } from "vitest";
-import { askRunningNode } from "../../../node/src/start/control/control-client.ts";
+import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type Answer, startWebsite } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 const SOON_MS = 60_000;
 
@@ -60,19 +60,19 @@ test("the command reports what it got instead of a page", async () => {
 
 test("a crawl resumes after a restart, until it is stopped", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `/page-${index}.html`);
-  const slow: Answer = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
+  const slow: SiteHandler = (_request, response) => void setTimeout(() => response.end("<p>a page</p>"), 20);
   const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
   await using site = await startWebsite({ "/": links, ...Object.fromEntries(names.map((name) => [name, slow])) });
   const folder = await tempDir("requested-crawl");
   const first = await startArchiveNode({ dataDir: folder.path });
-  const begun = await askRunningNode(folder.path, "crawl-start", { seed: `${site.url}/`, scope: "Host" });
+  const begun = await callRunningNode(folder.path, "crawl-start", { seed: `${site.url}/`, scope: "Host" });
   const id = begun?.result ?? "";
   await waitUntil("a linked page", () => site.asked.includes("/page-0.html"), { deadlineMs: SOON_MS });
   await first.kill();
   await using second = await startArchiveNode({ dataDir: folder.path });
   await waitUntil("another one after the restart", () => site.asked.includes("/page-1.html"), { deadlineMs: SOON_MS });
-  await askRunningNode(folder.path, "crawl-stop", { id });
-  const statusOf = async () => (await askRunningNode(folder.path, "crawl-status", { id }))?.result;
+  await callRunningNode(folder.path, "crawl-stop", { id });
+  const statusOf = async () => (await callRunningNode(folder.path, "crawl-status", { id }))?.result;
   await waitUntil("the end of the crawl", async () => (await statusOf())?.isOver === true, { deadlineMs: SOON_MS });
   const status = await statusOf();
   expect(status).toMatchObject({ state: "stopped", seed: `${site.url}/` });

@@ -7,7 +7,7 @@ import { gunzipSync } from "node:zlib";
 import { chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/config-schema.ts";
-import { askRunningNode } from "../../../node/src/start/control/control-client.ts";
+import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { freePort } from "../../testkit/free-port.ts";
@@ -15,7 +15,7 @@ import { nodeCommandJson, runNodeCommand } from "../../testkit/node-command.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { type Answer, startWebsite } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
 /** In the exported file; the site replaces it with each response. */
 const SAVED = "saved-6c1f0f7e2d";
@@ -25,7 +25,7 @@ const isKnown = ({ headers }: IncomingMessage): boolean =>
   [SAVED, RENEWED].some((value) => headers.cookie?.includes(`sid=${value}`) === true);
 
 const forMembers =
-  (text: string): Answer =>
+  (text: string): SiteHandler =>
   (request, response) => {
     if (!isKnown(request)) return void response.writeHead(302, { location: "/login" }).end();
     const cookie = `sid=${RENEWED}; Path=/; HttpOnly`;
@@ -161,7 +161,7 @@ test("a login is saved, used and deleted on web pages, which never show it", asy
   const wanted = { url: `${site.url}/members`, scope: "Page", collection: "default", private: "on" };
   const begun = await send("/save", { ...wanted, session: "web" });
   const id = new URL(begun.headers.get("location") ?? "", origin).searchParams.get("id") ?? "";
-  const status = async () => (await askRunningNode(node.dataDir, "crawl-status", { id }))?.result;
+  const status = async () => (await callRunningNode(node.dataDir, "crawl-status", { id }))?.result;
   await waitUntil("the page", async () => (await status())?.isOver === true, { deadlineMs: 30_000 });
   expect(await status()).toMatchObject({ pages: 1, settings: { session: "web" } });
   expect((await send("/crawls/sessions", { remove: "web" })).status).toBe(303);
@@ -207,7 +207,7 @@ test("a configured crawl waits for its session, and the node reports that", asyn
   await waitUntil("the note", isTold, { deadlineMs: 30_000 });
   expect(site.asked).toEqual([]);
   const login = { exported: `127.0.0.1\tFALSE\t/\tFALSE\t0\tsid\t${SAVED}` };
-  await askRunningNode(folder.path, "session-save", { name: "later", login });
+  await callRunningNode(folder.path, "session-save", { name: "later", login });
   await waitUntil("the crawl", () => waiting.log().includes('"state":"finished","pages":1'), { deadlineMs: 30_000 });
   expect(await isTold()).toBe(false);
 });

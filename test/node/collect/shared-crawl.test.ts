@@ -4,19 +4,19 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
-import { COPYING_MS, endNodes, type Place, place } from "../../testkit/copying-nodes.ts";
+import { SYNC_TIMEOUT_MS, type SyncNode, startSyncNode, stopNodes } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { startWebsite, type Website } from "../../testkit/website.ts";
 
 const SITES = 16;
-const SOON = { deadlineMs: COPYING_MS };
+const SOON = { deadlineMs: SYNC_TIMEOUT_MS };
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 /** Indexes of the sites that a node has captured. */
-async function capturedBy({ node }: Place, sites: readonly Website[]): Promise<readonly number[]> {
+async function capturedBy({ node }: SyncNode, sites: readonly Website[]): Promise<readonly number[]> {
   await using archive = new NodeArchive(node);
   const found = await Promise.all(sites.map(({ url }) => archive.cdx(`${url}/next.html`)));
   return found.flatMap((lines, at) => (lines.length > 0 ? at : []));
@@ -44,8 +44,8 @@ test("two nodes that trust each other divide the sites of a crawl", async () => 
     return writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
   };
   await configure([]);
-  const a = await place(["--config", configFile]);
-  const b = await place(["--config", configFile]);
+  const a = await startSyncNode(["--config", configFile]);
+  const b = await startSyncNode(["--config", configFile]);
   await a.addPeer(b);
   await b.addPeer(a);
   for (const one of [a, b]) await one.kill();

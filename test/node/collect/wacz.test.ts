@@ -9,7 +9,7 @@ import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive
 import { exportedPackage } from "../../testkit/exported-package.ts";
 import { failingVolume } from "../../testkit/failing-volume.ts";
 import { fixturePath } from "../../testkit/fixtures.ts";
-import { possible } from "../../testkit/no-hard-links.ts";
+import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 import { waczFile } from "../../testkit/wacz-builder.ts";
@@ -18,7 +18,7 @@ const run = promisify(execFile);
 const MIB = 1024 ** 2;
 /** Nodes keep 256 MiB free. */
 const VOLUME_BYTES = 1024 * MIB;
-const onFailingDisk = test.skipIf(!possible(() => failingVolume(VOLUME_BYTES)[Symbol.dispose]()));
+const onFailingDisk = test.skipIf(!runsWithoutError(() => failingVolume(VOLUME_BYTES)[Symbol.dispose]()));
 const placeOf = (dataDir: string, { sha256 }: SampleFile) =>
   join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256);
 let node: ArchiveNodeProcess;

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { configuredNode } from "../../testkit/node-config.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
@@ -41,10 +41,10 @@ beforeAll(async () => {
   dir = await tempDir("wasapi");
   const config = configOf(dir.path, COLLECTIONS);
   archive = await startedArchive(config);
-  await store(archive, "default", OLD, "old.warc.gz");
-  await store(archive, "default", file("new"), "../new.warc.gz");
-  await store(archive, "hiding", file("hiding"), "hiding.warc.gz");
-  await store(archive, "secret", file("secret"), "secret.warc.gz");
+  await storeFile(archive, "default", OLD, "old.warc.gz");
+  await storeFile(archive, "default", file("new"), "../new.warc.gz");
+  await storeFile(archive, "hiding", file("hiding"), "hiding.warc.gz");
+  await storeFile(archive, "secret", file("secret"), "secret.warc.gz");
   app = await federationApp(archive, config, {
     isPrivate: () => true,
     hasStore: true,
@@ -145,7 +145,7 @@ test("another node imports all files through its WASAPI source", { timeout: 4 * 
 
 test("a damaged file gets no checksums that would make it look intact", async () => {
   const bytes = file("damaged");
-  await store(archive, "default", bytes, "damaged.warc.gz");
+  await storeFile(archive, "default", bytes, "damaged.warc.gz");
   await appendFile(blobPath(dataFiles(dir.path).blobs, sha256Of(bytes)), "x");
   const answer = await app.inject({ url: `${LIST}?filename=damaged*` });
   expect(answer.json()).toMatchObject({ files: [{ checksums: { sha256: sha256Of(bytes) } }] });

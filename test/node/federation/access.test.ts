@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import type { SearchAnswerMessage, SearchRequestMessage } from "../../../node/src/protocol/search-messages.ts";
+import type { SearchRequestMessage, SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
@@ -57,7 +57,7 @@ const hashOf = (name: Name): string => sha256Of(files.get(name) ?? Buffer.alloc(
 beforeAll(async () => {
   dir = await tempDir("federation-access");
   archive = await startedArchive(config());
-  for (const [name, bytes] of files) await store(archive, name, bytes);
+  for (const [name, bytes] of files) await storeFile(archive, name, bytes);
   await archive.searchable(AbortSignal.timeout(SEARCHABLE_MS));
 }, SEARCHABLE_MS);
 afterAll(async () => {
@@ -95,7 +95,7 @@ async function expectFinds(app: App, caller: CallerName, audience: "public" | "m
   const answer = await app.inject({ method: "POST", url: `${BASE}/search`, headers: CALLERS[caller], payload });
   const finds = audience === "member" ? SEES[caller].finds : (["public"] as const);
   const hosts = finds.map((name) => `${name}.example.org`).toSorted();
-  const { results, total, levels, stats } = answer.json<SearchAnswerMessage>();
+  const { results, total, levels, stats } = answer.json<SearchResponseMessage>();
   expect(results.map(({ host }) => String(host)).toSorted()).toEqual(hosts);
   expect(total).toEqual({ value: finds.length, relation: "eq" });
   const facets = levels?.at(-1)?.facets.host.map(({ value }) => value);

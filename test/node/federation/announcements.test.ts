@@ -1,8 +1,8 @@
 /** An archive announces new files to a peer whose next poll is an hour away. */
 import { createHash } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
-import { endAll, line, puller, reachable, soon } from "../../testkit/pulling-archive.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
+import { eventually, puller, serveToPeers, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
 const ANNOUNCER = "a".repeat(64);
@@ -11,7 +11,7 @@ const RECEIVER = "b".repeat(64);
 const ANNOUNCER_SEEN = createHash("sha256").update(`trusted${ANNOUNCER}`).digest("hex");
 const HOURLY = { name: "copies", intervalSeconds: 3_600 };
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("a peer fetches an announced file immediately; the announcer reports whom it notified", async () => {
   const urls = new Map<string, string>();
@@ -23,15 +23,15 @@ test("a peer fetches an announced file immediately; the announcer reports whom i
     policies: [],
     announcements: [{ ...HOURLY, name: "told" }],
   });
-  urls.set(ANNOUNCER_SEEN, (await reachable(announcer)).url);
+  urls.set(ANNOUNCER_SEEN, (await serveToPeers(announcer)).url);
   const receiver = await puller({ address, nodeId: RECEIVER, peers: [ANNOUNCER_SEEN], policies: [HOURLY] });
-  await line(receiver, ({ wanted }) => wanted === 0);
+  await untilPolicyLine(receiver, ({ wanted }) => wanted === 0);
   const told = () => announcer.sync.policies().policies[0]?.targets[0];
-  await soon("a failed announcement", () => told()?.state === "Failed");
-  urls.set(RECEIVER, (await reachable(receiver)).url);
-  await soon("the peer to be notified", () => told()?.state === "Synced");
-  await store(announcer.archive, "default", sampleFile({ name: "news", pages: 1 }).bytes);
-  await line(receiver, ({ held }) => held === 1);
+  await eventually("a failed announcement", () => told()?.state === "Failed");
+  urls.set(RECEIVER, (await serveToPeers(receiver)).url);
+  await eventually("the peer to be notified", () => told()?.state === "Synced");
+  await storeFile(announcer.archive, "default", sampleFile({ name: "news", pages: 1 }).bytes);
+  await untilPolicyLine(receiver, ({ held }) => held === 1);
   expect(await announcer.registry.metrics()).toContain("archivestream_sync_announced_files_total 1");
   expect(announcer.sync.policies().policies.map(({ name }) => name)).toEqual(["told"]);
 });

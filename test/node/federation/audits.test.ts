@@ -4,8 +4,16 @@ import { writeFile } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
 import { auditDigest } from "../../../node/src/protocol/audit.ts";
 import { isPromised } from "../../../node/src/protocol/receipt.ts";
-import { CALLERS, federationApp, store } from "../../testkit/archive-in-process.ts";
-import { endAll, OPEN, PUBLIC, type Puller, puller, serviceKeyOf, soon } from "../../testkit/pulling-archive.ts";
+import { CALLERS, federationApp, storeFile } from "../../testkit/archive-in-process.ts";
+import {
+  eventually,
+  PUBLIC,
+  type Puller,
+  puller,
+  serviceKeyOf,
+  stopArchives,
+  UNRESTRICTED,
+} from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
 const [A, B] = ["a", "b"].map((digit) => digit.repeat(64)) as [string, string];
@@ -13,7 +21,7 @@ const NONCE = "n".repeat(32);
 const QUICK = { restMs: 0, pauseMs: 20 };
 const TRUSTED = createHash("sha256").update("trusted").digest("hex");
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 /** An archive that peers can audit, and its address. */
 async function audited(collections = PUBLIC as Parameters<typeof puller>[0]["collections"], nodeId = A) {
@@ -45,10 +53,10 @@ const question = (ranges = [{ offset: 3, length: 100 }]) => ({ hash: sample.sha2
 
 test("a file is proven by a digest of the requested ranges, only to callers who may read it, with a rate limit", async () => {
   const { node, post, app } = await audited([
-    { name: "default", access: "Federation", ...OPEN },
-    { name: "other", access: "Public", ...OPEN },
+    { name: "default", access: "Federation", ...UNRESTRICTED },
+    { name: "other", access: "Public", ...UNRESTRICTED },
   ]);
-  await store(node.archive, "default", sample.bytes);
+  await storeFile(node.archive, "default", sample.bytes);
   const expected = await auditDigest(question(), async ({ start, end }) =>
     (async function* () {
       yield sample.bytes.subarray(start, end + 1);
@@ -70,7 +78,7 @@ test("a file is proven by a digest of the requested ranges, only to callers who 
 
 test("a promise names its requester, is only for trusted peers, and keeps the file from being freed", async () => {
   const { node, post } = await audited();
-  await store(node.archive, "default", sample.bytes);
+  await storeFile(node.archive, "default", sample.bytes);
   const path = `/blob/${sample.sha256}/retain`;
   expect((await post(path, { until_days: 30 }, CALLERS.anonymous)).status).toBe(401);
   expect(await post(path, { until_days: 30 }, CALLERS.stranger)).toMatchObject({
@@ -92,36 +100,36 @@ test("a promise names its requester, is only for trusted peers, and keeps the fi
 
 async function auditor(address: string): Promise<Puller> {
   const options = { address: () => address, nodeId: B, peers: [A], policies: [], auditPace: QUICK };
-  const beforeSync = async (archive: Puller["archive"]) => void (await store(archive, "default", sample.bytes));
+  const beforeSync = async (archive: Puller["archive"]) => void (await storeFile(archive, "default", sample.bytes));
   return puller({ ...options, beforeSync });
 }
 
 test("a peer with the file passes audits; one with a different copy fails and can read why", async () => {
   const { node, url } = await audited();
-  await store(node.archive, "default", sample.bytes);
+  await storeFile(node.archive, "default", sample.bytes);
   const { sync, registry } = await auditor(url);
-  await soon("some audits", () => sync.keeping.findings(A).passed >= 3);
+  await eventually("some audits", () => sync.keeping.findings(A).passed >= 3);
   await writeFile(node.archive.services.stored.pathOf(sample.sha256), Buffer.alloc(sample.bytes.length, 7));
-  await soon("the fault", () => sync.keeping.findings(A).faults.length > 0);
+  await eventually("the fault", () => sync.keeping.findings(A).faults.length > 0);
   expect(sync.keeping.findings(A)).toMatchObject({ passed: 0, faults: [{ hash: sample.sha256, outcome: "wrong" }] });
   expect(await registry.metrics()).toMatch(/archivestream_peer_audits_total\{outcome="wrong"\} [1-9]/);
 });
 
 test("no peer is blamed when this node's own copy is damaged", async () => {
   const { node, url } = await audited();
-  await store(node.archive, "default", sample.bytes);
+  await storeFile(node.archive, "default", sample.bytes);
   const { archive, sync, registry } = await auditor(url);
-  await soon("an audit", () => sync.keeping.findings(A).passed >= 1);
+  await eventually("an audit", () => sync.keeping.findings(A).passed >= 1);
   await writeFile(archive.services.stored.pathOf(sample.sha256), Buffer.alloc(sample.bytes.length, 7));
   const unclear = /archivestream_peer_audits_total\{outcome="unclear"\} [1-9]/;
-  await soon("an unclear audit", async () => unclear.test(await registry.metrics()));
+  await eventually("an unclear audit", async () => unclear.test(await registry.metrics()));
   expect(sync.keeping.findings(A).faults).toEqual([]);
 });
 
 test("a copy that was made while another node was down is released when that node returns", async () => {
   const first = await audited(PUBLIC, A);
   const second = await audited(PUBLIC, B);
-  for (const { node } of [first, second]) await store(node.archive, "default", sample.bytes);
+  for (const { node } of [first, second]) await storeFile(node.archive, "default", sample.bytes);
   let isBack = false;
   const site = (nodeId: string) => ({ nodeId, freeBytes: 1_000, group: nodeId });
   const replication = { minCopies: 2, targetCopies: 2, maxCopies: 2 };
@@ -138,7 +146,7 @@ test("a copy that was made while another node was down is released when that nod
   });
   const isHere = async () =>
     (await archive.services.holdings.heldOf("default", [sample.sha256], AbortSignal.timeout(10_000))).size > 0;
-  await soon("a replacement for the unavailable copy", isHere);
+  await eventually("a replacement for the unavailable copy", isHere);
   isBack = true;
-  await soon("it to go", async () => !(await isHere()));
+  await eventually("it to go", async () => !(await isHere()));
 });

@@ -1,12 +1,20 @@
 /** A peer that sends wrong files is banned for a day. Other peers are unaffected. */
 import { afterEach, expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
-import { endAll, engineered, holder, json, line, PEER, puller } from "../../testkit/pulling-archive.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
+import {
+  holder,
+  PEER,
+  puller,
+  scriptedServer,
+  sendJson,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
 const LIAR = "d".repeat(64);
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("two wrong files cause a ban: the third is fetched from other peers, and the reason names the ban", async () => {
   const files = ["one", "two", "three"].map((name) => sampleFile({ name, pages: 1 }));
@@ -21,11 +29,11 @@ test("two wrong files cause a ban: the third is fetched from other peers, and th
   }));
   const asked = new Set<string>();
   let listed = 2;
-  const url = await engineered((path, response) => {
+  const url = await scriptedServer((path, response) => {
     const from = Number(/since=e%3A(\d+)/.exec(path)?.[1] ?? 0);
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/sync/changes")) {
-      json(response, { epoch: "e", items: items.slice(from, listed), next: `e:${listed}`, more: false });
+      sendJson(response, { epoch: "e", items: items.slice(from, listed), next: `e:${listed}`, more: false });
     } else if (path.startsWith("/blob/")) {
       const hash = path.slice("/blob/".length);
       asked.add(hash);
@@ -35,7 +43,10 @@ test("two wrong files cause a ban: the third is fetched from other peers, and th
   const honest = await holder();
   const b = await puller({ address: (peer) => (peer === LIAR ? url : honest.url), peers: [LIAR, PEER] });
   const toLiar = (reason: string, count: number) =>
-    line(b, ({ peer, missing }) => peer === LIAR && missing.filter((one) => one.reason === reason).length === count);
+    untilPolicyLine(
+      b,
+      ({ peer, missing }) => peer === LIAR && missing.filter((one) => one.reason === reason).length === count,
+    );
   await toLiar("corrupt", 2);
   listed = 3;
   await toLiar("banned", 1);
@@ -43,6 +54,6 @@ test("two wrong files cause a ban: the third is fetched from other peers, and th
   const metrics = await b.registry.metrics();
   expect(metrics).toContain("archivestream_sync_banned_peers 1");
   expect(metrics).toContain('archivestream_sync_missing_files{reason="banned"} 1');
-  await store(honest.archive, "default", third.bytes);
-  await line(b, ({ peer, held }) => peer === PEER && held === 1);
+  await storeFile(honest.archive, "default", third.bytes);
+  await untilPolicyLine(b, ({ peer, held }) => peer === PEER && held === 1);
 });

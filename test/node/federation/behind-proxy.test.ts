@@ -3,7 +3,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -65,7 +65,7 @@ function finds(one: Behind, { file }: Behind, ca: string): Promise<unknown> {
   const look = async () => {
     await using client = nodeClient(one.url, { ca });
     const { json } = await client.call(`/api/v1/search?q=${file.word}&timeout_ms=5000`);
-    return (json as FederatedAnswer).hits.length === 1;
+    return (json as FederatedResponse).hits.length === 1;
   };
   return waitUntil("the peer's page", look, MEET);
 }

@@ -2,18 +2,18 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
-import { copied, endNodes, type Place, place, upload } from "../../testkit/copying-nodes.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
-import { pacedProxy } from "../../testkit/paced-proxy.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
+import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MEET = { deadlineMs: 90_000 };
 const SEARCH_MS = 5_000;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 /** A port that behaves like a firewall that drops packets. */
 async function silentPort(): Promise<Disposable & { readonly port: number }> {
@@ -28,13 +28,13 @@ async function silentPort(): Promise<Disposable & { readonly port: number }> {
 }
 
 /** A private node that opens the port but advertises another one. */
-async function nodeWith(mtlsPort: number, told: number): Promise<Place> {
-  return place(["--mtls", `127.0.0.1:${mtlsPort}`, "--advertise-mtls", `https://localhost:${told}`]);
+async function nodeWith(mtlsPort: number, told: number): Promise<SyncNode> {
+  return startSyncNode(["--mtls", `127.0.0.1:${mtlsPort}`, "--advertise-mtls", `https://localhost:${told}`]);
 }
 
-const add = (one: Place, other: Place) => one.addPeer(other);
+const add = (one: SyncNode, other: SyncNode) => one.addPeer(other);
 
-const calledBy = (profile: "mtls" | "token", from: Place) =>
+const calledBy = (profile: "mtls" | "token", from: SyncNode) =>
   waitUntil(
     `a peer called by ${profile}`,
     async () => (await from.metric(`archivestream_peers_connected{profile="${profile}"}`)) === 1,
@@ -42,15 +42,15 @@ const calledBy = (profile: "mtls" | "token", from: Place) =>
   );
 
 /** The search hits for the peer's page, and the peer's reported status. */
-async function searched(from: Place, word: string) {
+async function searched(from: SyncNode, word: string) {
   await using client = nodeClient(from.node.url, { ca: from.node.caPem });
   const { json } = await client.call(`/api/v1/search?q=${word}&timeout_ms=${SEARCH_MS}`);
-  const { hits, peers } = json as FederatedAnswer;
+  const { hits, peers } = json as FederatedResponse;
   return { found: hits.length, peers: peers.map(({ status }) => status) };
 }
 
 /** Requests to a route that arrived at the mTLS port. */
-async function requests({ node }: Place, route: string): Promise<number> {
+async function requests({ node }: SyncNode, route: string): Promise<number> {
   const text = await (await fetch(`${node.metricsUrl}/metrics`)).text();
   const lines = text.split("\n").filter((line) => line.startsWith("archivestream_http_request_duration_seconds_count"));
   const ours = lines.filter((line) => line.includes('listener="mtls"') && line.includes(route));
@@ -59,7 +59,7 @@ async function requests({ node }: Place, route: string): Promise<number> {
 
 test("calls use certificates where the port is reachable, and none fails where it is or becomes unreachable", async () => {
   const port = await freePort();
-  await using proxy = await pacedProxy(() => port, Number.POSITIVE_INFINITY);
+  await using proxy = await throttlingProxy(() => port, Number.POSITIVE_INFINITY);
   using silent = await silentPort();
   const a = await nodeWith(port, proxy.port);
   const b = await nodeWith(await freePort(), silent.port);
@@ -68,11 +68,11 @@ test("calls use certificates where the port is reachable, and none fails where i
   const ofB = sampleFile({ name: "ofb", pages: 1 });
   await Promise.all([upload(a, ofA, "a.warc.gz"), upload(b, ofB, "b.warc.gz")]);
   await Promise.all([calledBy("mtls", b), calledBy("token", a)]);
-  const isFound = (from: Place, word: string) =>
+  const isFound = (from: SyncNode, word: string) =>
     waitUntil("the peer's page", async () => (await searched(from, word)).found === 1, MEET);
   await Promise.all([isFound(b, ofA.word), isFound(a, ofB.word)]);
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
-  await copied(b, 1);
+  await untilCopied(b, 1);
   expect(await requests(a, "/search")).toBeGreaterThan(0);
   // A request is counted after its response was sent, and the file arrives before that.
   await waitUntil("the file to be counted", async () => (await requests(a, "/blob/")) > 0, MEET);

@@ -10,13 +10,13 @@ import { firstTrustDocument } from "../../../node/src/federation/identity/first-
 import { showCertificate } from "../../../node/src/federation/peers/certificate-proof.ts";
 import { writeDurably } from "../../../node/src/platform/files/durable-file.ts";
 import { spkiDigest } from "../../../node/src/platform/outgoing/spki.ts";
-import type { FirstAnswer, FirstRound } from "../../../node/src/protocol/handshake.ts";
+import type { FirstResponse, FirstRound } from "../../../node/src/protocol/handshake.ts";
 import { HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
 import type { PeerRow } from "../../../node/src/start/control/reports.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type IssuedPair, type TestAuthority, testAuthority } from "../../testkit/certificate-authority.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { addPeer, peersOf } from "../../testkit/running-node.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -92,14 +92,14 @@ async function doorOf({ ca }: TestAuthority): Promise<ArchiveNodeProcess> {
 }
 
 /** Calls with this certificate. @returns the status and the response */
-async function call(to: ArchiveNodeProcess, peer: EngineeredPeer, pair: IssuedPair, spkis?: string[]) {
+async function call(to: ArchiveNodeProcess, peer: ScriptedPeer, pair: IssuedPair, spkis?: string[]) {
   const certificate = showCertificate(peer.nodeId, pair, 4_000);
   const record = spkis === undefined ? peer.record() : peer.record({ tls_spki: spkis });
   const first: FirstRound = peer.firstRound(to.nodeId, { record, ...(certificate && { certificate }) });
   const connection = await peer.connect(to.url);
   const answer = await connection.post(HANDSHAKE_PATH, first);
   expect(answer.status).toBe(200);
-  const second = peer.secondRound(first, answer.body as unknown as FirstAnswer, connection);
+  const second = peer.secondRound(first, answer.body as unknown as FirstResponse, connection);
   const { status, body } = await connection.post(HANDSHAKE_PATH, second);
   return [status, String(body["detail"] ?? body["status"])] as const;
 }
@@ -108,7 +108,7 @@ test("a certificate admits the node that it names and that holds its key, but no
   const company = await testAuthority("company");
   const stranger = await testAuthority("stranger");
   const door = await doorOf(company);
-  const peer = await engineeredPeer();
+  const peer = await scriptedPeer();
   open.push(peer);
   const own = await issue(company);
   const foreign = await issue(stranger);

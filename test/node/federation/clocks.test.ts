@@ -1,23 +1,23 @@
 /** Nodes with wrong clocks sync and gossip like any other node. */
 import { afterEach, expect, test } from "vitest";
-import { copied, endNodes, type Place, place, upload } from "../../testkit/copying-nodes.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const CLOCK = new URL("../../testkit/hasty-clock.mjs", import.meta.url);
+const CLOCK = new URL("../../testkit/offset-clock.mjs", import.meta.url);
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 const EXCHANGED = ["changed", "unchanged"];
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
-async function copiesAndExchanges(holder: Place, aheadMs: number): Promise<void> {
+async function copiesAndExchanges(holder: SyncNode, aheadMs: number): Promise<void> {
   const env = { NODE_OPTIONS: `--import=${CLOCK.href}`, ARCHIVE_TEST_AHEAD_MS: String(aheadMs) };
-  const wrong = await place([], env);
+  const wrong = await startSyncNode([], env);
   await holder.addPeer(wrong);
   await wrong.addPeer(holder);
   await wrong.command("policy", "add", "copies", "--peer", holder.node.nodeId, "--interval", "1s");
-  await copied(wrong, 1);
+  await untilCopied(wrong, 1);
   const pulls = (result: string) => wrong.metric(`archivestream_gossip_pulls_total{result="${result}"}`);
   const areExchanged = async () => (await Promise.all(EXCHANGED.map(pulls))).some((count) => count > 0);
   await waitUntil(`news to be exchanged by a clock that is ahead by ${aheadMs} ms`, areExchanged, {
@@ -27,7 +27,7 @@ async function copiesAndExchanges(holder: Place, aheadMs: number): Promise<void>
 }
 
 test("nodes that are minutes or a day behind or ahead sync and gossip with a peer", async () => {
-  const holder = await place();
+  const holder = await startSyncNode();
   await upload(holder, sampleFile({ name: "clocks", pages: 1 }), "clocks.warc.gz");
   const wrong = [-DAY_MS, -10 * MINUTE_MS, 10 * MINUTE_MS, DAY_MS];
   await Promise.all(wrong.map((aheadMs) => copiesAndExchanges(holder, aheadMs)));

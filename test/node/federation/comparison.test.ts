@@ -1,26 +1,34 @@
 /** When its cursor in a peer's list is lost, a puller reconciles both collections or reads the whole list. */
 import type { ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
-import { DEADLINE_MS, endAll, engineered, holder, json, line, puller } from "../../testkit/pulling-archive.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
+import {
+  DEADLINE_MS,
+  holder,
+  puller,
+  scriptedServer,
+  sendJson,
+  stopArchives,
+  untilPolicyLine,
+} from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("after an index rebuild only the difference is transferred, with the names of the files", async () => {
   const [both, ours, theirs] = ["both", "ours", "theirs"].map((name) => sampleFile({ name, pages: 1 }));
   const a = await holder();
   const other = await holder();
-  await store(a.archive, "default", both?.bytes ?? Buffer.alloc(0));
+  await storeFile(a.archive, "default", both?.bytes ?? Buffer.alloc(0));
   let address = a.url;
   const b = await puller({ address: () => address });
-  await store(b.archive, "default", ours?.bytes ?? Buffer.alloc(0));
-  await line(b, ({ held }) => held === 1);
+  await storeFile(b.archive, "default", ours?.bytes ?? Buffer.alloc(0));
+  await untilPolicyLine(b, ({ held }) => held === 1);
   for (const file of [both, theirs])
-    await store(other.archive, "default", file?.bytes ?? Buffer.alloc(0), "späte 1.warc.gz");
+    await storeFile(other.archive, "default", file?.bytes ?? Buffer.alloc(0), "späte 1.warc.gz");
   const before = b.calls.made.length;
   address = other.url;
-  expect(await line(b, ({ held }) => held === 2)).toMatchObject({ wanted: 2, missing: [] });
+  expect(await untilPolicyLine(b, ({ held }) => held === 2)).toMatchObject({ wanted: 2, missing: [] });
   const calls = b.calls.made.slice(before);
   expect(calls.filter((call) => call.startsWith("POST /sync/reconcile"))).toHaveLength(1);
   expect(calls.filter((call) => call.startsWith("GET /blob"))).toEqual([`GET /blob/${theirs?.sha256}`]);
@@ -40,18 +48,18 @@ test("a peer without reconciliation is asked for its whole list", async () => {
     const since = /since=(\w+)/.exec(path)?.[1];
     if (since !== undefined && since !== epoch) return response.writeHead(410).end();
     const items = epoch === "first" || since !== undefined ? [] : [item];
-    return json(response, { epoch, items, next: `${epoch}:1`, more: false });
+    return sendJson(response, { epoch, items, next: `${epoch}:1`, more: false });
   };
-  const url = await engineered((path, response) => {
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+  const url = await scriptedServer((path, response) => {
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path === `/blob/${hash}`) response.writeHead(200, { "content-length": bytes.length }).end(bytes);
     else if (path.startsWith("/sync/changes")) changes(path, response);
     else response.writeHead(404).end();
   });
   const b = await puller({ address: () => url });
-  await line(b, ({ wanted }) => wanted === 0);
+  await untilPolicyLine(b, ({ wanted }) => wanted === 0);
   epoch = "second";
-  await line(b, ({ held }) => held === 1);
+  await untilPolicyLine(b, ({ held }) => held === 1);
   expect(b.calls.made).toContain("POST /sync/reconcile?collection=default");
   expect(await b.registry.metrics()).toContain('archivestream_sync_lists_total{way="whole-list"} 2');
 });

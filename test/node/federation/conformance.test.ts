@@ -4,13 +4,13 @@ import { expect, test } from "vitest";
 import type { Subject, Wait } from "../../conformance/rule.ts";
 import { type Finding, findings, RULES } from "../../conformance/run.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type EngineeredOptions, type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { addPeer } from "../../testkit/running-node.ts";
+import { type ScriptedPeer, type ScriptedPeerOptions, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
-const HASTY_CLOCK = new URL("../../testkit/hasty-clock.mjs", import.meta.url);
+const HASTY_CLOCK = new URL("../../testkit/offset-clock.mjs", import.meta.url);
 
-async function allFindings(subject: Subject, wait: Wait, visitor?: EngineeredPeer): Promise<readonly Finding[]> {
+async function allFindings(subject: Subject, wait: Wait, visitor?: ScriptedPeer): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   for await (const finding of findings(subject, visitor, wait)) found.push(finding);
   return found;
@@ -24,7 +24,7 @@ test("a Public node passes every rule", async () => {
     process.kill(node.pid, "SIGUSR2");
     await waitUntil("the node's clock to go ahead", () => node.log().includes("clock ahead"), { deadlineMs: 10_000 });
   };
-  await using visitor = await engineeredPeer();
+  await using visitor = await scriptedPeer();
   await addPeer(node, { url: visitor.endpoint, nodeId: visitor.nodeId });
   const found = await allFindings({ url: node.url, nodeId: node.nodeId }, hurry, visitor);
   // A configured peer is never rate limited.
@@ -36,9 +36,9 @@ test("a Public node passes every rule", async () => {
 test("each rule detects a node that violates it", async () => {
   const broken = new Set<string>();
   // One sends empty responses, one accepts everything, and one rejects everything.
-  const empty: EngineeredOptions = { answer: (_request, response) => void response.end("{}") };
+  const empty: ScriptedPeerOptions = { answer: (_request, response) => void response.end("{}") };
   for (const options of [empty, { isCredulous: true }, { isDeaf: true }]) {
-    await using peer = await engineeredPeer(options);
+    await using peer = await scriptedPeer(options);
     const subject = { url: new URL(peer.endpoint).origin, nodeId: peer.nodeId };
     const found = await allFindings(subject, async () => undefined);
     for (const { id, result } of found) if (result === "fail") broken.add(id);

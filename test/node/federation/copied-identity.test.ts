@@ -2,20 +2,20 @@
 import { cp } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { COPYING_MS, endNodes, pair } from "../../testkit/copying-nodes.ts";
 import { peersOf } from "../../testkit/running-node.ts";
+import { SYNC_TIMEOUT_MS, startNodePair, stopNodes } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** The finding takes rounds of gossip, which are ten seconds apart. */
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const FINDING = "another node runs with the same identity";
-const WAIT = { deadlineMs: COPYING_MS, everyMs: 250 };
+const WAIT = { deadlineMs: SYNC_TIMEOUT_MS, everyMs: 250 };
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 test.runIf(IS_FULL)("a node reports the address of a running copy of its data folder, and the remedy", async () => {
-  const { a: original, b: peer } = await pair();
+  const { a: original, b: peer } = await startNodePair();
   const isAlive = async () => (await peersOf(peer)).some(({ state }) => state === "alive");
   await waitUntil("the peers to meet", isAlive, WAIT);
   await original.end();

@@ -2,13 +2,13 @@
 import { afterEach, expect, test } from "vitest";
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
-import { COPYING_MS, endNodes, type Place, place, upload } from "../../testkit/copying-nodes.ts";
+import { SYNC_TIMEOUT_MS, type SyncNode, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FILES = 8;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 /**
  * Nodes that all added each other and sync with the same policy. The first has the files beforehand, because nodes
@@ -18,27 +18,27 @@ async function counting(
   replication: { minCopies: number; targetCopies: number; maxCopies: number },
   files: readonly SampleFile[],
 ) {
-  const nodes = await Promise.all([place(), place(), place()]);
+  const nodes = await Promise.all([startSyncNode(), startSyncNode(), startSyncNode()]);
   for (const one of nodes) {
     for (const { node } of nodes.filter((other) => other !== one)) {
       await one.ask("peer-add", { endpoint: federationUrl(node.url) ?? "", nodeId: node.nodeId });
     }
   }
-  const isMet = async (one: Place) => (await one.ask("peer-list", {})).every(({ state }) => state === "alive");
+  const isMet = async (one: SyncNode) => (await one.ask("peer-list", {})).every(({ state }) => state === "alive");
   const areMet = async () => (await Promise.all(nodes.map(isMet))).every(Boolean);
-  await waitUntil("all to have met", areMet, { deadlineMs: COPYING_MS });
-  for (const [at, file] of files.entries()) await upload(nodes[0] as Place, file, `${at}.warc.gz`);
+  await waitUntil("all to have met", areMet, { deadlineMs: SYNC_TIMEOUT_MS });
+  for (const [at, file] of files.entries()) await upload(nodes[0] as SyncNode, file, `${at}.warc.gz`);
   for (const one of nodes) await one.ask("policy-add", { name: "counting", intervalSeconds: 1, replication });
   return nodes;
 }
 
-const hashesAt = async ({ node }: Place) => {
+const hashesAt = async ({ node }: SyncNode) => {
   await using archive = new NodeArchive(node);
   return await archive.hashes();
 };
 
 /** Waits until every node has either each file or a reason why others have it. */
-async function placed(nodes: readonly Place[], files: readonly SampleFile[]): Promise<ReadonlyMap<string, number>> {
+async function placed(nodes: readonly SyncNode[], files: readonly SampleFile[]): Promise<ReadonlyMap<string, number>> {
   let seen: readonly (readonly PolicyRow[])[] = [];
   const isPlaced = async () => {
     seen = await Promise.all(nodes.map((one) => one.ask("policy-list", {})));
@@ -47,7 +47,7 @@ async function placed(nodes: readonly Place[], files: readonly SampleFile[]): Pr
     const isQuiet = seen.flat().every(({ missing }) => missing.every(({ reason }) => reason === "placed-elsewhere"));
     return isQuiet && [...copies.values()].every((count) => count >= 2) ? copies : undefined;
   };
-  return waitUntil("all files to be placed", isPlaced, { deadlineMs: COPYING_MS }).catch((error: unknown) => {
+  return waitUntil("all files to be placed", isPlaced, { deadlineMs: SYNC_TIMEOUT_MS }).catch((error: unknown) => {
     throw new Error(JSON.stringify(seen), { cause: error });
   });
 }
@@ -65,7 +65,7 @@ test("each file gets two copies on its assigned nodes, and the third node report
   // A file is uploaded to a node that already has a copy of it.
   const [second, third] = (await Promise.all(nodes.slice(1).map(hashesAt))) as [readonly string[], readonly string[]];
   const [receiver, sent] = second.length > 0 ? [nodes[1], second[0]] : [nodes[2], third[0]];
-  await using archive = new NodeArchive((receiver as Place).node);
+  await using archive = new NodeArchive((receiver as SyncNode).node);
   expect((await archive.upload(files.find(({ sha256 }) => sha256 === sent)?.bytes ?? Buffer.alloc(0))).status).toBe(
     200,
   );
@@ -86,7 +86,7 @@ test("each file gets two copies on its assigned nodes, and the third node report
     return one === receiver ? sent : "";
   });
   await waitUntil("all other copies to go", async () => (await held()).join(" ") === uploaded.join(" "), {
-    deadlineMs: COPYING_MS,
+    deadlineMs: SYNC_TIMEOUT_MS,
   });
 });
 
@@ -94,12 +94,12 @@ test("a copy is freed once enough peers promise to keep theirs, and comes back w
   const file = sampleFile({ name: "freed", pages: 1 });
   const contested = sampleFile({ name: "contested", pages: 1 });
   const replication = { minCopies: 2, targetCopies: 3, maxCopies: 3 };
-  const [a, b, c] = (await counting(replication, [file, contested])) as [Place, Place, Place];
+  const [a, b, c] = (await counting(replication, [file, contested])) as [SyncNode, SyncNode, SyncNode];
   const all = [a, b, c];
   const hash = file.sha256;
   const holding = async (of = hash) => (await Promise.all(all.map(hashesAt))).filter((at) => at.includes(of)).length;
   const isSpread = async () => (await holding()) === 3 && (await holding(contested.sha256)) === 3;
-  await waitUntil("three copies of each", isSpread, { deadlineMs: COPYING_MS });
+  await waitUntil("three copies of each", isSpread, { deadlineMs: SYNC_TIMEOUT_MS });
 
   // Concurrently: at most one of them finds two others that promise to keep it.
   const tries = all.map((one) => one.ask("free", { collection: "default", hash: contested.sha256 }));
@@ -115,10 +115,12 @@ test("a copy is freed once enough peers promise to keep theirs, and comes back w
 
   const looks = () => a.metric('archivestream_sync_runs_total{result="synced"}');
   const before = await looks();
-  await waitUntil("some more looks", async () => (await looks()) >= before + 4, { deadlineMs: COPYING_MS });
+  await waitUntil("some more looks", async () => (await looks()) >= before + 4, { deadlineMs: SYNC_TIMEOUT_MS });
   expect([await holding(), (await hashesAt(a)).includes(hash)]).toEqual([2, false]);
   // An owner can always withdraw a file permanently. Then there are too few copies.
   await b.ask("withdraw", { collection: "default", hash });
-  await waitUntil("the copy to come back", async () => (await hashesAt(a)).includes(hash), { deadlineMs: COPYING_MS });
+  await waitUntil("the copy to come back", async () => (await hashesAt(a)).includes(hash), {
+    deadlineMs: SYNC_TIMEOUT_MS,
+  });
   expect([await holding(), await told()]).toEqual([2, []]);
 });

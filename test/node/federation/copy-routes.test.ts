@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { PUBLIC } from "../../testkit/pulling-archive.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
@@ -17,8 +17,8 @@ const second = sampleFile({ name: "second", pages: 1 });
 beforeAll(async () => {
   dir = await tempDir("federation-routes");
   archive = await startedArchive(config());
-  await store(archive, "default", first.bytes, "first.warc.gz");
-  await store(archive, "default", second.bytes);
+  await storeFile(archive, "default", first.bytes, "first.warc.gz");
+  await storeFile(archive, "default", second.bytes);
 });
 afterAll(async () => {
   await archive.stop(AbortSignal.timeout(30_000));

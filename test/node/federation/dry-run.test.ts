@@ -2,17 +2,17 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
-import { endAll, holder, puller, soon } from "../../testkit/pulling-archive.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
+import { eventually, holder, puller, stopArchives } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("files that are not here and not too large are counted, and none is fetched", async () => {
   const peer = await holder();
   const [held, missing, large] = [1, 2, 9].map((pages) => sampleFile({ name: `of-${pages}`, pages }));
   if (held === undefined || missing === undefined || large === undefined) throw new Error("three files");
-  for (const { bytes } of [held, missing, large]) await store(peer.archive, "default", bytes);
+  for (const { bytes } of [held, missing, large]) await storeFile(peer.archive, "default", bytes);
   const dryRuns = [{ name: "tried", uid: "uid", intervalSeconds: 60, maxItemBytes: large.bytes.length - 1 }];
   const own = await puller({
     address: () => peer.url,
@@ -20,7 +20,7 @@ test("files that are not here and not too large are counted, and none is fetched
     dryRuns,
   });
   const counted = () => own.sync.policies().dryRuns?.find(({ isComplete }) => isComplete);
-  await soon("the count", () => counted() !== undefined);
+  await eventually("the count", () => counted() !== undefined);
   expect(own.sync.policies()).toEqual({
     dryRuns: [
       { name: "tried", uid: "uid", files: 2, bytes: held.bytes.length + missing.bytes.length, isComplete: true },
@@ -30,14 +30,14 @@ test("files that are not here and not too large are counted, and none is fetched
   expect(own.calls.made.some((call) => JSON.stringify(call).includes("/blob/"))).toBe(false);
   expect(existsSync(join(own.dir, "sync.db"))).toBe(false);
 
-  await store(own.archive, "default", held.bytes);
+  await storeFile(own.archive, "default", held.bytes);
   const later = await own.again();
-  await soon("the count without it", () => later.sync.policies().dryRuns?.[0]?.files === 1);
+  await eventually("the count without it", () => later.sync.policies().dryRuns?.[0]?.files === 1);
 });
 
 test("a policy with a copy count would skip files that have enough copies", async () => {
   const peer = await holder();
-  await store(peer.archive, "default", sampleFile({ name: "counted", pages: 1 }).bytes);
+  await storeFile(peer.archive, "default", sampleFile({ name: "counted", pages: 1 }).bytes);
   const counting = (copies: number) => ({
     name: `of ${copies}`,
     intervalSeconds: 60,
@@ -45,7 +45,7 @@ test("a policy with a copy count would skip files that have enough copies", asyn
   });
   const own = await puller({ address: () => peer.url, policies: [], dryRuns: [counting(1), counting(2)] });
   const counts = () => own.sync.policies().dryRuns ?? [];
-  await soon("both counts", () => counts().every(({ isComplete }) => isComplete));
+  await eventually("both counts", () => counts().every(({ isComplete }) => isComplete));
   expect(counts().map(({ name, files }) => [name, files])).toEqual([
     ["of 1", 0],
     ["of 2", 1],

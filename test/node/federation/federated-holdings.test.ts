@@ -5,9 +5,9 @@
  */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { FederatedAnswer, FederatedSearchService } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse, FederatedSearchService } from "../../../node/src/archive/archive.ts";
 import { makePage, randomNumbers, type SyntheticPage, usualWords } from "../../bench/synthetic-pages.ts";
-import { asked, federationOf, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
+import { federatedRequest, federationOf, leafPeer, leafProfile } from "../../testkit/federation-in-process.ts";
 import { type IndexInProcess, openIndexInProcess } from "../../testkit/index-in-process.ts";
 import { pageEntry } from "../../testkit/page-entry.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -17,7 +17,7 @@ const PEERS = 50;
 const PAGES = 900;
 const QUESTIONS = 30;
 /** Of the peers, for a query that targets one page. */
-const MOST_ASKED = 0.25;
+const MAX_ASKED = 0.25;
 const SIGNAL = new AbortController().signal;
 
 const cleanUp = new AsyncDisposableStack();
@@ -52,15 +52,16 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => cleanUp.disposeAsync());
 
-const ask = (q: string): Promise<FederatedAnswer> => federation.search(asked(q, { timeoutMs: 10_000 }), SIGNAL);
-const urlsOf = ({ hits }: Pick<FederatedAnswer, "hits">): readonly string[] => hits.map(({ url }) => url);
-const selectedBy = ({ coverage }: FederatedAnswer): number => coverage.peers.selected;
+const ask = (q: string): Promise<FederatedResponse> =>
+  federation.search(federatedRequest(q, { timeoutMs: 10_000 }), SIGNAL);
+const urlsOf = ({ hits }: Pick<FederatedResponse, "hits">): readonly string[] => hits.map(({ url }) => url);
+const selectedBy = ({ coverage }: FederatedResponse): number => coverage.peers.selected;
 
 test("a query for one page goes to at most a quarter of the peers, and always finds it", async () => {
   for (const { url } of pages.filter((_page, at) => at % 9 === 0)) {
     const found = await ask(`url:${url}`);
     expect(urlsOf(found)).toEqual([url]);
-    expect(selectedBy(found)).toBeLessThanOrEqual(MOST_ASKED * PEERS);
+    expect(selectedBy(found)).toBeLessThanOrEqual(MAX_ASKED * PEERS);
     // Summaries lack the pages of the last minutes, so the result is not guaranteed to be complete.
     expect([found.coverage.documents, found.ranking]).toEqual([1, "approximate"]);
   }
@@ -82,13 +83,13 @@ test.each([8, 50])("a query for one page goes to at most a quarter of %i archive
     peers: named(({ leaf }) => leafPeer(leaf)),
     profiles: named(({ leaf }) => leafProfile(leaf)),
   });
-  const askSite = (url: string) => site.search(asked(`url:${url}`), SIGNAL);
-  const isLearnt = async () => selectedBy(await askSite("https://site.example/nowhere")) < MOST_ASKED * count;
+  const askSite = (url: string) => site.search(federatedRequest(`url:${url}`), SIGNAL);
+  const isLearnt = async () => selectedBy(await askSite("https://site.example/nowhere")) < MAX_ASKED * count;
   await waitUntil("the page summaries of the archives", isLearnt, { deadlineMs: 30_000 });
   for (const url of urls.filter((_url, at) => at % 7 === 0)) {
     const found = await askSite(url);
     expect(urlsOf(found)).toEqual([url]);
-    expect(selectedBy(found)).toBeLessThanOrEqual(MOST_ASKED * count);
+    expect(selectedBy(found)).toBeLessThanOrEqual(MAX_ASKED * count);
   }
 });
 
@@ -97,7 +98,7 @@ test("common words find the top ten pages of a combined index", async () => {
   const wrong: unknown[] = [];
   for (let n = 0; n < QUESTIONS; n += 1) {
     const q = usualWords(random, 2);
-    const central = await whole.search.search(asked(q), SIGNAL);
+    const central = await whole.search.search(federatedRequest(q), SIGNAL);
     const found = await ask(q);
     if (urlsOf(found).join() !== central.hits.map(({ url }) => url).join())
       wrong.push([q, urlsOf(found), central.hits]);

@@ -1,9 +1,9 @@
 /** What `POST /federation/search` rejects and never reveals. For who finds which pages, see `access.test.ts`. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
-import type { SearchAnswerMessage } from "../../../node/src/protocol/search-messages.ts";
+import type { SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
@@ -26,7 +26,7 @@ beforeAll(async () => {
       `https://${name}.example.org/`,
       `<html><title>${name}</title><p>common only${name}</p></html>`,
     );
-    await store(archive, name, gzipEach([warcinfo(), page]));
+    await storeFile(archive, name, gzipEach([warcinfo(), page]));
   }
   await archive.searchable(AbortSignal.timeout(SEARCHABLE_MS));
 }, SEARCHABLE_MS);
@@ -50,14 +50,14 @@ async function post(body: object) {
 
 test("a prefix query reveals no word of a hidden page", async () => {
   const found = await post({ query: "only*", stats: true, features: true, timeout_ms: 10_000 });
-  const { stats, results } = found.json<SearchAnswerMessage>();
+  const { stats, results } = found.json<SearchResponseMessage>();
   expect(results).toHaveLength(1);
   expect(stats?.units.flat().map(({ term }) => term)).toEqual(["onlypubl"]);
 });
 
 test("the document's two members get ranked results and nothing else", async () => {
   const answer = await post({ query: "common", timeout_ms: 10_000 });
-  const found = answer.json<SearchAnswerMessage>();
+  const found = answer.json<SearchResponseMessage>();
   expect(Object.keys(found).toSorted()).toEqual(["results", "timed_out", "took_ms", "total"]);
   expect(found.results).toMatchObject([
     {
@@ -77,7 +77,7 @@ test("the caller can fetch the recorded pages of its hits, and no others", async
       url: "/api/v1/federation/search",
       payload: { query: "common", timeout_ms: 10_000 },
     })
-  ).json<SearchAnswerMessage>();
+  ).json<SearchResponseMessage>();
   const { url = "", timestamp = "" } = found.results[0] ?? {};
   const capture = (name: string) =>
     app.inject({ url: `/api/v1/federation/captures/${name}/${timestamp}id_/${url.replace("public", name)}` });

@@ -7,15 +7,15 @@ import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { nodeIdOf } from "../../../node/src/contract/node-id.ts";
-import type { SearchAnswerMessage } from "../../../node/src/protocol/search-messages.ts";
+import type { SearchResponseMessage } from "../../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../../node/src/search/query/ranking.ts";
 import { ANALYZER } from "../../../node/src/search/text/analyzer.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
 import { addPeer } from "../../testkit/running-node.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -45,7 +45,7 @@ async function upload(node: ArchiveNodeProcess, name: string): Promise<void> {
 }
 
 /** Holds one page. */
-function answerAs(name: string): SearchAnswerMessage {
+function answerAs(name: string): SearchResponseMessage {
   const none = { host: [], type: [], language: [], year: [] };
   const total = { value: 1, relation: "eq" as const };
   return {
@@ -87,22 +87,27 @@ async function blackHole() {
   };
 }
 
-async function search(client: NodeClient, timeoutMs: number): Promise<FederatedAnswer> {
+async function search(client: NodeClient, timeoutMs: number): Promise<FederatedResponse> {
   const { status, json, text } = await client.call(`/api/v1/search?q=${WORD}&timeout_ms=${timeoutMs}`);
   expect(status, text).toBe(200);
-  return json as FederatedAnswer;
+  return json as FederatedResponse;
 }
 
-const statusOf = ({ peers }: FederatedAnswer, { nodeId }: { readonly nodeId: string }): string | undefined =>
+const statusOf = ({ peers }: FederatedResponse, { nodeId }: { readonly nodeId: string }): string | undefined =>
   peers.find(({ node_id }) => node_id === nodeId)?.status;
-const areWell = (answer: FederatedAnswer, peer: { readonly nodeId: string }): boolean =>
+const areWell = (answer: FederatedResponse, peer: { readonly nodeId: string }): boolean =>
   answer.coverage.local.status === "ok" && statusOf(answer, peer) === "ok";
-const hostsOf = ({ hits }: FederatedAnswer): readonly string[] => hits.map(({ host }) => host).toSorted();
-const searchesOf = ({ requests }: EngineeredPeer): number =>
+const hostsOf = ({ hits }: FederatedResponse): readonly string[] => hits.map(({ host }) => host).toSorted();
+const searchesOf = ({ requests }: ScriptedPeer): number =>
   requests.filter((request) => request.endsWith("/search")).length;
 
 /** The first response that passes the check. */
-function answerThat(what: string, client: NodeClient, timeoutMs: number, holds: (answer: FederatedAnswer) => boolean) {
+function answerThat(
+  what: string,
+  client: NodeClient,
+  timeoutMs: number,
+  holds: (answer: FederatedResponse) => boolean,
+) {
   return waitUntil(
     what,
     async () => {
@@ -138,7 +143,7 @@ async function keepsTime(client: NodeClient, peers: Record<"well" | "silent" | "
 }
 
 /** A peer that failed often enough is skipped. */
-async function leavesAlone(asked: ArchiveNodeProcess, client: NodeClient, silent: EngineeredPeer): Promise<void> {
+async function leavesAlone(asked: ArchiveNodeProcess, client: NodeClient, silent: ScriptedPeer): Promise<void> {
   const timeouts = 'archivestream_search_peers_asked_total{status="timeout"}';
   const before = await metric(asked, timeouts);
   let requests = searchesOf(silent);
@@ -156,7 +161,7 @@ test("unresponsive peers are reported in time, then skipped, and queried again w
   timeout: TEST_MS,
 }, async () => {
   let isSilent = false;
-  await using silent = await engineeredPeer({
+  await using silent = await scriptedPeer({
     answer: (request, response) => {
       if (request.url?.endsWith("/search") !== true) response.writeHead(404).end();
       else if (!isSilent) {
@@ -177,7 +182,7 @@ test("unresponsive peers are reported in time, then skipped, and queried again w
     await using client = nodeClient(asked.url, { ca: asked.caPem });
     const ALL = ["asked", "killed", "silent", "well"].map((name) => `${name}.example.org`);
     // A response can have the pages of all peers while one of them has sent incomplete information.
-    const isAll = (answer: FederatedAnswer): boolean =>
+    const isAll = (answer: FederatedResponse): boolean =>
       hostsOf(answer).join() === ALL.join() && answer.coverage.peers.partial === 0;
     const first = await answerThat("an answer of all", client, LONG_MS, isAll);
     expect(first.coverage).toMatchObject({

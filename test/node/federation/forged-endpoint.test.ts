@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** A server without TLS that counts connections and the bytes they send. */
@@ -35,9 +35,9 @@ async function bystander() {
 test("an address that three unknown peers forged is called once and never relayed", async () => {
   await using victim = await bystander();
   await using node = await startArchiveNode({ args: ["--trust", "Public", "--allow-net", "127.0.0.0/8"] });
-  const forgers = await Promise.all([engineeredPeer(), engineeredPeer(), engineeredPeer()]);
-  await using honest = await engineeredPeer({ answer: (_request, response) => void response.writeHead(200).end() });
-  const tell = async (peer: EngineeredPeer, endpoint: string) => {
+  const forgers = await Promise.all([scriptedPeer(), scriptedPeer(), scriptedPeer()]);
+  await using honest = await scriptedPeer({ answer: (_request, response) => void response.writeHead(200).end() });
+  const tell = async (peer: ScriptedPeer, endpoint: string) => {
     const connection = await peer.connect(node.url);
     const first = peer.firstRound(node.nodeId, { endpoint, record: peer.record({ endpoint, seq: Date.now() }) });
     const answer = await connection.post("/handshake", first);

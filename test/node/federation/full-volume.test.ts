@@ -2,17 +2,17 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
 import {
   DEADLINE_MS,
-  endAll,
+  eventually,
   holder,
-  line,
-  listing,
+  oneFileListing,
   PEER,
   type Puller,
   puller,
-  soon,
+  stopArchives,
+  untilPolicyLine,
 } from "../../testkit/pulling-archive.ts";
 import { canMount, type SmallVolume, smallVolume } from "../../testkit/small-volume.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
@@ -20,7 +20,7 @@ import { sampleFile } from "../../testkit/uploads.ts";
 const MIB = 1024 ** 2;
 const mounted = test.skipIf(!canMount());
 const target = ({ sync }: Puller) => sync.policies().policies[0]?.targets[0];
-const isFull = (b: Puller) => soon("the true reason", () => target(b)?.reason === "disk-reserve" && target(b));
+const isFull = (b: Puller) => eventually("the true reason", () => target(b)?.reason === "disk-reserve" && target(b));
 const isHeld = (b: Puller, hash: string) =>
   b.archive.services.blobs.blob("default", hash, AbortSignal.timeout(DEADLINE_MS)).then((blob) => blob !== undefined);
 
@@ -30,7 +30,7 @@ async function onSmallVolume(check: (volume: SmallVolume, dataDir: string) => Pr
     await check(volume, join(volume.path, "data"));
   } finally {
     // Processes that use the volume stop before it is removed.
-    await endAll();
+    await stopArchives();
   }
 }
 
@@ -39,7 +39,7 @@ mounted("policies and lists that cannot be remembered for want of room are follo
     const a = await holder();
     const first = sampleFile({ name: "first", pages: 1 });
     const second = sampleFile({ name: "second", pages: 1 });
-    await store(a.archive, "default", first.bytes);
+    await storeFile(a.archive, "default", first.bytes);
     let free: (() => Promise<void>) | undefined;
     const beforeSync = async () => {
       free = await volume.fill(0);
@@ -49,13 +49,13 @@ mounted("policies and lists that cannot be remembered for want of room are follo
     expect(await isFull(b)).toEqual(full);
     expect(await b.sync.list()).toMatchObject([{ wanted: null, held: null, missing: [] }]);
     await free?.();
-    await line(b, ({ held }) => held === 1);
+    await untilPolicyLine(b, ({ held }) => held === 1);
     free = await volume.fill(0);
-    await store(a.archive, "default", second.bytes);
+    await storeFile(a.archive, "default", second.bytes);
     expect(await isFull(b)).toEqual(full);
     expect(await isHeld(b, first.sha256)).toBe(true);
     await free();
-    await line(b, ({ held }) => held === 2);
+    await untilPolicyLine(b, ({ held }) => held === 2);
     expect(await isHeld(b, second.sha256)).toBe(true);
     expect(target(b)).toEqual({ peer: PEER, collection: "default", state: "Synced" });
   }),
@@ -66,7 +66,7 @@ mounted("a volume that fills up in the middle of a transfer: the reason is true 
     const { bytes, sha256: hash } = sampleFile({ name: "large", pages: 2, padding: randomBytes(6 * MIB) });
     const begun = Promise.withResolvers<void>();
     const filled = Promise.withResolvers<void>();
-    const url = await listing(hash, bytes.length, (response, range) => {
+    const url = await oneFileListing(hash, bytes.length, (response, range) => {
       const from = Number(/bytes=(\d+)-/.exec(range ?? "")?.[1] ?? 0);
       const size = { "content-length": String(bytes.length - from) };
       const part = { ...size, "content-range": `bytes ${from}-${bytes.length - 1}/${bytes.length}` };
@@ -79,11 +79,11 @@ mounted("a volume that fills up in the middle of a transfer: the reason is true 
     const free = await volume.fill(0);
     filled.resolve();
     await isFull(b);
-    const [missing] = (await line(b, (one) => one.missing.length === 1)).missing;
+    const [missing] = (await untilPolicyLine(b, (one) => one.missing.length === 1)).missing;
     expect(missing).toEqual({ hash, reason: "disk-reserve" });
     expect(await b.registry.metrics()).toContain('archivestream_sync_missing_files{reason="disk-reserve"} 1');
     await free();
-    await line(b, ({ held }) => held === 1);
+    await untilPolicyLine(b, ({ held }) => held === 1);
     expect(await isHeld(b, hash)).toBe(true);
   }),
 );

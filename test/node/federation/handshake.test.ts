@@ -7,15 +7,15 @@ import { afterEach, describe, expect, test } from "vitest";
 import type { TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { writeDurably } from "../../../node/src/platform/files/durable-file.ts";
-import { type FirstAnswer, HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
+import { type FirstResponse, HANDSHAKE_PATH } from "../../../node/src/protocol/handshake.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import {
-  type EngineeredConnection,
-  type EngineeredPeer,
-  engineeredPeer,
-  type SecondRoundChange,
-} from "../../testkit/engineered-peer.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import {
+  type ScriptedConnection,
+  type ScriptedPeer,
+  type SecondRoundChange,
+  scriptedPeer,
+} from "../../testkit/scripted-peer.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -31,8 +31,8 @@ async function node(mode: "Public" | "Private"): Promise<ArchiveNodeProcess> {
   return started;
 }
 
-async function peer(...options: Parameters<typeof engineeredPeer>): Promise<EngineeredPeer> {
-  const made = await engineeredPeer(...options);
+async function peer(...options: Parameters<typeof scriptedPeer>): Promise<ScriptedPeer> {
+  const made = await scriptedPeer(...options);
   open.push(made);
   return made;
 }
@@ -117,7 +117,7 @@ describe("a public node", () => {
     const connection = await caller.connect(answerer.url);
     const first = caller.firstRound(null);
     const { node_id, version, endpoint } = first;
-    const met = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstAnswer;
+    const met = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstResponse;
     const second = caller.secondRound(first, met, connection);
     for (const round of [{ node_id, version, endpoint }, first, second]) {
       // A number that parses as infinity, and a lone surrogate.
@@ -242,8 +242,8 @@ describe("a proof", () => {
     const connection = await caller.connect(answerer.url);
     const other = await caller.connect(answerer.url);
     const first = caller.firstRound(null);
-    const answer = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstAnswer;
-    const attempts: Record<string, readonly [EngineeredConnection, SecondRoundChange]> = {
+    const answer = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstResponse;
+    const attempts: Record<string, readonly [ScriptedConnection, SecondRoundChange]> = {
       "another node": [connection, { meeting: { to: "ab".repeat(32) } }],
       "another address": [connection, { meeting: { authority: "m.example:8443" } }],
       "fewer features": [connection, { meeting: { answered: { versions: ["1.0"], features: [] } } }],
@@ -269,7 +269,7 @@ describe("a proof", () => {
     const caller = await peer();
     const connection = await caller.connect(answerer.url);
     const first = caller.firstRound(null);
-    const answer = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstAnswer;
+    const answer = (await connection.post(HANDSHAKE_PATH, first)).body as unknown as FirstResponse;
     const elsewhere = await caller.connect(second.url);
     const replayed = await elsewhere.post(HANDSHAKE_PATH, caller.secondRound(first, answer, elsewhere));
     expect(replayed).toMatchObject({ status: 401, body: { code: "bad-proof" } });

@@ -6,7 +6,7 @@
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import type { PeerRow } from "../../../node/src/start/control/reports.ts";
@@ -35,7 +35,7 @@ test("a running node moves to a new identity, and no query to it fails", async (
   const ask = async () => {
     const headers = { authorization: `Bearer ${peer.token}` };
     const { json } = await client.call(`/api/v1/search?q=${file.word}&timeout_ms=${PATIENT_MS}`, { headers });
-    return (json as FederatedAnswer).peers.map(({ node_id, status }) => [node_id, status]);
+    return (json as FederatedResponse).peers.map(({ node_id, status }) => [node_id, status]);
   };
   const isAnsweredBy = (nodeId: string) => async () => {
     const [[id, status] = []] = await ask();

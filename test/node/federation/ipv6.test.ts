@@ -1,19 +1,19 @@
 /** Archives without an IPv4 address. */
 import { afterEach, expect, test } from "vitest";
-import { copied, endNodes, type Place, place } from "../../testkit/copying-nodes.ts";
 import { freePort } from "../../testkit/free-port.ts";
+import { type SyncNode, startSyncNode, stopNodes, untilCopied } from "../../testkit/sync-nodes.ts";
 import { DEFAULT_COLLECTION, NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 interface Six {
-  readonly at: Place;
+  readonly at: SyncNode;
   readonly url: string;
 }
 
 async function six(): Promise<Six> {
   const address = `[::1]:${await freePort()}`;
-  return { at: await place(["--listen", address]), url: `https://${address}` };
+  return { at: await startSyncNode(["--listen", address]), url: `https://${address}` };
 }
 
 test("peers are found at IPv6 addresses, and their files are copied", async () => {
@@ -24,6 +24,6 @@ test("peers are found at IPv6 addresses, and their files are copied", async () =
   await using archive = new NodeArchive({ ...one.at.node, url: one.url });
   expect((await archive.upload(file.bytes, DEFAULT_COLLECTION, "?filename=sixes.warc.gz")).status).toBe(201);
   await other.at.command("policy", "add", "copies", "--peer", one.at.node.nodeId, "--interval", "1s");
-  await copied(other.at, 1);
+  await untilCopied(other.at, 1);
   expect(JSON.stringify(await other.at.ask("peer-list", {}))).toContain(one.url);
 });

@@ -7,7 +7,14 @@ import { open, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
-import { COPYING_MS, copied, endNodes, type Place, pair, upload } from "../../testkit/copying-nodes.ts";
+import {
+  SYNC_TIMEOUT_MS,
+  type SyncNode,
+  startNodePair,
+  stopNodes,
+  untilCopied,
+  upload,
+} from "../../testkit/sync-nodes.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 
 const KILLS = process.env["ARCHIVE_TEST_FULL"] === "1" ? 100 : 3;
@@ -18,12 +25,12 @@ const LARGE_BYTES = 3 * 1024 ** 2;
 const KILL_WITHIN_MS = 1_500;
 const BLOCK_BYTES = 4_096;
 /** Enough for each run on a heavily loaded machine. */
-const TEST_MS = KILLS * 60_000 + 2 * COPYING_MS;
+const TEST_MS = KILLS * 60_000 + 2 * SYNC_TIMEOUT_MS;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 /** Zeroes a block of each partial file, as a power failure may do with unflushed data. */
-async function tear({ dataDir }: Place): Promise<void> {
+async function tear({ dataDir }: SyncNode): Promise<void> {
   const folder = join(dataDir, "transfers");
   for (const name of await readdir(folder).catch(() => [])) {
     await using file = await open(join(folder, name), "r+");
@@ -33,7 +40,7 @@ async function tear({ dataDir }: Place): Promise<void> {
 }
 
 test(`${KILLS} times kill -9 at a random time`, { timeout: TEST_MS }, async () => {
-  const { a, b } = await pair();
+  const { a, b } = await startNodePair();
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
   const hashes: string[] = [];
   for (let life = 0; life < KILLS; life += 1) {
@@ -50,7 +57,7 @@ test(`${KILLS} times kill -9 at a random time`, { timeout: TEST_MS }, async () =
     if (life === 2) await writeFile(join(b.dataDir, "sync.db"), randomBytes(2 * BLOCK_BYTES));
     await Promise.all(killed.map((one) => one.start()));
   }
-  await copied(b, hashes.length);
+  await untilCopied(b, hashes.length);
   await using archive = new NodeArchive(b.node);
   expect((await archive.hashes()).toSorted()).toEqual(hashes.toSorted());
   for (const hash of hashes) expect(sha256Of(await b.storedFile(hash))).toBe(hash);

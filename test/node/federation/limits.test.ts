@@ -6,17 +6,17 @@ import { promisify } from "node:util";
 import { afterEach, expect, test } from "vitest";
 import type { PolicyEntry } from "../../../node/src/contract/documents.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, storeFile } from "../../testkit/archive-in-process.ts";
 import {
-  endAll,
-  engineered,
+  eventually,
   holder,
-  json,
-  line,
   missingFor,
   puller,
-  reachable,
-  soon,
+  scriptedServer,
+  sendJson,
+  serveToPeers,
+  stopArchives,
+  untilPolicyLine,
 } from "../../testkit/pulling-archive.ts";
 import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
 
@@ -27,7 +27,7 @@ const MINUTE_MS = 60_000;
 const IDLE_MS = 1_000;
 const WRONG = "0".repeat(64);
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 /** Lists files, and starts to send them only when the given number are requested concurrently. */
 async function reluctant(atOnce: number) {
@@ -59,10 +59,10 @@ async function reluctant(atOnce: number) {
     for (const go of waiting) go();
     waiting.clear();
   };
-  const url = await engineered((path, response) => {
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+  const url = await scriptedServer((path, response) => {
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/blob/")) send(path.slice("/blob/".length), response);
-    else json(response, { epoch: "e", items, next: `e:${FILES}`, more: false });
+    else sendJson(response, { epoch: "e", items, next: `e:${FILES}`, more: false });
   });
   return { url, most: () => most };
 }
@@ -74,7 +74,7 @@ test.each([
 ])("concurrent files: %s", async (_, limits, atOnce) => {
   const peer = await reluctant(atOnce);
   const b = await puller({ address: () => peer.url, policies: [{ ...POLICY, ...limits }] });
-  await line(b, ({ held }) => held === FILES);
+  await untilPolicyLine(b, ({ held }) => held === FILES);
   expect(peer.most()).toBe(atOnce);
 });
 
@@ -82,7 +82,7 @@ test.each([
 async function largeHolder() {
   const a = await holder();
   const { bytes, sha256 } = sampleFile({ name: "large", pages: 1, padding: randomBytes(24 * 1024 ** 2) });
-  await store(a.archive, "default", bytes);
+  await storeFile(a.archive, "default", bytes);
   /** The response is not read yet. */
   const ask = async (headers: Record<string, string> = CALLERS.trusted): Promise<IncomingMessage> => {
     const request = get(`${a.url}/api/v1/federation/blob/${sha256}`, { headers, agent: false });
@@ -100,7 +100,7 @@ test("a trusted peer that is stalled by its own bandwidth limit keeps its connec
   const stranger = await ask(CALLERS.anonymous);
   stranger.on("error", () => undefined);
   const connections = promisify(server.getConnections.bind(server));
-  await soon("the unknown peer's disconnection", async () => (await connections()) === 1);
+  await eventually("the unknown peer's disconnection", async () => (await connections()) === 1);
   expect(sha256Of(Buffer.concat(await waiting.toArray()))).toBe(sha256);
 });
 
@@ -111,7 +111,7 @@ test("a holder serves one peer eight files concurrently, and the ninth when one 
   const ninth = await ask();
   expect([ninth.statusCode, ninth.headers["retry-after"]]).toEqual([503, "2"]);
   open[0]?.destroy();
-  await soon("a place", async () => {
+  await eventually("a place", async () => {
     const next = await ask();
     next.destroy();
     return next.statusCode === 200;
@@ -121,32 +121,32 @@ test("a holder serves one peer eight files concurrently, and the ninth when one 
 
 test("outside its windows a policy knows what is missing, and fetches nothing", async () => {
   const a = await holder();
-  await store(a.archive, "default", sampleFile({ name: "later", pages: 1 }).bytes);
+  await storeFile(a.archive, "default", sampleFile({ name: "later", pages: 1 }).bytes);
   const clock = (aheadMs: number) => new Date(Date.now() + aheadMs).toISOString().slice(11, 16);
   const windows = [{ start: clock(120 * MINUTE_MS), end: clock(180 * MINUTE_MS) }];
   const b = await puller({ address: () => a.url, policies: [{ ...POLICY, windows }] });
-  expect(await line(b, missingFor("window-closed"))).toMatchObject({ wanted: 1, held: 0 });
+  expect(await untilPolicyLine(b, missingFor("window-closed"))).toMatchObject({ wanted: 1, held: 0 });
   expect(b.sync.policies().policies[0]?.targets).toMatchObject([{ state: "Incomplete", reason: "window-closed" }]);
   expect(b.calls.made.filter((call) => call.startsWith("GET /blob"))).toEqual([]);
 });
 
 test("a run that reaches its deadline stops, reports it, and keeps what it fetched", async () => {
   const { bytes, sha256: hash } = sampleFile({ name: "slow", pages: 1, padding: randomBytes(2 * 1024 ** 2) });
-  const url = await engineered((path, response) => {
+  const url = await scriptedServer((path, response) => {
     const items = [{ seq: 1, op: "have", hash, size: bytes.length, t: 0, media: "application/gzip" }];
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/blob/")) response.writeHead(200).write(bytes.subarray(0, 1024 ** 2));
-    else json(response, { epoch: "e", items, next: "e:1", more: false });
+    else sendJson(response, { epoch: "e", items, next: "e:1", more: false });
   });
   const b = await puller({ address: () => url, policies: [{ ...POLICY, deadlineSeconds: 2 }] });
-  await line(b, missingFor("deadline"));
+  await untilPolicyLine(b, missingFor("deadline"));
   expect(b.sync.policies().policies[0]?.targets).toMatchObject([{ state: "Failed", reason: "deadline" }]);
 });
 
 /** Stores a mebibyte of each name. @returns their bytes */
 async function stored(archive: Archive, names: readonly string[]): Promise<number> {
   const files = names.map((name) => sampleFile({ name, pages: 1, padding: randomBytes(1024 ** 2) }));
-  for (const { bytes } of files) await store(archive, "default", bytes);
+  for (const { bytes } of files) await storeFile(archive, "default", bytes);
   return files.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 
@@ -158,7 +158,7 @@ test("the transfers of a policy together stay within its bandwidth limit", async
   const total = await stored(a.archive, ["one", "two"]);
   const begun = performance.now();
   const b = await puller({ address: () => a.url, policies: [{ ...POLICY, maxBytesPerSecond: 1024 ** 2 }] });
-  await line(b, ({ held }) => held === 2);
+  await untilPolicyLine(b, ({ held }) => held === 2);
   expect(performance.now() - begun).toBeGreaterThan(leastMs(total));
 });
 
@@ -168,7 +168,7 @@ test("all policies together stay within the node's limit", async () => {
   const begun = performance.now();
   const speeds = { replication: { maxBytesPerSecond: 1024 ** 2 } };
   const b = await puller({ address: () => a.url, policies: [POLICY], speeds });
-  await line(b, ({ held }) => held === 2);
+  await untilPolicyLine(b, ({ held }) => held === 2);
   expect(performance.now() - begun).toBeGreaterThan(leastMs(total));
 });
 
@@ -176,10 +176,10 @@ test("all peers together download no faster than a node's serving limit, on any 
   const speeds = { serve: { maxBytesPerSecond: 1024 ** 2 } };
   const a = await puller({ address: () => undefined, policies: [], speeds });
   const total = await stored(a.archive, ["one", "two"]);
-  const { url } = await reachable(a);
+  const { url } = await serveToPeers(a);
   const begun = performance.now();
   const readers = ["first", "second"].map((session) => puller({ address: () => url, session, policies: [POLICY] }));
-  for (const reader of await Promise.all(readers)) await line(reader, ({ held }) => held === 2);
+  for (const reader of await Promise.all(readers)) await untilPolicyLine(reader, ({ held }) => held === 2);
   expect(performance.now() - begun).toBeGreaterThan(leastMs(2 * total));
 });
 
@@ -196,27 +196,27 @@ test("a policy that accepts only sound files fetches an unsound one once, and st
     "Content-Type: application/http;msgtype=response",
     `Content-Length: ${block.length}`,
   ];
-  await store(a.archive, "default", Buffer.from(`${record.join("\r\n")}\r\n\r\n${block}\r\n\r\n`));
+  await storeFile(a.archive, "default", Buffer.from(`${record.join("\r\n")}\r\n\r\n${block}\r\n\r\n`));
   const policies: PolicyEntry[] = [{ ...POLICY, intervalSeconds: 1, onlySound: true }];
   const first = await puller({ address: () => a.url, policies });
-  await line(first, missingFor("unsound"));
+  await untilPolicyLine(first, missingFor("unsound"));
   expect(first.sync.policies().policies[0]?.targets).toMatchObject([{ state: "Incomplete", reason: "unsound" }]);
   const second = await first.again();
-  await soon("two looks after a restart", () => second.calls.made.length >= 4);
+  await eventually("two looks after a restart", () => second.calls.made.length >= 4);
   expect(second.calls.made.filter((call) => call.startsWith("GET /blob"))).toEqual([]);
   policies[0] = POLICY;
-  await line(await second.again(), ({ held }) => held === 1);
+  await untilPolicyLine(await second.again(), ({ held }) => held === 1);
 });
 
 test("a policy that has used its daily quota starts no other file, even after a restart", async () => {
   const a = await holder();
-  for (const name of ["one", "two"]) await store(a.archive, "default", sampleFile({ name, pages: 1 }).bytes);
+  for (const name of ["one", "two"]) await storeFile(a.archive, "default", sampleFile({ name, pages: 1 }).bytes);
   const policies = [{ ...POLICY, maxTransfers: 1, maxBytesPerDay: 1, sameName: "KeepLocal" as const }];
   const b = await puller({ address: () => a.url, policies });
-  await line(b, (one) => one.held === 1 && missingFor("quota")(one));
+  await untilPolicyLine(b, (one) => one.held === 1 && missingFor("quota")(one));
   expect(b.sync.policies().policies[0]?.targets).toMatchObject([{ state: "Incomplete", reason: "quota" }]);
   expect(await b.registry.metrics()).toContain('archivestream_sync_missing_files{reason="quota"} 1');
   const later = await b.again();
-  expect(await line(later, missingFor("quota"))).toMatchObject({ wanted: 2, held: 1 });
+  expect(await untilPolicyLine(later, missingFor("quota"))).toMatchObject({ wanted: 2, held: 1 });
   expect(later.calls.made.filter((call) => call.startsWith("GET /blob"))).toEqual([]);
 });

@@ -8,21 +8,21 @@ import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { HTTP_LIMITS } from "../../../node/src/web/app.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";
-import { type EngineeredPeer, engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
+import { type ScriptedPeer, scriptedPeer } from "../../testkit/scripted-peer.ts";
 
 /** Shorter than the idle timeout of a connection. */
 const CLOSED_MS = HTTP_LIMITS.keepAliveMs - 3_000;
 
 let node: ArchiveNodeProcess;
-let peer: EngineeredPeer;
+let peer: ScriptedPeer;
 let port: number;
 
 beforeAll(async () => {
   port = await freePort();
   node = await startArchiveNode({ args: ["--trust", "Private", "--mtls", `127.0.0.1:${port}`] });
-  peer = await engineeredPeer();
+  peer = await scriptedPeer();
 }, 180_000);
 afterAll(async () => {
   await peer[Symbol.asyncDispose]();
@@ -65,7 +65,7 @@ test("the certificate in a trusted peer's record identifies that peer until it i
   expect(await tell("approve")).toMatchObject({ exitCode: 0 });
   expect(await ask("/peers", tls)).toBe(200);
   expect(await ask("/peers"), "without a certificate").toBe(401);
-  await using stranger = await engineeredPeer();
+  await using stranger = await scriptedPeer();
   expect(await ask("/peers", stranger.keys.tls), "with another one").toBe(401);
   expect(await ask("/peers", tls, { authorization: "ASFP AAAA" }), "with a wrong session beside").toBe(401);
   const idle = await connected(tls);
@@ -77,7 +77,7 @@ test("the certificate in a trusted peer's record identifies that peer until it i
 
 test("a server-only certificate also identifies a peer, since public CAs issue no others", async () => {
   const tls = await (await testAuthority()).issue({ commonName: "archive.example.org", usage: "serverAuth" });
-  await using certified = await engineeredPeer({ tls });
+  await using certified = await scriptedPeer({ tls });
   expect((await certified.handshake(node.url, node.nodeId)).status).toBe(202);
   expect(await runNodeCommand("peer", "approve", certified.nodeId, "--data", node.dataDir)).toMatchObject({
     exitCode: 0,

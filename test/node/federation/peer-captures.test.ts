@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { KnownPeer } from "../../../node/src/federation/peers/peer-calls.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { loopbackCalls } from "../../testkit/loopback-calls.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -32,7 +32,7 @@ async function archiveOf(files: Readonly<Record<string, readonly Buffer[]>>) {
   const config = configOf(dir.path, COLLECTIONS);
   const archive = await startedArchive(config);
   ended.push(() => archive.stop(AbortSignal.timeout(30_000)));
-  for (const [name, records] of Object.entries(files)) await store(archive, name, gzipEach(records));
+  for (const [name, records] of Object.entries(files)) await storeFile(archive, name, gzipEach(records));
   return { archive, config };
 }
 

@@ -6,7 +6,7 @@ import type { FederationDocument, TrustDocument } from "../../../node/src/contra
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { nodeCommandJson, runCommandHere, runNodeCommand } from "../../testkit/node-command.ts";
+import { nodeCommandJson, runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
 const PEER = "ab".repeat(32);
@@ -26,10 +26,10 @@ async function documentsIn(dataDir: string) {
 async function tellAll(data: string) {
   const on = ["--data", data];
   const json = async (...args: readonly string[]): Promise<unknown> =>
-    JSON.parse((await runCommandHere(...args, ...on, "--json")).stdout);
+    JSON.parse((await runCommandInProcess(...args, ...on, "--json")).stdout);
   const peers = () => json("peer", "list");
   const done = async (...args: readonly string[]) =>
-    expect(await runCommandHere(...args, ...on)).toMatchObject({ exitCode: 0 });
+    expect(await runCommandInProcess(...args, ...on)).toMatchObject({ exitCode: 0 });
   await done("peer", "add", ADDRESS, "--node-id", PEER);
   await done("peer", "add", ADDRESS, "--node-id", PEER);
   expect(await peers()).toMatchObject([
@@ -37,14 +37,14 @@ async function tellAll(data: string) {
   ]);
   await done("peer", "block", PEER);
   expect(await peers()).toMatchObject([{ node_id: PEER, endpoint: BASE, admission: "blocked" }]);
-  const blocked = await runCommandHere("peer", "add", ADDRESS, "--node-id", PEER, ...on);
+  const blocked = await runCommandInProcess("peer", "add", ADDRESS, "--node-id", PEER, ...on);
   expect(blocked.exitCode).toBe(1);
   expect(blocked.stderr).toContain(`peer approve ${PEER}`);
   await done("peer", "approve", PEER);
   expect(await peers()).toMatchObject([{ node_id: PEER, endpoint: BASE, admission: "approved" }]);
   await done("policy", "add", "copies", "--peer", PEER, "--collection", "default", "--interval", "10s");
   await done("policy", "add", "more", "--peer", "all");
-  expect(await runCommandHere("policy", "add", "more", "--peer", PEER, ...on)).toMatchObject({ exitCode: 1 });
+  expect(await runCommandInProcess("policy", "add", "more", "--peer", PEER, ...on)).toMatchObject({ exitCode: 1 });
   const rows = (await json("policy", "list")) as readonly PolicyRow[];
   expect(rows.map(({ name, peer, collection }) => [name, peer, collection])).toContainEqual([
     "copies",
@@ -59,7 +59,7 @@ async function tellAll(data: string) {
     ["peer", "approve", OTHER],
     ["policy", "remove", "more"],
   ]) {
-    expect(await runCommandHere(...unknown, ...on)).toMatchObject({ exitCode: 1, stdout: "" });
+    expect(await runCommandInProcess(...unknown, ...on)).toMatchObject({ exitCode: 1, stdout: "" });
   }
 }
 
@@ -121,7 +121,7 @@ test.each([
   [["peer", "lost"], "unknown command"],
 ])("%j is a usage error", async (args, said) => {
   await using folder = await tempDir("peers");
-  const ended = await runCommandHere(...args, "--data", folder.path);
+  const ended = await runCommandInProcess(...args, "--data", folder.path);
   expect([ended.exitCode, ended.stdout]).toEqual([2, ""]);
   expect(ended.stderr).toContain(said);
 });

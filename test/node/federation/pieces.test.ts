@@ -3,20 +3,27 @@ import { randomBytes } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { COPYING_MS, endNodes, type Place, place, policyRow, upload } from "../../testkit/copying-nodes.ts";
+import {
+  SYNC_TIMEOUT_MS,
+  type SyncNode,
+  startSyncNode,
+  stopNodes,
+  untilPolicy,
+  upload,
+} from "../../testkit/sync-nodes.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MIB = 1024 ** 2;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
-const sentBy = (at: Place) => at.metric('archivestream_sync_bytes_total{direction="sent"}');
+const sentBy = (at: SyncNode) => at.metric('archivestream_sync_bytes_total{direction="sent"}');
 
 test("two senders serve one file; after the receiver and then a sender are killed, no stored piece is fetched again", async () => {
-  const a = await place();
-  const b = await place();
-  const c = await place();
+  const a = await startSyncNode();
+  const b = await startSyncNode();
+  const c = await startSyncNode();
   const file = sampleFile({ name: "several", pages: 12, padding: randomBytes(4 * MIB) });
   for (const sender of [a, c]) {
     await sender.addPeer(b);
@@ -30,13 +37,16 @@ test("two senders serve one file; after the receiver and then a sender are kille
       ({ blocks }) => blocks * 512 > 16 * MIB,
       () => false,
     );
-  await waitUntil("some pieces", begun, { deadlineMs: COPYING_MS, everyMs: 2 });
+  await waitUntil("some pieces", begun, { deadlineMs: SYNC_TIMEOUT_MS, everyMs: 2 });
   await b.kill();
   const kept = (await stat(pieces)).blocks * 512;
   await b.start();
-  await waitUntil("more of them", async () => (await b.receivedBytes()) > 0, { deadlineMs: COPYING_MS, everyMs: 2 });
+  await waitUntil("more of them", async () => (await b.receivedBytes()) > 0, {
+    deadlineMs: SYNC_TIMEOUT_MS,
+    everyMs: 2,
+  });
   await a.kill();
-  await policyRow(b, "the file", (row) => row.held === 1 && row.peer === c.node.nodeId);
+  await untilPolicy(b, "the file", (row) => row.held === 1 && row.peer === c.node.nodeId);
   // Pieces in flight when the receiver was killed are fetched again: one for each request.
   expect(await b.receivedBytes()).toBeLessThan(file.bytes.length - kept + 10 * MIB);
   expect(await sentBy(c)).toBeGreaterThan(0);

@@ -4,35 +4,35 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import type { PolicyLine } from "../../../node/src/federation/sync/report.ts";
-import { store } from "../../testkit/archive-in-process.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
 import {
   DEADLINE_MS,
-  endAll,
-  engineered,
+  eventually,
   holder,
-  line,
-  listing,
   missingFor,
-  OPEN,
+  oneFileListing,
   PEER,
   PUBLIC,
   puller,
-  soon,
+  scriptedServer,
+  stopArchives,
+  UNRESTRICTED,
+  untilPolicyLine,
 } from "../../testkit/pulling-archive.ts";
 import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
 
-const MOST_BYTES = 65_536;
+const MAX_BYTES = 65_536;
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("files arrive with their names and are indexed, and nothing is written when nothing changes", async () => {
   const a = await holder();
   const files = ["one", "two", "three"].map((name) => sampleFile({ name, pages: 2 }));
-  for (const [at, file] of files.entries()) await store(a.archive, "default", file.bytes, `${at}.warc.gz`);
+  for (const [at, file] of files.entries()) await storeFile(a.archive, "default", file.bytes, `${at}.warc.gz`);
   const b = await puller({ address: () => a.url });
   const held = files[0] as (typeof files)[number];
-  await store(b.archive, "default", held.bytes, "own.warc.gz");
-  expect(await line(b, (one) => one.held === 3)).toEqual({
+  await storeFile(b.archive, "default", held.bytes, "own.warc.gz");
+  expect(await untilPolicyLine(b, (one) => one.held === 3)).toEqual({
     name: "copies",
     peer: PEER,
     collection: "default",
@@ -59,11 +59,11 @@ test("files arrive with their names and are indexed, and nothing is written when
   expect(metrics).toMatch(/archivestream_sync_files_total\{direction="received"\} [23]\n/);
   // Files that are added later arrive too.
   const later = sampleFile({ name: "later", pages: 1 });
-  await store(a.archive, "default", later.bytes);
-  await line(b, (one) => one.held === 4);
+  await storeFile(a.archive, "default", later.bytes);
+  await untilPolicyLine(b, (one) => one.held === 4);
   const wal = await stat(join(b.dir, "sync.db-wal"));
   const before = b.calls.made.length;
-  await soon("three more looks", () => b.calls.made.length >= before + 6);
+  await eventually("three more looks", () => b.calls.made.length >= before + 6);
   expect((await stat(join(b.dir, "sync.db-wal"))).mtimeMs).toBe(wal.mtimeMs);
 });
 
@@ -72,7 +72,7 @@ test("an interrupted transfer resumes with a range request, also after a restart
   const ranges: (string | undefined)[] = [];
   let isCut = true;
   const cutAt = 5 * 1024 ** 2;
-  const url = await listing(hash, bytes.length, (response, range) => {
+  const url = await oneFileListing(hash, bytes.length, (response, range) => {
     ranges.push(range);
     const from = Number(/bytes=(\d+)-/.exec(range ?? "")?.[1] ?? 0);
     const head = { "content-length": String(bytes.length - from), etag: `"${hash}"` };
@@ -83,13 +83,13 @@ test("an interrupted transfer resumes with a range request, also after a restart
     return undefined;
   });
   const first = await puller({ address: () => url });
-  await line(first, missingFor("holder-offline"));
+  await untilPolicyLine(first, missingFor("holder-offline"));
   const part = join(first.dir, "transfers", `${hash}.part`);
   const { size } = await stat(part);
   expect(size).toBeGreaterThan(0);
   isCut = false;
   const second = await first.again();
-  await line(second, (one) => one.held === 1);
+  await untilPolicyLine(second, (one) => one.held === 1);
   expect([ranges[0], ranges.at(-1)]).toEqual([undefined, `bytes=${size}-`]);
   expect(await second.archive.services.blobs.blob("default", hash, AbortSignal.timeout(DEADLINE_MS))).toBeDefined();
 });
@@ -102,11 +102,11 @@ test.each([
   { name: "less than listed", reason: "corrupt", listed: 1_000_000, body: sample.bytes },
   { name: "more than is taken", reason: "too-large", listed: 200_000_000, body: sample.bytes },
 ])("a peer that sends $name: $reason, and nothing of it is kept", async ({ reason, listed, body }) => {
-  const url = await listing(sample.sha256, listed, (response) => {
+  const url = await oneFileListing(sample.sha256, listed, (response) => {
     response.writeHead(200, { "content-length": String(body.length) }).end(body);
   });
   const b = await puller({ address: () => url, limits: { uploadBytes: 100_000_000 } });
-  expect(await line(b, missingFor(reason))).toMatchObject({
+  expect(await untilPolicyLine(b, missingFor(reason))).toMatchObject({
     wanted: 1,
     held: 0,
     missing: [{ hash: sample.sha256, reason }],
@@ -120,14 +120,14 @@ test("a file that is not an archive is reported once and not fetched again", asy
   const bytes = Buffer.from("no archive at all ".repeat(100));
   const hash = sha256Of(bytes);
   let asked = 0;
-  const url = await listing(hash, bytes.length, (response) => {
+  const url = await oneFileListing(hash, bytes.length, (response) => {
     asked += 1;
     response.writeHead(200, { "content-length": String(bytes.length) }).end(bytes);
   });
   const b = await puller({ address: () => url });
-  await line(b, missingFor("not-an-archive"));
+  await untilPolicyLine(b, missingFor("not-an-archive"));
   const before = b.calls.made.length;
-  await soon("more looks", () => b.calls.made.length >= before + 4);
+  await eventually("more looks", () => b.calls.made.length >= before + 4);
   expect(asked).toBe(1);
 });
 
@@ -136,28 +136,28 @@ test.each([
   [403, "refused"],
   [500, "failed"],
 ] as const)("a peer that returns %i for a file that it lists: %s", async (status, reason) => {
-  const url = await listing(sample.sha256, sample.bytes.length, (response) => response.writeHead(status).end());
-  expect((await line(await puller({ address: () => url }), missingFor(reason))).missing).toHaveLength(1);
+  const url = await oneFileListing(sample.sha256, sample.bytes.length, (response) => response.writeHead(status).end());
+  expect((await untilPolicyLine(await puller({ address: () => url }), missingFor(reason))).missing).toHaveLength(1);
 });
 
 test("no copy lands in a collection with wider access than the peer's", async () => {
   const a = await holder([
-    { name: "default", access: "Federation", ...OPEN },
-    { name: "hidden", access: "Private", ...OPEN },
-    { name: "narrow", access: "Public", ...OPEN },
+    { name: "default", access: "Federation", ...UNRESTRICTED },
+    { name: "hidden", access: "Private", ...UNRESTRICTED },
+    { name: "narrow", access: "Public", ...UNRESTRICTED },
   ]);
-  for (const name of ["default", "hidden", "narrow"]) await store(a.archive, name, sample.bytes);
+  for (const name of ["default", "hidden", "narrow"]) await storeFile(a.archive, name, sample.bytes);
   const b = await puller({
     address: () => a.url,
     collections: [
       ...PUBLIC,
-      { name: "hidden", access: "Public", ...OPEN },
-      { name: "narrow", access: "Private", ...OPEN },
+      { name: "hidden", access: "Public", ...UNRESTRICTED },
+      { name: "narrow", access: "Private", ...UNRESTRICTED },
     ],
   });
   const held = (one: PolicyLine) => one.collection === "narrow" && one.held === 1;
-  await line(b, held);
-  await line(b, missingFor("access-wider"));
+  await untilPolicyLine(b, held);
+  await untilPolicyLine(b, missingFor("access-wider"));
   // A policy for shared collections ignores those that the peer does not list.
   expect((await b.sync.list()).map(({ collection }) => collection)).toEqual(["default", "narrow"]);
   expect(b.calls.made.filter((call) => call.startsWith("GET /blob"))).toHaveLength(1);
@@ -166,17 +166,17 @@ test("no copy lands in a collection with wider access than the peer's", async ()
 test("an unreachable peer is retried, and a rebuilt list is read from the beginning", async () => {
   let address: string | undefined;
   const b = await puller({ address: () => address });
-  await soon("the failure", () => b.sync.policies().policies[0]?.targets[0]?.state === "Failed");
+  await eventually("the failure", () => b.sync.policies().policies[0]?.targets[0]?.state === "Failed");
   expect(await b.sync.list()).toMatchObject([{ wanted: null, held: null, missing: [] }]);
   const a = await holder();
-  await store(a.archive, "default", sample.bytes);
+  await storeFile(a.archive, "default", sample.bytes);
   address = a.url;
-  await line(b, (one) => one.held === 1);
+  await untilPolicyLine(b, (one) => one.held === 1);
   const other = await holder();
   const more = sampleFile({ name: "more", pages: 1 });
-  for (const { bytes } of [sample, more]) await store(other.archive, "default", bytes);
+  for (const { bytes } of [sample, more]) await storeFile(other.archive, "default", bytes);
   address = other.url;
-  expect(await line(b, (one) => one.held === 2)).toMatchObject({ wanted: 2, missing: [] });
+  expect(await untilPolicyLine(b, (one) => one.held === 2)).toMatchObject({ wanted: 2, missing: [] });
 });
 
 test("a file withdrawn here is not copied again, and one that a peer withdrew is no longer wanted", async () => {
@@ -184,30 +184,30 @@ test("a file withdrawn here is not copied again, and one that a peer withdrew is
   const here = sampleFile({ name: "here", pages: 1 });
   const there = sampleFile({ name: "there", pages: 1 });
   const a = await holder();
-  for (const { bytes } of [sample, here]) await store(a.archive, "default", bytes);
+  for (const { bytes } of [sample, here]) await storeFile(a.archive, "default", bytes);
   let address: string | undefined = a.url;
-  const b = await puller({ address: () => address, limits: { uploadBytes: MOST_BYTES } });
-  await line(b, (one) => one.held === 2);
+  const b = await puller({ address: () => address, limits: { uploadBytes: MAX_BYTES } });
+  await untilPolicyLine(b, (one) => one.held === 2);
   expect(await b.archive.services.withdrawals.withdraw("default", here.sha256, signal)).toMatchObject({
     isTextOut: true,
   });
   // A list that is read from its beginning names it again.
   const other = await holder();
-  for (const { bytes } of [here, sample, there]) await store(other.archive, "default", bytes);
+  for (const { bytes } of [here, sample, there]) await storeFile(other.archive, "default", bytes);
   address = other.url;
   // The counts are the same before and after, so they do not show whether the new list was read.
-  await soon("the new file", () => b.archive.services.blobs.blob("default", there.sha256, signal));
-  expect(await line(b, (one) => one.held === 2)).toMatchObject({ wanted: 2, missing: [] });
+  await eventually("the new file", () => b.archive.services.blobs.blob("default", there.sha256, signal));
+  expect(await untilPolicyLine(b, (one) => one.held === 2)).toMatchObject({ wanted: 2, missing: [] });
   expect(await b.archive.services.blobs.blob("default", here.sha256, signal)).toBeUndefined();
   expect(await readdir(join(b.dir, "transfers"))).toEqual([]);
   // A file that this archive does not accept.
-  const large = sampleFile({ name: "large", pages: 1, padding: randomBytes(MOST_BYTES) });
-  await store(other.archive, "default", large.bytes);
-  await line(b, missingFor("too-large"));
+  const large = sampleFile({ name: "large", pages: 1, padding: randomBytes(MAX_BYTES) });
+  await storeFile(other.archive, "default", large.bytes);
+  await untilPolicyLine(b, missingFor("too-large"));
   for (const { sha256 } of [large, there]) {
     await other.archive.services.withdrawals.withdraw("default", sha256, signal);
   }
-  await line(b, (one) => one.missing.length === 0);
+  await untilPolicyLine(b, (one) => one.missing.length === 0);
   // A peer's withdrawal does not remove local files.
   expect(await b.archive.services.blobs.blob("default", there.sha256, signal)).toMatchObject({ hash: there.sha256 });
 });
@@ -216,7 +216,7 @@ test("a withdrawal appears in the list in order, unless the file was added again
   const signal = AbortSignal.timeout(DEADLINE_MS);
   const { archive } = await holder();
   const files = ["a", "b", "c"].map((name) => sampleFile({ name, pages: 1 }));
-  for (const { bytes } of files) await store(archive, "default", bytes);
+  for (const { bytes } of files) await storeFile(archive, "default", bytes);
   const { withdrawals, holdings } = archive.services;
   const [first = "", second = "", third = ""] = files.map(({ sha256 }) => sha256);
   for (const hash of [third, first]) await withdrawals.withdraw("default", hash, signal);
@@ -247,22 +247,22 @@ test("a withdrawal appears in the list in order, unless the file was added again
   // A reader's cursor stays valid although the last files are gone.
   expect(await told(5, 2)).toEqual([[], 5, false]);
   expect(await told(6, 2)).toBeUndefined();
-  await store(archive, "default", files[0]?.bytes ?? Buffer.alloc(0), undefined, { again: true });
+  await storeFile(archive, "default", files[0]?.bytes ?? Buffer.alloc(0), undefined, { again: true });
   expect(await told(4, 2)).toEqual([[[6, first]], 6, false]);
 });
 
 test("a peer without lists offers hashes; they are fetched only where a policy names it", async () => {
-  const url = await engineered((path, response) => {
+  const url = await scriptedServer((path, response) => {
     if (path === `/blob/${sample.sha256}`) response.writeHead(200).end(sample.bytes);
     else response.writeHead(404).end();
   });
   const b = await puller({ address: () => url });
   const signal = AbortSignal.timeout(DEADLINE_MS);
-  await soon("the target", () => b.sync.policies().policies[0]?.targets[0]?.state === "Synced");
+  await eventually("the target", () => b.sync.policies().policies[0]?.targets[0]?.state === "Synced");
   const offer = (peer: string) => b.sync.offered(peer, { collection: "default", hashes: [sample.sha256] }, signal);
   expect(await offer("c".repeat(64))).toEqual([]);
   expect(await offer(PEER)).toEqual([sample.sha256]);
-  await line(b, (one) => one.held === 1);
+  await untilPolicyLine(b, (one) => one.held === 1);
   expect(await offer(PEER)).toEqual([]);
 });
 
@@ -270,7 +270,7 @@ test.each(["not a schedule", "0 0 30 2 *"])(
   "a policy that never runs reports that, and accepts no offer: %s",
   async (schedule) => {
     const b = await puller({ address: () => undefined, policies: [{ name: "copies", schedule }] });
-    await soon("the target", () => b.sync.policies().policies[0]?.targets.length === 1);
+    await eventually("the target", () => b.sync.policies().policies[0]?.targets.length === 1);
     expect(b.sync.policies().policies[0]?.targets).toEqual([
       { peer: PEER, collection: "default", state: "Failed", reason: "bad-schedule" },
     ]);
@@ -288,11 +288,12 @@ test("without a policy there is no thread, no file and no call", async () => {
 
 test("a file is disputed while peers list it with different sizes and send others", async () => {
   const { sha256 } = sampleFile({ name: "disputed", pages: 1 });
-  const peerOf = (size: number) => listing(sha256, size, (response) => response.writeHead(200).end(Buffer.alloc(size)));
+  const peerOf = (size: number) =>
+    oneFileListing(sha256, size, (response) => response.writeHead(200).end(Buffer.alloc(size)));
   const urls = new Map([
     [PEER, await peerOf(700)],
     ["c".repeat(64), await peerOf(900)],
   ]);
   const b = await puller({ address: (id) => urls.get(id), peers: [...urls.keys()] });
-  await line(b, missingFor("disputed"));
+  await untilPolicyLine(b, missingFor("disputed"));
 });

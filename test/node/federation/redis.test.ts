@@ -7,8 +7,8 @@ import { RedisConnection } from "../../../node/src/federation/coordination/redis
 import { redisCoordination } from "../../../node/src/federation/coordination/redis-coordination.ts";
 import { RedisGeneration } from "../../../node/src/federation/coordination/redis-generation.ts";
 import { coordinationCompliance } from "../../compliance/coordination.ts";
-import { asked, federationOf, type PeerAnswers } from "../../testkit/federation-in-process.ts";
-import { answerWith, own } from "../../testkit/one-page-archives.ts";
+import { federatedRequest, federationOf, type PeerHandler } from "../../testkit/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../testkit/one-page-archives.ts";
 import { REDIS_PASSWORD, type RedisServer, startRedis } from "../../testkit/redis-server.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -23,7 +23,13 @@ async function replica(prefix = "archivestream:test:") {
   const troubles: (string | undefined)[] = [];
   const { urlFile, caFile } = redis;
   const told = (trouble: string | undefined) => void troubles.push(trouble);
-  const connection = new RedisConnection({ urlFile, caFile, prefix: () => prefix, told, random: Math.random });
+  const connection = new RedisConnection({
+    urlFile,
+    caFile,
+    prefix: () => prefix,
+    onStatus: told,
+    random: Math.random,
+  });
   opened.push(connection);
   await connection.start(signal);
   const metrics = createCoordinationMetrics(new Registry(), () => connection.isConnected);
@@ -58,13 +64,17 @@ test("a response cached by one replica is served by the other, and searches do n
   const one = await replica();
   const other = await replica();
   let calls = 0;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     calls += 1;
-    return { status: 200, body: answerWith("peer") };
+    return { status: 200, body: onePageResponse("peer") };
   };
   const searching = ({ coordination }: typeof one) => {
-    const federation = federationOf(own, { peers: { peer }, store: coordination, settings: { cacheMs: LONG_MS } });
-    return () => federation.search(asked("word"), signal);
+    const federation = federationOf(localServices, {
+      peers: { peer },
+      store: coordination,
+      settings: { cacheMs: LONG_MS },
+    });
+    return () => federation.search(federatedRequest("word"), signal);
   };
   const found = await searching(one)();
   const search = searching(other);

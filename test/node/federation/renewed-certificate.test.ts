@@ -4,12 +4,12 @@ import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { type ArchiveNodeProcess, localFiles, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
-import { pacedProxy } from "../../testkit/paced-proxy.ts";
 import { addPeer } from "../../testkit/running-node.ts";
+import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -30,7 +30,7 @@ test("a peer with a new certificate answers a query that needs a new connection"
   await using asking = await startArchiveNode();
   await using peer = await startArchiveNode();
   await using other = await startArchiveNode();
-  await using proxy = await pacedProxy(() => Number(new URL(peer.url).port), 1e9);
+  await using proxy = await throttlingProxy(() => Number(new URL(peer.url).port), 1e9);
   const address = `https://127.0.0.1:${proxy.port}`;
   await runNodeCommand("peer", "add", address, "--node-id", peer.nodeId, "--data", asking.dataDir);
   await addPeer(peer, asking);
@@ -42,7 +42,7 @@ test("a peer with a new certificate answers a query that needs a new connection"
   const ask = async () => {
     const headers = { authorization: `Bearer ${asking.token}` };
     const { json } = await client.call(`/api/v1/search?q=${file.word}&timeout_ms=10000`, { headers });
-    return (json as FederatedAnswer).peers.map(({ status }) => status);
+    return (json as FederatedResponse).peers.map(({ status }) => status);
   };
   await waitUntil("an answer of both", async () => (await ask())[0] === "ok", WAIT);
 

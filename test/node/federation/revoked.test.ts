@@ -4,17 +4,17 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import {
-  COPYING_MS,
-  copied,
-  endNodes,
-  type Place,
-  pair,
   partSize,
-  policyRow,
-  under,
+  SYNC_TIMEOUT_MS,
+  type SyncNode,
+  startNodePair,
+  stopNodes,
+  untilCopied,
+  untilPolicy,
+  untilReceived,
   upload,
-} from "../../testkit/copying-nodes.ts";
-import { type PacedProxy, pacedProxy } from "../../testkit/paced-proxy.ts";
+} from "../../testkit/sync-nodes.ts";
+import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { DEFAULT_COLLECTION, NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -24,20 +24,20 @@ const PADDING_BYTES = 4 * MIB;
 const SLOWLY = MIB;
 const STEP_BYTES = 2 * MIB;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 interface Parties {
-  readonly b: Place;
-  readonly proxy: PacedProxy;
+  readonly b: SyncNode;
+  readonly proxy: ThrottlingProxy;
   readonly file: SampleFile;
 }
 
 /** Blocks the peer in the middle of the transfer. Returns the bytes of the file that were received. */
-async function blocked({ b, proxy, file }: Parties, by: Place, other: string): Promise<number> {
+async function blocked({ b, proxy, file }: Parties, by: SyncNode, other: string): Promise<number> {
   const hash = file.sha256;
   await by.ask("peer-block", { nodeId: other });
-  await waitUntil("the end of the connection", () => proxy.carrying(MIB) === 0, { deadlineMs: COPYING_MS });
-  const row = await policyRow(b, "the refusal", ({ missing }) => missing[0]?.reason === "refused");
+  await waitUntil("the end of the connection", () => proxy.carrying(MIB) === 0, { deadlineMs: SYNC_TIMEOUT_MS });
+  const row = await untilPolicy(b, "the refusal", ({ missing }) => missing[0]?.reason === "refused");
   expect(row).toMatchObject({ wanted: 1, held: 0, missing: [{ hash, reason: "refused" }] });
   // Missing files of a peer that the node itself blocked raise no alert.
   if (by !== b) expect(await b.metric('archivestream_sync_missing_files{reason="refused"}')).toBe(1);
@@ -52,23 +52,23 @@ async function blocked({ b, proxy, file }: Parties, by: Place, other: string): P
 
 test("blocking a peer stops a transfer in either direction, and approving it resumes the transfer", async () => {
   let port = 0;
-  await using proxy = await pacedProxy(() => port, SLOWLY);
-  const { a, b } = await pair(({ node }) => {
+  await using proxy = await throttlingProxy(() => port, SLOWLY);
+  const { a, b } = await startNodePair(({ node }) => {
     port = Number(new URL(node.url).port);
     return `https://127.0.0.1:${proxy.port}`;
   });
   const file = sampleFile({ name: "revoked", pages: PAGES, padding: randomBytes(PADDING_BYTES) });
   await upload(a, file, "large.warc.gz");
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
-  await under(b, file.sha256, STEP_BYTES);
+  await untilReceived(b, file.sha256, STEP_BYTES);
   const first = await blocked({ b, proxy, file }, a, b.node.nodeId);
   await a.ask("peer-approve", { nodeId: b.node.nodeId });
-  await under(b, file.sha256, first + STEP_BYTES);
+  await untilReceived(b, file.sha256, first + STEP_BYTES);
   const second = await blocked({ b, proxy, file }, b, a.node.nodeId);
   expect(second).toBeGreaterThan(first);
   proxy.pace(Number.POSITIVE_INFINITY);
   await b.ask("peer-approve", { nodeId: a.node.nodeId });
-  await copied(b, 1);
+  await untilCopied(b, 1);
   // No byte was transferred twice.
   expect(await b.receivedBytes()).toBe(file.bytes.length);
   expect(await b.metric('archivestream_sync_missing_files{reason="refused"}')).toBe(0);

@@ -1,11 +1,11 @@
 /** When the route to one of a peer's two addresses becomes slow, queries use the other without delay. */
 import { expect, test } from "vitest";
-import type { FederatedAnswer } from "../../../node/src/archive/archive.ts";
-import { crowdedNode } from "../../testkit/crowded-node.ts";
-import { engineeredPeer } from "../../testkit/engineered-peer.ts";
+import type { FederatedResponse } from "../../../node/src/archive/archive.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
-import { answerWith } from "../../testkit/one-page-archives.ts";
-import { pacedProxy } from "../../testkit/paced-proxy.ts";
+import { nodeWithPeers } from "../../testkit/node-with-peers.ts";
+import { onePageResponse } from "../../testkit/one-page-archives.ts";
+import { scriptedPeer } from "../../testkit/scripted-peer.ts";
+import { throttlingProxy } from "../../testkit/throttling-proxy.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const FAST = 100_000_000;
@@ -16,25 +16,26 @@ const MEET_MS = 60_000;
 test("a peer that is slow at one address responds at the other", { timeout: 3 * MEET_MS }, async () => {
   await using cleanUp = new AsyncDisposableStack();
   const peer = cleanUp.use(
-    await engineeredPeer({
+    await scriptedPeer({
       answer: (request, response) => {
         if (request.method === "HEAD") response.writeHead(200).end();
         else if (request.url?.endsWith("/search") !== true) response.writeHead(404).end();
-        else response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answerWith("peer")));
+        else
+          response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(onePageResponse("peer")));
       },
     }),
   );
   const port = Number(new URL(peer.endpoint).port);
-  const usual = cleanUp.use(await pacedProxy(() => port, FAST));
-  const other = cleanUp.use(await pacedProxy(() => port, FAST));
+  const usual = cleanUp.use(await throttlingProxy(() => port, FAST));
+  const other = cleanUp.use(await throttlingProxy(() => port, FAST));
   const [endpoint = "", second = ""] = [usual, other].map((way) => peer.endpoint.replace(`:${port}`, `:${way.port}`));
-  const node = await crowdedNode([{ nodeId: peer.nodeId, endpoint, others: [second] }], cleanUp);
+  const node = await nodeWithPeers([{ nodeId: peer.nodeId, endpoint, others: [second] }], cleanUp);
   const client = cleanUp.use(nodeClient(node.url, { ca: node.caPem }));
   const ask = async () => {
     const { json } = await client.call(`/api/v1/search?q=word&timeout_ms=${BUDGET_MS}`, {
       headers: { authorization: `Bearer ${node.token}` },
     });
-    return json as FederatedAnswer;
+    return json as FederatedResponse;
   };
   // After some responses the peer's usual latency is known, and a session is opened at its other address.
   const isReady = async () => (await ask()).peers[0]?.status === "ok" && other.carrying(0) > 0;

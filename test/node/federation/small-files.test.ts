@@ -4,24 +4,33 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { createFileBlobStore } from "../../../node/src/archive/storage/file-blob-store.ts";
 import { BLOB_BATCH, frameHead } from "../../../node/src/protocol/blob-batch.ts";
-import { CALLERS, store } from "../../testkit/archive-in-process.ts";
-import { copied, endNodes, pair, upload } from "../../testkit/copying-nodes.ts";
-import { DEADLINE_MS, endAll, engineered, holder, json, line, OPEN, puller } from "../../testkit/pulling-archive.ts";
+import { CALLERS, storeFile } from "../../testkit/archive-in-process.ts";
+import {
+  DEADLINE_MS,
+  holder,
+  puller,
+  scriptedServer,
+  sendJson,
+  stopArchives,
+  UNRESTRICTED,
+  untilPolicyLine,
+} from "../../testkit/pulling-archive.ts";
+import { startNodePair, stopNodes, untilCopied, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/uploads.ts";
 
 const FILES = Array.from({ length: 40 }, (_, at) => sampleFile({ name: `small ${at}`, pages: 1 }));
 
 afterEach(async () => {
-  await endAll();
-  await endNodes();
+  await stopArchives();
+  await stopNodes();
 });
 
 test("forty files arrive in at most two requests, indexed and named as if fetched individually", async () => {
   const a = await holder();
-  for (const [at, { bytes }] of FILES.entries()) await store(a.archive, "default", bytes, `${at}.warc.gz`);
+  for (const [at, { bytes }] of FILES.entries()) await storeFile(a.archive, "default", bytes, `${at}.warc.gz`);
   const b = await puller({ address: () => a.url });
-  await line(b, ({ held }) => held === FILES.length);
+  await untilPolicyLine(b, ({ held }) => held === FILES.length);
   const blobCalls = b.calls.made.filter((call) => call.includes(" /blob"));
   expect(new Set(blobCalls)).toEqual(new Set(["POST /blobs"]));
   expect(blobCalls.length).toBeLessThanOrEqual(2);
@@ -34,10 +43,10 @@ test("forty files arrive in at most two requests, indexed and named as if fetche
 test("a file that its holder lost does not block the others", async () => {
   const a = await holder();
   const [lost, ...others] = FILES.slice(0, 4).map(({ sha256 }) => sha256) as [string, ...string[]];
-  for (const { bytes } of FILES.slice(0, 4)) await store(a.archive, "default", bytes);
+  for (const { bytes } of FILES.slice(0, 4)) await storeFile(a.archive, "default", bytes);
   await rm(join(a.dir, "blobs", "sha256", lost.slice(0, 2), lost.slice(2, 4), lost));
   const b = await puller({ address: () => a.url });
-  await line(b, ({ held, missing }) => held === others.length && missing[0]?.hash === lost);
+  await untilPolicyLine(b, ({ held, missing }) => held === others.length && missing[0]?.hash === lost);
   expect(b.calls.made.filter((call) => call.includes(" /blob/") && !call.includes(lost))).toEqual([]);
 });
 
@@ -55,10 +64,10 @@ test("a peer that sends endless unrequested data is cut off", async () => {
     frameHead({ hash: strange.sha256, filename: undefined, bytes: strange.bytes }),
     strange.bytes,
   ]);
-  const url = await engineered((path, response) => {
-    if (path === "/collections") json(response, { collections: [{ name: "default", access: "Public" }] });
+  const url = await scriptedServer((path, response) => {
+    if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/sync/changes")) {
-      json(response, { epoch: "e", items: path.includes("since=") ? [] : items, next: "e:2", more: false });
+      sendJson(response, { epoch: "e", items: path.includes("since=") ? [] : items, next: "e:2", more: false });
     } else if (path === "/blobs") {
       response.writeHead(200, { "content-type": BLOB_BATCH.type });
       const sending = setInterval(() => response.write(frame), 10);
@@ -66,17 +75,17 @@ test("a peer that sends endless unrequested data is cut off", async () => {
     } else response.end([first, second].find(({ sha256 }) => path.endsWith(sha256))?.bytes);
   });
   const b = await puller({ address: () => url });
-  await line(b, ({ held }) => held === 2);
+  await untilPolicyLine(b, ({ held }) => held === 2);
 });
 
 test("the route serves the files that the caller may copy, and names those that it omits", async () => {
   const a = await holder([
-    { name: "default", access: "Public", ...OPEN },
-    { name: "hidden", access: "Private", ...OPEN },
+    { name: "default", access: "Public", ...UNRESTRICTED },
+    { name: "hidden", access: "Private", ...UNRESTRICTED },
   ]);
   const [shown, hidden] = FILES as [(typeof FILES)[number], (typeof FILES)[number]];
-  await store(a.archive, "default", shown.bytes);
-  await store(a.archive, "hidden", hidden.bytes);
+  await storeFile(a.archive, "default", shown.bytes);
+  await storeFile(a.archive, "hidden", hidden.bytes);
   const hashes = [hidden.sha256, shown.sha256, "0".repeat(64)];
   const answer = await fetch(`${a.url}/api/v1/federation/blobs`, {
     method: "POST",
@@ -115,10 +124,10 @@ test("files damaged by a power failure are restored from the pack at the next st
 });
 
 test("a receiver that is killed right after receiving small files has them all after a restart", async () => {
-  const { a, b } = await pair();
+  const { a, b } = await startNodePair();
   for (const [at, file] of FILES.slice(0, 8).entries()) await upload(a, file, `${at}.warc.gz`);
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
-  await copied(b, 8);
+  await untilCopied(b, 8);
   await b.kill();
   await b.start();
   await using archive = new NodeArchive(b.node);

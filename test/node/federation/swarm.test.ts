@@ -1,15 +1,15 @@
 /** Two archives that fetch the same file concurrently exchange the pieces they have. */
 import { randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
-import { store } from "../../testkit/archive-in-process.ts";
-import { endAll, holder, line, PEER, puller, reachable } from "../../testkit/pulling-archive.ts";
+import { storeFile } from "../../testkit/archive-in-process.ts";
+import { holder, PEER, puller, serveToPeers, stopArchives, untilPolicyLine } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
 const MIB = 1024 ** 2;
 const B = "b".repeat(64);
 const C = "c".repeat(64);
 
-afterEach(endAll);
+afterEach(stopArchives);
 
 test("the first holder sends each of them a part, and they send each other the rest", async () => {
   const a = await holder();
@@ -22,13 +22,13 @@ test("the first holder sends each of them a part, and they send each other the r
     puller({ address, policies, nodeId: B, peers: [PEER, C] }),
     puller({ address, policies, nodeId: C, peers: [PEER, B] }),
   ]);
-  const atB = await reachable(b);
-  const atC = await reachable(c);
+  const atB = await serveToPeers(b);
+  const atC = await serveToPeers(c);
   urls.set(B, atB.url).set(C, atC.url);
-  await line(b, ({ peer, wanted }) => peer === C && wanted === 0);
-  await line(c, ({ peer, wanted }) => peer === B && wanted === 0);
-  await store(a.archive, "default", bytes);
-  for (const one of [b, c]) await line(one, ({ peer, held }) => peer === PEER && held === 1);
+  await untilPolicyLine(b, ({ peer, wanted }) => peer === C && wanted === 0);
+  await untilPolicyLine(c, ({ peer, wanted }) => peer === B && wanted === 0);
+  await storeFile(a.archive, "default", bytes);
+  for (const one of [b, c]) await untilPolicyLine(one, ({ peer, held }) => peer === PEER && held === 1);
   expect(atB.sentBytes()).toBeGreaterThan(4 * MIB);
   expect(atC.sentBytes()).toBeGreaterThan(4 * MIB);
 });

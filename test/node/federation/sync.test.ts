@@ -3,23 +3,23 @@ import { randomBytes, randomInt } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { copied, endNodes, pair, partSize, under, upload } from "../../testkit/copying-nodes.ts";
+import { partSize, startNodePair, stopNodes, untilCopied, untilReceived, upload } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 /** Large enough that its transfer can be interrupted. */
 const LARGE_PAGES = 24;
 const LARGE_PADDING_BYTES = 4 * 1024 ** 2;
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 const large = (name: string) => sampleFile({ name, pages: LARGE_PAGES, padding: randomBytes(LARGE_PADDING_BYTES) });
 
 test("two private nodes that added each other sync files with their names and index them", async () => {
-  const { a, b } = await pair();
+  const { a, b } = await startNodePair();
   const files = ["one", "two"].map((name) => sampleFile({ name, pages: 3 }));
   for (const [at, file] of files.entries()) await upload(a, file, `${at}.warc.gz`);
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--collection", "default", "--interval", "1s");
-  expect(await copied(b, 2)).toEqual({
+  expect(await untilCopied(b, 2)).toEqual({
     name: "copies",
     peer: a.node.nodeId,
     collection: "default",
@@ -48,19 +48,19 @@ test("two private nodes that added each other sync files with their names and in
 });
 
 test("a transfer resumes without loss when either node is killed in the middle of it", async () => {
-  const { a, b } = await pair();
+  const { a, b } = await startNodePair();
   const file = large("killed");
   await upload(a, file, "large.warc.gz");
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
   // The receiver, then the sender, each at a random time.
-  const first = await under(b, file.sha256, randomInt(1, file.bytes.length >> 2));
+  const first = await untilReceived(b, file.sha256, randomInt(1, file.bytes.length >> 2));
   await b.kill();
   const kept = await partSize(b, file.sha256);
   await b.start();
-  const second = await under(b, file.sha256, kept + randomInt(1, file.bytes.length >> 2));
+  const second = await untilReceived(b, file.sha256, kept + randomInt(1, file.bytes.length >> 2));
   await a.kill();
   await a.start();
-  await copied(b, 1);
+  await untilCopied(b, 1);
   // Less than the whole file was transferred since the restart: the rest was already there.
   expect([first > 1, second > 1, kept > 0]).toEqual([true, true, true]);
   expect(await b.receivedBytes()).toBe(file.bytes.length - kept);

@@ -4,9 +4,9 @@ import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { type SignedWithdrawalRequest, signWithdrawalRequest } from "../../../node/src/protocol/withdrawal-request.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { logIn } from "../../testkit/logged-in.ts";
-import { askNode } from "../../testkit/running-node.ts";
+import { sendNodeCommand } from "../../testkit/running-node.ts";
+import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -16,13 +16,13 @@ const REQUESTS = "/withdrawal-requests";
 test(
   "a trusted peer requests the withdrawal of a page and a file, users decide, and the peer learns the outcome",
   async () => {
-    await using peer = await engineeredPeer();
+    await using peer = await scriptedPeer();
     await using node = await startArchiveNode();
     await using archive = new NodeArchive(node);
     const [first, second] = [sampleFile({ name: "first", pages: 1 }), sampleFile({ name: "second", pages: 1 })];
     for (const file of [first, second]) await archive.upload(file.bytes);
     const [address = ""] = first.urls;
-    await askNode(node.dataDir, "peer-add", { endpoint: peer.endpoint, nodeId: peer.nodeId });
+    await sendNodeCommand(node.dataDir, "peer-add", { endpoint: peer.endpoint, nodeId: peer.nodeId });
     const { body, connection } = await peer.handshake(node.url, node.nodeId);
     const { token } = body["session"] as { readonly token: string };
     const ask = async (id: string, what: { readonly address: string } | { readonly file: string }) => {
@@ -67,13 +67,14 @@ test(
       const state = asked.length > 1 ? { state: "rejected", note: "we have a licence" } : { state: "received" };
       response.writeHead(isAsked ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(state));
     };
-    await using peer = await engineeredPeer({ answer: (request, response) => void answer(request, response) });
+    await using peer = await scriptedPeer({ answer: (request, response) => void answer(request, response) });
     await using node = await startArchiveNode();
     await using archive = new NodeArchive(node);
     const file = sampleFile({ name: "first", pages: 1 });
     await archive.upload(file.bytes);
-    await askNode(node.dataDir, "peer-add", { endpoint: peer.endpoint, nodeId: peer.nodeId });
-    const isMet = async () => (await askNode(node.dataDir, "peer-list", {})).some(({ state }) => state === "alive");
+    await sendNodeCommand(node.dataDir, "peer-add", { endpoint: peer.endpoint, nodeId: peer.nodeId });
+    const isMet = async () =>
+      (await sendNodeCommand(node.dataDir, "peer-list", {})).some(({ state }) => state === "alive");
     await waitUntil("the peer to be met", isMet, { deadlineMs: DEADLINE_MS });
     const person = await logIn(node);
     const page = `/withdraw?collection=default&hash=${file.sha256}`;

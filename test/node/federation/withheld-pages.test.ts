@@ -3,16 +3,16 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
-import { COPYING_MS, endNodes, place, upload } from "../../testkit/copying-nodes.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
+import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 
-const SOON = { timeout: COPYING_MS, interval: 250 };
+const SOON = { timeout: SYNC_TIMEOUT_MS, interval: 250 };
 const SERVED = { capture: 200, hits: 1 };
 const WITHHELD = { capture: 404, hits: 0 };
 
-afterEach(endNodes);
+afterEach(stopNodes);
 
 test("withdrawn files, withdrawn pages and excluded pages are neither captures nor search results", async () => {
   const sample = (name: string) => sampleFile({ name, pages: 1 });
@@ -26,7 +26,7 @@ test("withdrawn files, withdrawn pages and excluded pages are neither captures n
     config,
     JSON.stringify({ ...settings, dataDir: dir.path, listen, collections, limits: DEFAULT_LIMITS }),
   );
-  const [own, peer] = await Promise.all([place(["--config", config]), place()]);
+  const [own, peer] = await Promise.all([startSyncNode(["--config", config]), startSyncNode()]);
   await own.addPeer(peer);
   await peer.addPeer(own);
   await using archive = new NodeArchive(own.node);

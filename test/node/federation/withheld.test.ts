@@ -1,7 +1,7 @@
 /** A withdrawn capture does not come back through a peer's copy. */
 import { expect, test } from "vitest";
-import { createWithheld } from "../../../node/src/archive/withheld.ts";
-import { configOf, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { createWithheld } from "../../../node/src/archive/withdrawals/withheld.ts";
+import { configOf, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
@@ -32,14 +32,14 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
       { hidden: [] },
     );
     const withheld = async () => [...(await search(captures, signal))];
-    await store(archive, "default", file);
+    await storeFile(archive, "default", file);
     expect(await withheld()).toEqual([]);
     await withdrawals.withdraw("default", sha256Of(file), signal);
     expect(await withheld()).toEqual([captures[0], captures[2]]);
     left.add(sha256Of(file));
     expect(await withheld()).toEqual([]);
     left.clear();
-    await store(archive, "default", file, undefined, { again: true });
+    await storeFile(archive, "default", file, undefined, { again: true });
     expect(await withheld()).toEqual([]);
   } finally {
     await archive.stop(AbortSignal.timeout(MS));

@@ -11,7 +11,7 @@ const READERS = 40;
 /** Just below the size up to which pages are rewritten. */
 const PAGE_BYTES = 15 * MIB;
 /** The pages alone are 600 MiB, before they are rewritten. */
-const MOST_BYTES = 600 * MIB;
+const MAX_BYTES = 600 * MIB;
 const URL = "https://example.org/long";
 
 async function peakBytes(pid: number): Promise<number> {
@@ -32,5 +32,5 @@ test.runIf(IS_FULL)("40 long pages that are opened at once are all served within
   };
   const pages = await Promise.all(Array.from({ length: READERS }, open));
   expect(pages).toEqual(Array(READERS).fill({ status: 200, isComplete: true, isRewritten: true }));
-  expect(await peakBytes(node.pid)).toBeLessThan(MOST_BYTES);
+  expect(await peakBytes(node.pid)).toBeLessThan(MAX_BYTES);
 });

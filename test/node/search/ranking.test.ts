@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { BatchEntry } from "../../../node/src/search/index/index-writer.ts";
 import { ALL_BOOKS, type Corpus, openCorpus } from "../../testkit/documentation-corpus.ts";
-import { asked, federationOf, leafPeer } from "../../testkit/federation-in-process.ts";
+import { federatedRequest, federationOf, leafPeer } from "../../testkit/federation-in-process.ts";
 import { type IndexInProcess, openIndexInProcess } from "../../testkit/index-in-process.ts";
 import { listedKey } from "../../testkit/listed-captures.ts";
 import { MergeStrategies } from "../../testkit/merge-strategies.ts";
-import { failing } from "../../testkit/one-page-archives.ts";
-import { chooseQuestions, entriesOf, mean, measureRelevance } from "../../testkit/relevance.ts";
+import { failingPeer } from "../../testkit/one-page-archives.ts";
+import { chooseQueries, entriesOf, mean, measureRelevance } from "../../testkit/relevance.ts";
 import { randomFrom } from "../../testkit/seeded-random.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 
@@ -42,7 +42,7 @@ function open(name: string, entries: readonly BatchEntry[]): IndexInProcess {
 /** Words of an entry, without query syntax characters. */
 const plain = (entry: string): string => (entry.match(/[\p{L}\p{N}]+/gu) ?? []).join(" ");
 const questions = (count: number): string[] => [
-  ...new Set(chooseQuestions(corpus, count).map(({ query }) => plain(query))),
+  ...new Set(chooseQueries(corpus, count).map(({ query }) => plain(query))),
 ];
 
 /** The required lead of one archive, in mean reciprocal rank. */
@@ -54,7 +54,7 @@ const KNOWN_ANSWERS = FULL ? 200 : 100;
 test("finds the pages that the books' own indexes name, better than plain bm25()", { timeout: TEST_MS }, async () => {
   const books = FULL ? await openCorpus(ALL_BOOKS) : corpus;
   expect(books.pages.length).toBeGreaterThanOrEqual(FULL ? 3_000 : 1_500);
-  const chosen = chooseQuestions(books, KNOWN_ANSWERS);
+  const chosen = chooseQueries(books, KNOWN_ANSWERS);
   expect(chosen).toHaveLength(KNOWN_ANSWERS);
   const ranks = await measureRelevance(books.pages, chosen, join(folder.path, "relevance.db"));
   console.log(
@@ -130,9 +130,9 @@ async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInP
   const wrong: unknown[] = [];
   let exact = 0;
   for (const [number, q] of chosen.slice(0, ASKED).entries()) {
-    const central = await whole.search.search(asked(q, { limit: SHOWN }), signal);
+    const central = await whole.search.search(federatedRequest(q, { limit: SHOWN }), signal);
     const asker = number % 2 === 0 ? federation : newFederation();
-    const found = await asker.search(asked(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
+    const found = await asker.search(federatedRequest(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
     const [right, given] = [central, found].map(({ hits }) => hits.map(({ url }) => url));
     if (found.ranking === "exact") exact += 1;
     if (JSON.stringify(right) !== JSON.stringify(given)) wrong.push([q, found.ranking, central.total, right, given]);
@@ -144,9 +144,9 @@ async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInP
   // For a few, the archives' responses are not enough to decide.
   expect(exact).toBeGreaterThan(0.95 * ASKED);
 
-  const without = federationOf(first, { peers: { ...peers, "peer-0": failing(new Error("gone")) } });
+  const without = federationOf(first, { peers: { ...peers, "peer-0": failingPeer(new Error("gone")) } });
   for (const q of chosen.slice(0, INCOMPLETE)) {
-    const found = await without.search(asked(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
+    const found = await without.search(federatedRequest(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
     expect(found).toMatchObject({ ranking: "approximate", coverage: { peers: { selected: NODES - 1, failed: 1 } } });
   }
 }
@@ -157,8 +157,8 @@ async function expectSameTotals(whole: IndexInProcess, [first, ...others]: reado
   const peers = Object.fromEntries(others.map(({ leaf }, at) => [`peer-${at}`, leafPeer(leaf)]));
   const federation = federationOf(first, { peers });
   for (const q of questions(ASKED)) {
-    const central = await whole.search.search(asked(q, { limit: SHOWN }), signal);
-    const found = await federation.search(asked(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
+    const central = await whole.search.search(federatedRequest(q, { limit: SHOWN }), signal);
+    const found = await federation.search(federatedRequest(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
     expect(found.peers.map(({ status }) => status)).toEqual(["ok", "ok"]);
     expect(found.total, q).toBe(central.total);
     expect(

@@ -2,7 +2,7 @@
 import { open, rm, stat, writeFile } from "node:fs/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { PlacedUnit } from "../../../node/src/search/query/features.ts";
+import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";
 import { openFullTextArchive } from "../../testkit/full-text-archive.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -148,7 +148,7 @@ test("no query causes a syntax error or an unexpected failure", async () => {
 test("archived markup never reaches a snippet", () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom("<script>", "</mark>", "lake", '"', "&", "'", " ", "é", "湖水")), (parts) => {
-      const marks = [0, 1, 2].map((word): PlacedUnit => ({ place: word, unit: word }));
+      const marks = [0, 1, 2].map((word): Occurrence => ({ position: word, unit: word }));
       const snippet = makeSnippet({ text: parts.join(""), word: 0, isLast: true }, marks);
       expect(snippet.replace(/<\/?mark>/g, "")).not.toMatch(/[<>"']/);
       expect(snippet.replace(/<mark>[^<]*<\/mark>/g, "")).not.toContain("<");

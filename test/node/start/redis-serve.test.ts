@@ -6,9 +6,9 @@ import { expect, test } from "vitest";
 import { FEDERATION_PATH } from "../../../node/src/contract/federation-url.ts";
 import { signRequest } from "../../../node/src/protocol/message-signature.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { engineeredPeer } from "../../testkit/engineered-peer.ts";
 import { freePort } from "../../testkit/free-port.ts";
 import { startRedis } from "../../testkit/redis-server.ts";
+import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -18,7 +18,7 @@ const BODY = JSON.stringify({ peers: [] });
 test("a signed request is accepted once, even across a restart, and rejected with 503 while Redis is down", async () => {
   await using redis = await startRedis();
   await using folder = await tempDir("remembering-node");
-  await using peer = await engineeredPeer();
+  await using peer = await scriptedPeer();
   const port = await freePort();
   const args = ["--trust", "Public", "--redis", redis.urlFile, "--redis-ca", redis.caFile];
   const start = () => startArchiveNode({ dataDir: folder.path, port, args, metrics: true });

@@ -7,13 +7,13 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
 import { freePort } from "../../testkit/free-port.ts";
-import { possible } from "../../testkit/no-hard-links.ts";
+import { runsWithoutError } from "../../testkit/no-hard-links.ts";
 import { nodeCommandJson } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
-const withCurl = test.skipIf(!possible(() => execFileSync("curl", ["--version"], { stdio: "pipe" })));
+const withCurl = test.skipIf(!runsWithoutError(() => execFileSync("curl", ["--version"], { stdio: "pipe" })));
 const runProgram = promisify(execFile);
 const WAIT = { deadlineMs: 120_000, everyMs: 500 };
 

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { logIn } from "../../testkit/logged-in.ts";
-import { runCommandHere } from "../../testkit/node-command.ts";
+import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { pngImage } from "../../testkit/png-image.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
@@ -37,7 +37,7 @@ test("an image is checked by content, follows the access of its collection, and 
     expect(await upload(LARGE)).toBe(303);
     await send("/collection", { name: "maps", access: "Public", do: "save" });
   }
-  expect(await runCommandHere("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
+  expect(await runCommandInProcess("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
   await using node = await startArchiveNode({ dataDir: dir.path });
   const response = await fetch(`${node.webUrl}${PATH}`);
   expect(LARGE.equals(Buffer.from(await response.arrayBuffer()))).toBe(true);

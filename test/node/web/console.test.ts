@@ -3,7 +3,7 @@ import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import type { Archive } from "../../../node/src/start/archive/open-archive.ts";
-import { CALLERS, configOf, federationApp, startedArchive, store } from "../../testkit/archive-in-process.ts";
+import { CALLERS, configOf, federationApp, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { gzipEach, httpResponse, pageRecord, warcinfo, warcRecord } from "../../testkit/warc-builder.ts";
@@ -41,14 +41,14 @@ beforeAll(async () => {
       "<title>&lt;script&gt;alert(2)&lt;/script&gt;\"'</title><p>venom &lt;img src=x onerror=alert(3)&gt;",
     ),
   ];
-  await store(archive, "books", gzipEach([warcinfo(), ...records]), 'a "named" <file>.warc.gz');
-  await store(
+  await storeFile(archive, "books", gzipEach([warcinfo(), ...records]), 'a "named" <file>.warc.gz');
+  await storeFile(
     archive,
     "hidden",
     gzipEach([warcinfo(), pageRecord("http://secret.example.org/", "<title>Secret</title>a shelf")]),
   );
   const today = new Date().toISOString().replace(/\.\d+/, "");
-  await store(
+  await storeFile(
     archive,
     "fresh",
     gzipEach([warcinfo(), captured("http://embargo.example.org/", today, "<title>Embargo</title>a shelf")]),

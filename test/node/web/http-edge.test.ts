@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
-import { type Answer, type CallOptions, type NodeClient, nodeClient } from "../../testkit/node-client.ts";
-import { parseAnswer, rawTls } from "../../testkit/raw-tls.ts";
+import { type CallOptions, type NodeClient, type NodeResponse, nodeClient } from "../../testkit/node-client.ts";
+import { parseResponse, rawTls } from "../../testkit/raw-tls.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -51,7 +51,7 @@ afterAll(async () => {
   await folder.remove();
 });
 
-function expectProblem(answer: Answer, status: number, code: string): void {
+function expectProblem(answer: NodeResponse, status: number, code: string): void {
   expect(answer.headers["content-type"]).toBe("application/problem+json");
   expect(answer.json).toMatchObject({
     type: `urn:asfp:problem:${code}`,
@@ -187,7 +187,7 @@ test("a body with too large a declared length is rejected before it is sent", as
   );
   await raw.closed;
   expect(raw.received()).not.toContain("100 Continue");
-  expect(parseAnswer(raw.received())).toMatchObject({ status: 413, json: { code: "payload-too-large" } });
+  expect(parseResponse(raw.received())).toMatchObject({ status: 413, json: { code: "payload-too-large" } });
 });
 
 test("no 100 Continue is sent without a token", async () => {
@@ -197,14 +197,14 @@ test("no 100 Continue is sent without a token", async () => {
       "Expect: 100-continue\r\n\r\n",
   );
   await raw.closed;
-  expect(parseAnswer(raw.received())).toMatchObject({ status: 401, json: { code: "auth-required" } });
+  expect(parseResponse(raw.received())).toMatchObject({ status: 401, json: { code: "auth-required" } });
 });
 
 test("a header that is too large is refused", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write(`GET /healthz HTTP/1.1\r\nHost: localhost\r\nX-Long: ${"a".repeat(64 * 1024)}\r\n\r\n`);
   await raw.closed;
-  expect(parseAnswer(raw.received())).toMatchObject({ status: 431, json: { code: "headers-too-large" } });
+  expect(parseResponse(raw.received())).toMatchObject({ status: 431, json: { code: "headers-too-large" } });
 });
 
 test("a URL that is too large is refused", async () => {
@@ -215,14 +215,14 @@ test("bytes that are not HTTP get one response, and the connection is closed", a
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write("\x16\x03\x01 hello\r\n\r\n");
   await raw.closed;
-  expect(parseAnswer(raw.received())).toMatchObject({ status: 400, json: { code: "bad-request" } });
+  expect(parseResponse(raw.received())).toMatchObject({ status: 400, json: { code: "bad-request" } });
 });
 
 test("a header that never ends is cut off with a reason", async () => {
   using raw = await rawTls(node.url, node.caPem);
   raw.socket.write("GET /healthz HTTP/1.1\r\nHost: localhost\r\nX-Slow: ");
   await raw.closed;
-  expect(parseAnswer(raw.received())).toMatchObject({ status: 408, json: { code: "request-timeout" } });
+  expect(parseResponse(raw.received())).toMatchObject({ status: 408, json: { code: "request-timeout" } });
 });
 
 test.each([

@@ -13,14 +13,14 @@ export interface ArchiveReport {
   /** Payload digests that match only when computed over the still chunked body or over the whole block. */
   readonly oddPayloads: { readonly chunked: number; readonly block: number };
   /** Complete records with invalid or unreadable fields, at most `MAX_REMARKS`. */
-  readonly remarks: readonly RecordRemark[];
+  readonly remarks: readonly RecordWarning[];
   /** Size of the stored file. */
   readonly bytes: number;
   /** 14 digits: the date of the first complete record; absent if it cannot be parsed. */
   readonly created: string | undefined;
 }
 
-export interface RecordRemark {
+export interface RecordWarning {
   /** Position of the record, or of the member that holds it. */
   readonly offset: number;
   readonly type: string;
@@ -42,10 +42,10 @@ const MAX_DAMAGED = 10_000;
 const MAX_TYPES = 32;
 
 /** A record without its block, which would keep its bytes in memory. */
-export type RecordFacts = Omit<ArchiveRecord, "block">;
+export type RecordMetadata = Omit<ArchiveRecord, "block">;
 
 export interface Inspected {
-  readonly record: RecordFacts;
+  readonly record: RecordMetadata;
   readonly found: InspectedRecord;
 }
 
@@ -61,13 +61,13 @@ export function printable(url: string): string {
 }
 const UNPRINTABLE = /[\0-\x20\x7f-\xa0\u2028\u2029]/;
 
-export class Tally {
+export class ArchiveReportBuilder {
   #records = 0;
   #created: string | undefined;
   #format: ArchiveReport["format"] = "unknown";
   readonly #types = new Map<string, number>();
   readonly #damaged: DamagedRange[] = [];
-  readonly #remarks: RecordRemark[] = [];
+  readonly #remarks: RecordWarning[] = [];
   readonly #digests = { verified: 0, mismatched: 0, unsupported: 0 };
   readonly #oddPayloads = { chunked: 0, block: 0 };
 
@@ -88,7 +88,7 @@ export class Tally {
     if (found.digests.matched === "block") this.#oddPayloads.block += 1;
   }
 
-  #remark({ place, type, targetUri }: RecordFacts, text: string): void {
+  #remark({ place, type, targetUri }: RecordMetadata, text: string): void {
     if (this.#remarks.length >= MAX_REMARKS) return;
     const uri = targetUri === undefined ? undefined : printable(targetUri.slice(0, MAX_SHOWN));
     this.#remarks.push({ offset: place.offset, type, uri, text });
@@ -121,7 +121,7 @@ export class Tally {
 }
 
 /** Invalid or missing fields in a record's header. */
-function headerProblems(record: RecordFacts, date: string | undefined): readonly string[] {
+function headerProblems(record: RecordMetadata, date: string | undefined): readonly string[] {
   const problems: string[] = [];
   if (record.format === "warc" && fieldOf(record.headers, "warc-type") === undefined) {
     problems.push(`has no WARC-Type; taken for: ${record.type}`);

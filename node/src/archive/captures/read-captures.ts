@@ -17,7 +17,13 @@ import type {
   InspectedRecord,
 } from "../warc/record.ts";
 import { detectCompression, readEntryGroups } from "../warc/record-reader.ts";
-import { type ArchiveReport, type Inspected, printable, type RecordFacts, Tally } from "./archive-report.ts";
+import {
+  type ArchiveReport,
+  ArchiveReportBuilder,
+  type Inspected,
+  printable,
+  type RecordMetadata,
+} from "./archive-report.ts";
 import { type AppendedRequest, appendRequest } from "./post-append.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "./record-date.ts";
 import { surt } from "./surt.ts";
@@ -35,7 +41,7 @@ export async function readCaptures(
   visitor: CaptureVisitor,
   signal?: AbortSignal,
 ): Promise<ArchiveReport> {
-  const tally = new Tally();
+  const tally = new ArchiveReportBuilder();
   const pairs = new AdjacentRecordPairs(visitor);
   const add = (current: Inspected | undefined): void | Promise<void> => {
     if (current === undefined) return undefined;
@@ -107,7 +113,7 @@ function inspect(record: ArchiveRecord): Inspected | Promise<Inspected | undefin
   );
 }
 
-function metadataOf(record: ArchiveRecord): RecordFacts {
+function metadataOf(record: ArchiveRecord): RecordMetadata {
   const { format, version, type, headers, targetUri, date, contentType, place, lengthProblem } = record;
   return { format, version, type, headers, targetUri, date, contentType, place, lengthProblem };
 }
@@ -151,7 +157,7 @@ function captureRow(item: Inspected, request: Inspected | undefined): CaptureRow
 }
 
 /** Crawl metadata is not content. */
-function isCapture({ type, contentType }: RecordFacts): boolean {
+function isCapture({ type, contentType }: RecordMetadata): boolean {
   if (contentType === "application/warc-fields" && (type === "resource" || type === "metadata")) return false;
   return CAPTURE_TYPES.has(type);
 }
@@ -169,7 +175,7 @@ function isRedirect(status: number | undefined): boolean {
   return status !== undefined && status >= 300 && status < 400;
 }
 
-function mimeOf(record: RecordFacts, found: InspectedRecord): string {
+function mimeOf(record: RecordMetadata, found: InspectedRecord): string {
   if (record.type === "revisit") return "warc/revisit";
   // Some servers send the type twice, or in quotes.
   const mime = (mediaTypeOf(record, found) ?? "").replace(/^[\s,"']+/, "").split(/[;,\s"']/, 1)[0] ?? "";
@@ -177,7 +183,7 @@ function mimeOf(record: RecordFacts, found: InspectedRecord): string {
 }
 
 /** The type of an ARC record without an HTTP head is the one in its header line. */
-function mediaTypeOf(record: RecordFacts, { http }: InspectedRecord): string | undefined {
+function mediaTypeOf(record: RecordMetadata, { http }: InspectedRecord): string | undefined {
   if (record.type !== "response") return record.contentType;
   // Non-HTTP records, such as DNS lookups, have no media type, as in the indexes of other tools.
   if (http === undefined && record.format === "arc") return isWeb(record.targetUri) ? record.contentType : undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { earliestMoment, epochSecondsOf, latestMoment } from "./timestamp.ts";
+import { earliestTimestamp, epochSecondsOf, latestTimestamp } from "./timestamp.ts";
 
 describe("a partial timestamp covers all times with that prefix", () => {
   test.each([
@@ -20,7 +20,7 @@ describe("a partial timestamp covers all times with that prefix", () => {
     ["20240000", "20240101000000", "20240101235959"],
     ["20241399", "20241231000000", "20241231235959"],
   ])("%s", (digits, first, last) => {
-    expect([earliestMoment(digits), latestMoment(digits)]).toEqual([first, last]);
+    expect([earliestTimestamp(digits), latestTimestamp(digits)]).toEqual([first, last]);
   });
 });
 

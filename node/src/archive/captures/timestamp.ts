@@ -28,12 +28,12 @@ export function epochSecondsOf(digits: string): number {
  * The earliest time that 0 to 14 digits can mean: `2024` is the start of 1 January, `20241` that of 1 October. A full
  * timestamp is returned unchanged, even a leap second, because a record's date is whatever its crawler wrote.
  */
-export function earliestMoment(digits: string): string {
+export function earliestTimestamp(digits: string): string {
   return digits.length === 14 ? digits : momentOf(digits.padEnd(14, "0"));
 }
 
 /** The latest time that the digits can mean: `2024` is the end of 31 December, `202402` that of 29 February. */
-export function latestMoment(digits: string): string {
+export function latestTimestamp(digits: string): string {
   return momentOf(digits.padEnd(14, "9"));
 }
 

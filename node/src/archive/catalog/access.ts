@@ -3,7 +3,7 @@
 import type { CollectionConfig } from "../../contract/config-schema.ts";
 import { surt } from "../captures/surt.ts";
 import { timestampOf } from "../captures/timestamp.ts";
-import { type HiddenCaptures, isHidden } from "../hidden-captures.ts";
+import { type HiddenCaptures, isHidden } from "../withdrawals/hidden-captures.ts";
 import { allExcludedPrefixes } from "./exclusion.ts";
 
 export interface AccessScope {

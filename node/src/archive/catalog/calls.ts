@@ -2,11 +2,11 @@
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { CaptureRow, Compression, DamagedRange } from "../warc/record.ts";
 import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
-import type { FilesInput, FilesOfTime } from "./files-of-time.ts";
+import type { FilesByTime, FilesInput } from "./files-by-time.ts";
 import type { FilesWithCapturesInput } from "./files-with-captures.ts";
 import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
-import type { JournalPage, JournalPlace } from "./journal-page.ts";
+import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { CaptureRange, StoredCapture } from "./stored-capture.ts";
 
 export interface CatalogFiles {
@@ -20,7 +20,7 @@ export function catalogFiles(dataDir: string): CatalogFiles {
 }
 
 /** The result of parsing a file. */
-export interface Reading {
+export interface ParseResult {
   readonly format: "warc" | "arc" | "unknown";
   readonly compression: Compression;
   readonly records: number;
@@ -44,7 +44,7 @@ export interface Commit {
   readonly sameName?: SameName | undefined;
   /** Replaces the catalog entry of a file that previously could not be read to its end. */
   readonly isReadAgain?: boolean;
-  readonly reading: Reading;
+  readonly reading: ParseResult;
   /** The captures of a small file. */
   readonly rows?: readonly CaptureRow[];
   /** File of the captures (`capture-spool.ts`); absent when there are none, or when they are in `rows`. */
@@ -122,7 +122,7 @@ export interface CatalogChanges {
   readonly withdrawn: readonly WithdrawnFile[];
 }
 
-export interface UnreadLine extends JournalLine {
+export interface UnappliedLine extends JournalLine {
   /** A later line withdraws the file. */
   readonly isSuperseded: boolean;
 }
@@ -143,7 +143,7 @@ export type CatalogWrites = {
   /** Stores all of these values or none. */
   readonly edit: (input: WriteEdits) => void;
   /** Journal lines that are not in the catalog yet, at most `limit`. */
-  readonly unread: (limit: number) => readonly UnreadLine[];
+  readonly unread: (limit: number) => readonly UnappliedLine[];
   /** Skips the line that ends at this offset, because its file is missing or the line is unreadable. */
   readonly skip: (journalEnd: number) => void;
   /** Appends lines from another journal, of which this one is a prefix. `unread` then returns them. */
@@ -202,9 +202,12 @@ export interface CatalogTotals extends FileCount {
 
 export type JournalReads = {
   /** The end of the durably committed lines. */
-  readonly journalPlace: () => JournalPlace;
+  readonly journalPlace: () => JournalPosition;
   /** See `journalPage`. */
-  readonly journalPage: (input: { readonly after: JournalPlace; readonly maxBytes: number }) => JournalPage | undefined;
+  readonly journalPage: (input: {
+    readonly after: JournalPosition;
+    readonly maxBytes: number;
+  }) => JournalPage | undefined;
 };
 
 export type CatalogReads = JournalReads & {
@@ -256,7 +259,7 @@ export type CatalogReads = JournalReads & {
   /** One entry for each collection that holds the file. */
   readonly holders: (hash: string) => readonly CatalogBlob[];
   readonly filesOf: (hashes: readonly string[]) => readonly HeldFile[];
-  readonly filesOfTime: (input: FilesInput) => FilesOfTime;
+  readonly filesOfTime: (input: FilesInput) => FilesByTime;
   /** Those of these files that have captures in any of these ranges. */
   readonly filesWithCaptures: (input: FilesWithCapturesInput) => readonly string[];
   /** The first file of a collection whose hash is at least `from`. */

@@ -9,7 +9,7 @@ import { journalBytes } from "./journal-bytes.ts";
 const COLUMNS = "kind, key, value, collection, author, edited_at";
 
 /** Runs inside the writer's transaction. */
-export function keepEdit(database: DatabaseSync, edit: Edit): void {
+export function storeEdit(database: DatabaseSync, edit: Edit): void {
   const { kind, key, value, collection, author, editedAt } = edit;
   if (value === null) {
     prepared(database, "DELETE FROM edits WHERE kind = ? AND key = ?").run(kind, key);
@@ -25,13 +25,13 @@ export function keepEdit(database: DatabaseSync, edit: Edit): void {
  * Applies the journal lines that an older version without this table skipped. Runs inside a transaction, once per
  * catalog.
  */
-export function keepSkippedEdits(database: DatabaseSync, journal: Journal): void {
+export function applySkippedEdits(database: DatabaseSync, journal: Journal): void {
   const isDone = database.prepare("SELECT 1 FROM meta WHERE name = 'skipped_edits'").get() === undefined;
   if (isDone) return;
   const end = journalBytes(database);
   for (const line of journal.linesFrom(0)) {
     if (line.end > end) break;
-    if (line.edit !== undefined) keepEdit(database, line.edit);
+    if (line.edit !== undefined) storeEdit(database, line.edit);
   }
   database.exec("DELETE FROM meta WHERE name = 'skipped_edits'");
 }

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { exclusionProblem } from "../../contract/exclusions.ts";
 import { surt } from "../captures/surt.ts";
-import { hiddenCaptures } from "../hidden-captures.ts";
+import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { isVisible } from "./access.ts";
 import { excludedPrefixes } from "./exclusion.ts";
 

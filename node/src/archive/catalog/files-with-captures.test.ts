@@ -2,7 +2,7 @@ import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { appendRequest } from "../captures/post-append.ts";
 import { surt } from "../captures/surt.ts";
-import { hiddenCaptures } from "../hidden-captures.ts";
+import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { MIGRATIONS } from "./schema.ts";
 

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { closeSync, openSync, readSync } from "node:fs";
 
 /** A position in a journal. */
-export interface JournalPlace {
+export interface JournalPosition {
   readonly bytes: number;
   /** Hex SHA-256 of the last bytes before it. */
   readonly mark: string;
@@ -22,7 +22,7 @@ export interface JournalPage {
 /** Covers several lines. */
 const MARKED_BYTES = 4_096;
 
-export function journalPlace(path: string, bytes: number): JournalPlace {
+export function journalPosition(path: string, bytes: number): JournalPosition {
   return reading(path, (file) => ({ bytes, mark: markAt(file, bytes) }));
 }
 
@@ -34,7 +34,7 @@ export function journalPlace(path: string, bytes: number): JournalPlace {
  */
 export function journalPage(
   path: string,
-  after: JournalPlace,
+  after: JournalPosition,
   { end, maxBytes }: { readonly end: number; readonly maxBytes: number },
 ): JournalPage | undefined {
   if (after.bytes > end) return undefined;

@@ -1,7 +1,7 @@
 /** Reads a journal, or a part of one, from a stream, and reduces it to the last line about each file and each value. */
 import type { Readable } from "node:stream";
 import { type Edit, type JournalEntry, type JournalLine, parseLine, type Withdrawal } from "./journal.ts";
-import { keyOf } from "./over-lines.ts";
+import { keyOf } from "./superseded-lines.ts";
 
 export type ParsedLine = Omit<JournalLine, "end">;
 

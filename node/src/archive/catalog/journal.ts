@@ -3,7 +3,7 @@
  * time. Every index can be rebuilt from the journal and the files. If a collection has several lines for a file, the
  * last one applies.
  *
- * Other lines hold values that users set, such as the description of a collection (`../edits.ts`). A version that does
+ * Other lines hold values that users set, such as the description of a collection (`../edits/edits.ts`). A version that does
  * not know a line type skips it.
  */
 import { closeSync, fstatSync, fsyncSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";

@@ -3,7 +3,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openForWriting } from "../storage/database.ts";
 import { catalogFiles } from "./calls.ts";
 import { CaptureIndex } from "./capture-index.ts";
-import { FormerCatalog } from "./former-catalog.ts";
+import { PreviousCatalog } from "./previous-catalog.ts";
 import { MIGRATIONS } from "./schema.ts";
 
 const HASH = "a".repeat(64);
@@ -73,7 +73,7 @@ test("a rebuild can read a version 1 catalog", async () => {
   await using dir = await tempDir("former");
   const { database } = catalogFiles(dir.path);
   firstVersion(database);
-  using former = new FormerCatalog(database);
+  using former = new PreviousCatalog(database);
   expect(former.entriesOf(HASH)).toEqual([
     { collection: "web", hash: HASH, filename: "a.warc.gz", size: 2000, receivedAt: TIME },
   ]);

@@ -14,7 +14,7 @@ import type {
   WithdrawnFile,
 } from "./calls.ts";
 import { editOf, editsOf } from "./edits.ts";
-import { defineCrawlOf, filesOfTime } from "./files-of-time.ts";
+import { defineCrawlOf, filesByTime } from "./files-by-time.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { inventoryOf } from "./inventory.ts";
 import type { StoredCapture } from "./stored-capture.ts";
@@ -298,7 +298,7 @@ export function catalogQueries(
     holds: (hash) => prepared(database, "SELECT 1 FROM blobs WHERE hash = ? LIMIT 1").get(hash) !== undefined,
     holders: (hash) => blobs(LISTED_COLUMNS, "b.hash = :hash ORDER BY b.sequence", { hash }),
     filesOf: (hashes) => filesOf(database, hashes),
-    filesOfTime: (input) => filesOfTime(database, input),
+    filesOfTime: (input) => filesByTime(database, input),
     filesWithCaptures: (input) => filesWithCaptures(database, input),
     sample: ({ collection, from }) =>
       blobs(LISTED_COLUMNS, `${IN_COLLECTION} AND b.hash >= :from ORDER BY b.hash LIMIT 1`, { collection, from })[0],

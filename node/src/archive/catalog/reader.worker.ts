@@ -4,12 +4,12 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { openForReading } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import type { CatalogFiles, CatalogReads } from "./calls.ts";
 import { journalBytes } from "./journal-bytes.ts";
-import { journalPage, journalPlace } from "./journal-page.ts";
+import { journalPage, journalPosition } from "./journal-page.ts";
 import { catalogQueries } from "./queries.ts";
 
 const files = workerData as CatalogFiles;
@@ -21,13 +21,13 @@ function open(): CatalogReads {
   database = opened;
   queries ??= {
     ...catalogQueries(opened),
-    journalPlace: () => journalPlace(files.journal, journalBytes(opened)),
+    journalPlace: () => journalPosition(files.journal, journalBytes(opened)),
     journalPage: ({ after, maxBytes }) => journalPage(files.journal, after, { end: journalBytes(opened), maxBytes }),
   };
   return queries;
 }
 
-answerCalls(open, {
+handleCalls(open, {
   name: "catalog reader",
   errorOf: (error) => storageErrorOf(error, files.database),
   close: () => database?.close(),

@@ -5,7 +5,7 @@
 import type { Migration } from "../storage/database.ts";
 
 /** Finds the times of the oldest and the newest capture of files. 0 stands for a date that cannot be read. */
-export const NOTE_TIMES = `UPDATE blobs SET (first_time, last_time) = (SELECT min(timestamp), max(timestamp) FROM captures
+export const UPDATE_TIMES = `UPDATE blobs SET (first_time, last_time) = (SELECT min(timestamp), max(timestamp) FROM captures
   WHERE id BETWEEN blobs.first_id AND blobs.last_id AND timestamp > 0)`;
 
 /**
@@ -53,7 +53,7 @@ export const MIGRATIONS: readonly Migration[] = [
   // Times of the oldest and newest capture of each file, for the years shown with a collection.
   `ALTER TABLE blobs ADD COLUMN first_time INTEGER;
    ALTER TABLE blobs ADD COLUMN last_time INTEGER;
-   ${NOTE_TIMES}`,
+   ${UPDATE_TIMES}`,
   // The captures of withdrawn files, because peers may have the same captures in other files.
   `CREATE TABLE withdrawn_captures (
      urlkey TEXT NOT NULL, timestamp INTEGER NOT NULL, withdrawal INTEGER NOT NULL,

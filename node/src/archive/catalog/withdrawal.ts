@@ -27,7 +27,7 @@ export function deleteBlob(database: DatabaseSync, sequence: number, withdrawal:
  * @param blob - sequence that the file had
  * @returns the sequence of the withdrawal
  */
-export function noteWithdrawal(
+export function recordWithdrawal(
   database: DatabaseSync,
   collection: number,
   { hash, withdrawnAt }: Withdrawal,

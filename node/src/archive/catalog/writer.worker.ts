@@ -5,19 +5,19 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { checkDatabase, inTransaction, openForWriting, prepared } from "../storage/database.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
-import type { CatalogFiles, CatalogWrites, Commit, Committed, UnreadLine, Withdraw } from "./calls.ts";
+import type { CatalogFiles, CatalogWrites, Commit, Committed, UnappliedLine, Withdraw } from "./calls.ts";
 import { readSpool } from "./capture-spool.ts";
-import { keepEdit, keepSkippedEdits } from "./edits.ts";
+import { applySkippedEdits, storeEdit } from "./edits.ts";
 import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journal.ts";
 import { journalBytes } from "./journal-bytes.ts";
-import { type OverLines, overLines } from "./over-lines.ts";
 import { namedEntries, rename } from "./same-name.ts";
-import { MIGRATIONS, NOTE_TIMES } from "./schema.ts";
-import { deleteBlob, noteWithdrawal } from "./withdrawal.ts";
+import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
+import { type SupersededLines, supersededLines } from "./superseded-lines.ts";
+import { deleteBlob, recordWithdrawal } from "./withdrawal.ts";
 
 const files = workerData as CatalogFiles;
 let opened: { readonly database: DatabaseSync; readonly journal: Journal } | undefined;
@@ -28,7 +28,7 @@ function open() {
   checkDatabase(database, files.database);
   const journal = new Journal(files.journal);
   if (journal.bytes >= journalBytes(database)) {
-    inTransaction(database, () => keepSkippedEdits(database, journal));
+    inTransaction(database, () => applySkippedEdits(database, journal));
     opened = { database, journal };
     return opened;
   }
@@ -79,7 +79,7 @@ function insertCaptures(database: DatabaseSync, blob: number, collection: number
       row.redirect ?? null,
     );
   }
-  prepared(database, `${NOTE_TIMES} WHERE sequence = ?`).run(blob);
+  prepared(database, `${UPDATE_TIMES} WHERE sequence = ?`).run(blob);
 }
 
 const INSERT_BLOB = `INSERT INTO blobs (collection, hash, filename, size, format, compression, records, captures, damaged,
@@ -152,7 +152,7 @@ function withdraw({ withdrawal, journalEnd, isUnknown = false }: Withdraw): numb
 }
 
 function removeFile(database: DatabaseSync, withdrawal: Withdrawal, held: number | undefined): number {
-  const sequence = noteWithdrawal(database, collectionId(database, withdrawal.collection), withdrawal, held);
+  const sequence = recordWithdrawal(database, collectionId(database, withdrawal.collection), withdrawal, held);
   if (held !== undefined) deleteBlob(database, held, sequence);
   return sequence;
 }
@@ -197,7 +197,7 @@ function restore(input: Commit & { readonly journalEnd: number }): Committed {
   });
 }
 
-let superseded: OverLines | undefined;
+let superseded: SupersededLines | undefined;
 
 const writes: CatalogWrites = {
   open: () => {
@@ -208,14 +208,14 @@ const writes: CatalogWrites = {
   withdraw,
   edit: ({ edits, journalEnd }) => {
     write(edits, journalEnd, (database) => {
-      for (const edit of edits) keepEdit(database, edit);
+      for (const edit of edits) storeEdit(database, edit);
     });
   },
   unread: (limit) => {
     const { database, journal } = open();
     const from = journalBytes(database);
-    superseded ??= overLines(journal.linesFrom(from));
-    const lines: UnreadLine[] = [];
+    superseded ??= supersededLines(journal.linesFrom(from));
+    const lines: UnappliedLine[] = [];
     for (const line of journal.linesFrom(from)) {
       lines.push({ ...line, isSuperseded: superseded.has(line) });
       if (lines.length >= limit) break;
@@ -239,7 +239,7 @@ const writes: CatalogWrites = {
   },
 };
 
-answerCalls(() => writes, {
+handleCalls(() => writes, {
   name: "catalog writer",
   errorOf: (error) => storageErrorOf(error, files.database),
   close: () => {

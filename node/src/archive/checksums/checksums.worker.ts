@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { workerData } from "node:worker_threads";
 import { blobPath } from "../../platform/config/data-files.ts";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { StoredFileOpener } from "../s3/stored-file-opener.ts";
 import { openForWriting, prepared } from "../storage/database.ts";
 import { storageErrorOf } from "../storage/errors.ts";
@@ -98,7 +98,7 @@ const calls: ChecksumCalls = {
   waiting: () => waiting.size,
 };
 
-answerCalls(() => calls, {
+handleCalls(() => calls, {
   name: "checksums",
   errorOf: (error) => storageErrorOf(error, file),
   close: () => {

@@ -8,7 +8,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { catalogFiles } from "../catalog/calls.ts";
 import { CaptureIndex } from "../catalog/capture-index.ts";
 import { createFileBlobStore } from "../storage/file-blob-store.ts";
-import { ArchiveParser, readingLimitMs } from "./archive-parser.ts";
+import { ArchiveParser, parseTimeoutMs } from "./archive-parser.ts";
 import { createIngestService } from "./ingest-service.ts";
 import { createIngestMetrics } from "./metrics.ts";
 
@@ -21,7 +21,7 @@ const signal = AbortSignal.timeout(60_000);
 
 async function openArchive(
   dataDir: string,
-  limitMs: typeof readingLimitMs = (bytes) => (bytes === ENDLESS_BYTES ? LIMIT_MS : OTHERS_MS),
+  limitMs: typeof parseTimeoutMs = (bytes) => (bytes === ENDLESS_BYTES ? LIMIT_MS : OTHERS_MS),
 ) {
   const blobs = createFileBlobStore({ dataDir, reserveBytes: 0 });
   await blobs.prepare();
@@ -36,7 +36,7 @@ async function openArchive(
     index,
     committed: () => {},
     withdrawn: () => {},
-    leftBehind: () => {},
+    onCleanupFailed: () => {},
     now: () => new Date(),
     monotonicMs: () => performance.now(),
   });
@@ -108,7 +108,7 @@ test("a file read from a bucket gets enough time for a slow network", async () =
   await using dir = await tempDir("slow-bucket");
   const limits: number[] = [];
   const { blobs, index, parser, ingest } = await openArchive(dir.path, (...file) => {
-    limits.push(readingLimitMs(...file));
+    limits.push(parseTimeoutMs(...file));
     return OTHERS_MS;
   });
   const size = 640_000_000;
@@ -118,9 +118,9 @@ test("a file read from a bucket gets enough time for a slow network", async () =
   // This archive has no bucket.
   await expect(ingest.restore(file, undefined)).rejects.toMatchObject({ code: "BUCKET_FAILED" });
   expect(limits).toEqual([60_000 + 10_000_000]);
-  expect(readingLimitMs(size, false)).toBe(60_000 + 640_000);
+  expect(parseTimeoutMs(size, false)).toBe(60_000 + 640_000);
   // A longer timer would overflow and fire immediately.
-  expect(readingLimitMs(1e15, true)).toBeLessThan(2 ** 31);
+  expect(parseTimeoutMs(1e15, true)).toBeLessThan(2 ** 31);
   await parser.close();
   await index.close();
 });

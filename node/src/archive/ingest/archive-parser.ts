@@ -7,7 +7,7 @@ import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
-import type { Reading } from "../catalog/calls.ts";
+import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import { StorageError, type StorageErrorCode } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
@@ -34,21 +34,21 @@ interface ParseInput {
 }
 
 interface Parsed {
-  readonly reading: Reading;
+  readonly reading: ParseResult;
   readonly captures: number;
   /** For a file without records: its detected type and what to do with it; absent if the type is not recognised. */
   readonly advice: string | undefined;
 }
 
-export interface SmallReading {
-  readonly reading: Reading;
+export interface SmallParseResult {
+  readonly reading: ParseResult;
   readonly rows: readonly CaptureRow[];
 }
 
 /** The threads' interface. */
 export type ParseCalls = {
   /** Parses in-memory files; `undefined` for one with so many captures that it must be parsed individually. */
-  readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallReading | undefined)[]>;
+  readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallParseResult | undefined)[]>;
   readonly parse: (input: ParseInput) => Promise<Parsed>;
 };
 
@@ -58,20 +58,20 @@ interface ParseOutcome extends Parsed {
 }
 
 /** How long reading a file of this many bytes may take, milliseconds. */
-export function readingLimitMs(sizeBytes: number, isInBucket: boolean): number {
+export function parseTimeoutMs(sizeBytes: number, isInBucket: boolean): number {
   const limitMs = BASE_MS + Math.ceil(sizeBytes * (isInBucket ? BUCKET_MS_PER_BYTE : MS_PER_BYTE));
   return Math.min(LONGEST_TIMER_MS, limitMs);
 }
 
 export class ArchiveParser {
-  readonly #limitMs: typeof readingLimitMs;
+  readonly #limitMs: typeof parseTimeoutMs;
   readonly #threads: ThreadPool<ParseCalls>;
 
   /**
    * @param limitMs - computes the time limit for a file
    * @param data - passed to the threads at start
    */
-  constructor(threads: number, limitMs = readingLimitMs, data: ParserThreadData = { objectStore: undefined }) {
+  constructor(threads: number, limitMs = parseTimeoutMs, data: ParserThreadData = { objectStore: undefined }) {
     this.#limitMs = limitMs;
     this.#threads = new ThreadPool({
       url: new URL("./parse.worker.ts", import.meta.url),
@@ -108,7 +108,7 @@ export class ArchiveParser {
    * @returns `undefined` for each file that must be parsed individually; for all, if one of them crashes the thread
    * @throws {StorageError} as `parse`
    */
-  async parseSmall(files: readonly Uint8Array[]): Promise<readonly (SmallReading | undefined)[]> {
+  async parseSmall(files: readonly Uint8Array[]): Promise<readonly (SmallParseResult | undefined)[]> {
     const sizeBytes = files.reduce((sum, { length }) => sum + length, 0);
     const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(sizeBytes, false) };
     try {

@@ -1,6 +1,6 @@
 /** Checks that reject a completely received file. */
 
-import type { Reading } from "../catalog/calls.ts";
+import type { ParseResult } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { IngestError } from "./errors.ts";
 
@@ -33,7 +33,7 @@ export async function checkWithdrawn(
  *
  * @throws {IngestError} `UNSOUND`
  */
-export function checkSound({ damaged, digests }: Pick<Reading, "damaged" | "digests">): void {
+export function checkSound({ damaged, digests }: Pick<ParseResult, "damaged" | "digests">): void {
   const mismatched = digests?.mismatched ?? 0;
   if (damaged.length + mismatched > 0) throw new IngestError("UNSOUND", { damaged: damaged.length, mismatched });
 }

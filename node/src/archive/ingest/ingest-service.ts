@@ -7,12 +7,12 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
-import type { Commit, Reading, SameName, WithdrawnFile } from "../catalog/calls.ts";
+import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import type { OffloadMark } from "../storage/offload-mark.ts";
 import type { DamagedRange } from "../warc/record.ts";
-import type { WithdrawOptions } from "../withdrawals.ts";
 import type { ArchiveParser } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
@@ -39,7 +39,7 @@ export interface IngestReceipt {
   readonly records: number;
   readonly captures: number;
   readonly damaged: readonly DamagedRange[];
-  readonly digests: Reading["digests"];
+  readonly digests: ParseResult["digests"];
   readonly created: boolean;
 }
 
@@ -103,7 +103,7 @@ export interface IngestService {
    * @returns false if no collection holds it any more: a withdrawn file is not restored
    * @throws {StorageError} of the volume or the index; the damaged file stays
    */
-  mend(file: Pick<FinishedFile, "path" | "hash">): Promise<boolean>;
+  repair(file: Pick<FinishedFile, "path" | "hash">): Promise<boolean>;
   /**
    * Deletes the local copy of a file that is stored in a bucket.
    *
@@ -136,7 +136,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
       ),
     takeSmall: (files, request) => takeSmall(deps, locks, files, request),
     withdraw: (file, options) => withdrawFile(deps, locks, file, options),
-    mend: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
+    repair: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
     offload: (hash, mark) => whileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
   };
@@ -231,7 +231,7 @@ async function rollBack(deps: IngestDeps, received: ReceivedBlob): Promise<void>
   try {
     await received.discard({ named: !(await deps.index.read("holds", received.hash)) });
   } catch (error) {
-    deps.leftBehind(received.hash, error);
+    deps.onCleanupFailed(received.hash, error);
   }
 }
 

@@ -85,7 +85,7 @@ function pageIn(line: string): ListedPage | undefined {
 }
 
 /** An HTML page with the title and rendered text of another page, for a `urn:text:` record. */
-export function shownTextPage(title: string, text: string): Buffer {
+export function renderedTextPage(title: string, text: string): Buffer {
   const escaped = (part: string) => part.replace(/[&<>]/g, (sign) => ESCAPES[sign] ?? "");
   return Buffer.from(
     `<!doctype html><meta charset="utf-8"><title>${escaped(title)}</title><pre>\n${escaped(text)}</pre>\n`,
@@ -93,7 +93,7 @@ export function shownTextPage(title: string, text: string): Buffer {
 }
 
 function recordOf({ url, date, title, text }: ListedPage): Buffer {
-  const block = shownTextPage(title, text);
+  const block = renderedTextPage(title, text);
   const id = createHash("sha256").update(`${url} ${date} `).update(block).digest("hex").slice(0, 32);
   const uuid = id.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
   const head = [

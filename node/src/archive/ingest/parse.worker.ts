@@ -1,25 +1,33 @@
 /** A parser thread. It keeps untrusted files out of the main thread and has a memory limit. */
 
 import { workerData } from "node:worker_threads";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { epochSecondsOf } from "../captures/timestamp.ts";
-import type { Reading } from "../catalog/calls.ts";
+import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
 import { StoredFileOpener } from "../s3/stored-file-opener.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { memorySource } from "../warc/byte-source.ts";
-import { adviceOn } from "../warc/foreign-file.ts";
+import { describeFileType } from "../warc/foreign-file.ts";
 import type { CaptureRow } from "../warc/record.ts";
-import type { ParseCalls, ParserThreadData, SmallReading } from "./archive-parser.ts";
+import type { ParseCalls, ParserThreadData, SmallParseResult } from "./archive-parser.ts";
 
 const files = new StoredFileOpener((workerData as ParserThreadData).objectStore);
 /** Maximum number of captures of a small file, which are held in memory. */
 const MAX_ROWS = 2_000;
 
 /** What the catalog keeps of the report. */
-function readingOf({ format, compression, records, damaged, digests, oddPayloads, created }: ArchiveReport): Reading {
+function readingOf({
+  format,
+  compression,
+  records,
+  damaged,
+  digests,
+  oddPayloads,
+  created,
+}: ArchiveReport): ParseResult {
   return {
     format,
     compression,
@@ -31,7 +39,7 @@ function readingOf({ format, compression, records, damaged, digests, oddPayloads
   };
 }
 
-async function readSmall(bytes: Uint8Array): Promise<SmallReading | undefined> {
+async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefined> {
   const rows: CaptureRow[] = [];
   const tooMany = new AbortController();
   const row = (capture: CaptureRow): void => {
@@ -48,7 +56,7 @@ async function readSmall(bytes: Uint8Array): Promise<SmallReading | undefined> {
 
 const calls: ParseCalls = {
   parseSmall: async (files) => {
-    const readings: (SmallReading | undefined)[] = [];
+    const readings: (SmallParseResult | undefined)[] = [];
     for (const bytes of files) readings.push(await readSmall(bytes));
     return readings;
   },
@@ -56,12 +64,12 @@ const calls: ParseCalls = {
     await using source = await files.open(path);
     using rows = new SpoolWriter(spool);
     const report = await readCaptures(source, { row: (row) => rows.write(row) });
-    const advice = report.records === 0 ? await adviceOn(source) : undefined;
+    const advice = report.records === 0 ? await describeFileType(source) : undefined;
     return { reading: readingOf(report), captures: rows.rows, advice };
   },
 };
 
-answerCalls(() => calls, {
+handleCalls(() => calls, {
   name: "archive reader",
   errorOf: (error) => storageErrorOf(error, ""),
   close: () => void files[Symbol.asyncDispose](),

@@ -7,7 +7,7 @@ import { configOf, startedArchive } from "../../../../test/testkit/archive-in-pr
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { sha256Of } from "../../../../test/testkit/uploads.ts";
 import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
-import { ChangeLog } from "../change-log.ts";
+import { ChangeLog } from "../edits/change-log.ts";
 import { StorageError } from "../storage/errors.ts";
 import { PartialUploads } from "./partial-uploads.ts";
 

@@ -10,7 +10,7 @@ import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { IntakeService, UploadOptions } from "../archive.ts";
-import type { ChangeLogService } from "../change-log.ts";
+import type { ChangeLogService } from "../edits/change-log.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { PartFile } from "../storage/part-file.ts";
 import { IngestError } from "./errors.ts";

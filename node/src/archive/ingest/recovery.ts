@@ -3,7 +3,7 @@
  * file, or stores their value. Then completes or rolls back files that were being stored or deleted. Afterwards, files,
  * journal and catalog are consistent.
  */
-import type { UnreadLine } from "../catalog/calls.ts";
+import type { UnappliedLine } from "../catalog/calls.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import type { ReceivedBlob } from "../storage/blob-store.ts";
 
@@ -11,7 +11,7 @@ export interface RecoveryDeps {
   readonly unsettled: () => Promise<readonly ReceivedBlob[]>;
   readonly holds: (hash: string) => Promise<boolean>;
   /** Journal lines that have no row, oldest first, a few at a time. */
-  readonly unread: () => Promise<readonly UnreadLine[]>;
+  readonly unread: () => Promise<readonly UnappliedLine[]>;
   /** @returns why the file's content is unavailable; `undefined` if it is available */
   readonly restore: (entry: JournalEntry, journalEnd: number) => Promise<string | undefined>;
   readonly withdraw: (withdrawal: Withdrawal, journalEnd: number) => Promise<void>;
@@ -50,7 +50,7 @@ export async function recover(deps: RecoveryDeps, signal: AbortSignal): Promise<
   return restored;
 }
 
-async function replayLines(lines: readonly UnreadLine[], deps: RecoveryDeps, signal: AbortSignal): Promise<number> {
+async function replayLines(lines: readonly UnappliedLine[], deps: RecoveryDeps, signal: AbortSignal): Promise<number> {
   let restored = 0;
   let edits: readonly Edit[] = [];
   for (const [at, line] of lines.entries()) {
@@ -69,7 +69,10 @@ async function replayLines(lines: readonly UnreadLine[], deps: RecoveryDeps, sig
 }
 
 /** @returns whether it is a file that was indexed */
-async function replayLine({ entry, withdrawal, isSuperseded, end }: UnreadLine, deps: RecoveryDeps): Promise<boolean> {
+async function replayLine(
+  { entry, withdrawal, isSuperseded, end }: UnappliedLine,
+  deps: RecoveryDeps,
+): Promise<boolean> {
   if (withdrawal !== undefined) {
     await deps.withdraw(withdrawal, end);
     deps.report({ kind: "withdrawn", hash: withdrawal.hash });

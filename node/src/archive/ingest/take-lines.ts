@@ -5,8 +5,8 @@
  */
 import type { JournalLines } from "../catalog/calls.ts";
 import { type JournalEntry, type JournalLine, parseLine } from "../catalog/journal.ts";
-import { overLines } from "../catalog/over-lines.ts";
-import { together } from "../s3/together.ts";
+import { supersededLines } from "../catalog/superseded-lines.ts";
+import { copyConcurrently } from "../s3/copy-concurrently.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { IngestError } from "./errors.ts";
 import { type RecoveryDeps, recover } from "./recovery.ts";
@@ -33,10 +33,10 @@ export async function takeLines(
   signal: AbortSignal,
 ): Promise<void> {
   const parsed = linesOf(lines);
-  const over = overLines(parsed);
+  const over = supersededLines(parsed);
   const wanted = new Map<string, JournalEntry>();
   for (const line of parsed) if (line.entry !== undefined && !over.has(line)) wanted.set(line.entry.hash, line.entry);
-  await together(wanted.values(), async (entry) => {
+  await copyConcurrently(wanted.values(), async (entry) => {
     if (!(await deps.exists(entry.hash))) await receive(deps, entry, fetch, signal);
   });
   for (const { withdrawal } of parsed) if (withdrawal !== undefined) await deps.blobs.markUnsettled(withdrawal.hash);

@@ -6,7 +6,7 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Commit } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
-import type { ArchiveParser, SmallReading } from "./archive-parser.ts";
+import type { ArchiveParser, SmallParseResult } from "./archive-parser.ts";
 import { checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
 import type { KeyedLock } from "./keyed-lock.ts";
@@ -113,7 +113,7 @@ async function commitOne({ index, metrics, committed }: TakeSmallDeps, commit: C
 
 function commitOf(
   { hash, filename, bytes }: SmallFile,
-  { reading, rows }: SmallReading,
+  { reading, rows }: SmallParseResult,
   { collection, onlySound }: SmallFilesRequest,
   now: Date,
 ): Commit | { readonly error: unknown } {

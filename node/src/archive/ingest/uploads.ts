@@ -29,7 +29,7 @@ const LOGGED_RANGES = 100;
 export function createUploads(deps: UploadDeps): { readonly uploads: UploadService; readonly intake: IntakeService } {
   const { blobs, ingest } = deps;
   const store = async (work: () => Promise<UploadReceipt>): Promise<UploadReceipt> => {
-    const receipt = await guarded(deps, work);
+    const receipt = await guardWrite(deps, work);
     if (receipt.created) logDamage(deps, receipt);
     return receipt;
   };
@@ -40,7 +40,7 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
   return {
     uploads: {
       upload: (body, request, signal) =>
-        guarded(deps, async () => {
+        guardWrite(deps, async () => {
           // Check the free space before reading any of the body.
           await blobs.checkRoom(request.sizeBytes ?? 0);
           const { first, whole } = await peek(body, MAGIC_BYTES);
@@ -49,15 +49,15 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
     },
     intake: {
       take: (file, request) => store(() => ingest.take(file, request)),
-      takeWacz: (...file) => guarded(deps, () => takeWaczFile(packages, ...file)),
-      takeSmall: (...files) => guarded(deps, () => ingest.takeSmall(...files)),
+      takeWacz: (...file) => guardWrite(deps, () => takeWaczFile(packages, ...file)),
+      takeSmall: (...files) => guardWrite(deps, () => ingest.takeSmall(...files)),
       checkRoom: (bytes) => blobs.checkRoom(bytes),
     },
   };
 }
 
 /** Rejects a change while the index is damaged, because it could be lost with the index. */
-export async function guarded<T>(
+export async function guardWrite<T>(
   { index, volume }: Pick<UploadDeps, "index" | "volume">,
   change: () => Promise<T>,
 ): Promise<T> {

@@ -7,8 +7,8 @@
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
-import type { WithdrawOptions } from "../withdrawals.ts";
 import type { KeyedLock } from "./keyed-lock.ts";
 
 export interface WithdrawalDeps {
@@ -17,7 +17,7 @@ export interface WithdrawalDeps {
   /** Called after each withdrawal. */
   readonly withdrawn: () => void;
   /** Called when a file could be neither kept nor deleted; the next start resolves it. */
-  readonly leftBehind: (hash: string, error: unknown) => void;
+  readonly onCleanupFailed: (hash: string, error: unknown) => void;
   readonly now: () => Date;
 }
 
@@ -48,7 +48,7 @@ export async function withdrawFile(
       isUnknown: isKnown === undefined,
     });
   } catch (error) {
-    await leave().catch((failure: unknown) => deps.leftBehind(hash, failure));
+    await leave().catch((failure: unknown) => deps.onCleanupFailed(hash, failure));
     throw error;
   }
   deps.withdrawn();

@@ -8,11 +8,11 @@ import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberRequest } from "../../platform/outgoing/member-connection.ts";
 import type { StoredFiles } from "../archive.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
-import { journalPlace } from "../catalog/journal-page.ts";
+import { journalPosition } from "../catalog/journal-page.ts";
 import { finalState, type JournalState, parsedLines } from "../catalog/journal-state.ts";
-import { keyOf } from "../catalog/over-lines.ts";
-import { freedKey, isFreeing } from "../freed-copies.ts";
+import { keyOf } from "../catalog/superseded-lines.ts";
 import type { Primary } from "../replica/primary.ts";
+import { freedKey, isFreeing } from "../withdrawals/freed-copies.ts";
 
 export interface HandOverParts {
   /** Path of this member's journal. */
@@ -42,7 +42,7 @@ export async function commonLength(
   signal: AbortSignal,
 ): Promise<number> {
   const isShared = async (bytes: number) =>
-    (await primary.page(journalPlace(journal, bytes), false, signal)) !== undefined;
+    (await primary.page(journalPosition(journal, bytes), false, signal)) !== undefined;
   if (await isShared(end)) return end;
   let shared = 0;
   for (let differs = end; differs - shared > 1; ) {

@@ -11,8 +11,8 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveServices } from "../archive.ts";
-import { ReplicaMemory } from "../replica/memory.ts";
 import type { Primary } from "../replica/primary.ts";
+import { ReplicaProgress } from "../replica/progress.ts";
 import { commonLength, type HandOverParts, handOver } from "./hand-over.ts";
 import { isJoined } from "./roles.ts";
 import { readTerm, saveDivergedLines, writeTerm } from "./term-file.ts";
@@ -49,7 +49,7 @@ async function markComplete({ dataDir, services }: RejoinParts, signal: AbortSig
   const { replica, takingBack } = dataFiles(dataDir);
   const mayHaveLostFiles = (await services.journal.place(signal)).bytes === 0 || existsSync(takingBack);
   if (mayHaveLostFiles) return;
-  const memory = new ReplicaMemory(replica);
+  const memory = new ReplicaProgress(replica);
   await memory.load();
   await memory.caughtUp(new Date());
 }

@@ -12,7 +12,7 @@ const TIME_OF_LINE = /"(?:receivedAt|withdrawnAt|editedAt)":"(\d{4}-\d\d-\d\dT\d
 /** @param journal - its path @returns takes whether the primary is active */
 export function replicaPosition(
   journal: string,
-  follower: Pick<Follower, "behind" | "isCutOff" | "secondsBehind">,
+  follower: Pick<Follower, "behind" | "isDisconnected" | "secondsBehind">,
 ): (isActive: boolean) => Position {
   /** Kept, because computing the time again may give the next second, which would look like a change. */
   let reported: Position = {};
@@ -23,7 +23,7 @@ export function replicaPosition(
   };
   return (isActive) => {
     const journalBytes = statSync(journal, { throwIfNoEntry: false })?.size ?? 0;
-    if (follower.behind !== undefined && !follower.isCutOff) {
+    if (follower.behind !== undefined && !follower.isDisconnected) {
       reported = {};
       return isActive ? {} : { journalBytes };
     }

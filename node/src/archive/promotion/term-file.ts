@@ -4,7 +4,7 @@ import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 
 interface StoredTerm {
@@ -14,7 +14,7 @@ interface StoredTerm {
 }
 
 export async function readTerm(dataDir: string): Promise<StoredTerm> {
-  const text = await readIfThere(dataFiles(dataDir).term);
+  const text = await readIfExists(dataFiles(dataDir).term);
   return text === undefined ? { joined: 0 } : (JSON.parse(text) as StoredTerm);
 }
 

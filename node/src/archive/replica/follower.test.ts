@@ -4,7 +4,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { StorageError } from "../storage/errors.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
-import { ReplicaMemory } from "./memory.ts";
+import { ReplicaProgress } from "./progress.ts";
 
 // The pauses between tries take no time.
 vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise((resolve) => setImmediate(resolve)) }));
@@ -25,7 +25,7 @@ async function following(
   }: Partial<Pick<FollowerParts["journal"], "takeMissing"> & Pick<FollowerParts, "monotonicMs">> = {},
 ) {
   const dir = await tempDir("follower");
-  const memory = new ReplicaMemory(join(dir.path, "replica.json"));
+  const memory = new ReplicaProgress(join(dir.path, "replica.json"));
   let bytes = 0;
   const follower = new Follower({
     journal: {
@@ -96,7 +96,7 @@ test("a replica does not report being up to date when the primary lost its volum
   expect(replica.follower.behind).toBe(0);
   isLost = true;
   await expect.poll(() => replica.follower.behind).toBeUndefined();
-  expect(replica.follower.isCutOff).toBe(true);
+  expect(replica.follower.isDisconnected).toBe(true);
 });
 
 test("a replica with files that the primary lacks serves after a restart too, so that the primary can recover them", async () => {

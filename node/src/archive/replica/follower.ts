@@ -7,16 +7,16 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import type { JournalPage, JournalPlace, JournalService } from "../archive.ts";
+import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
-import type { ReplicaMemory } from "./memory.ts";
 import type { Primary } from "./primary.ts";
+import type { ReplicaProgress } from "./progress.ts";
 
 export interface FollowerParts {
   readonly journal: Pick<JournalService, "place" | "take" | "takeMissing">;
   readonly primary: Primary;
-  readonly memory: ReplicaMemory;
+  readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "info" | "warn">;
   readonly monotonicMs: () => number;
@@ -76,7 +76,7 @@ export class Follower implements Component {
   }
 
   /** Whether the last request to the primary failed. */
-  get isCutOff(): boolean {
+  get isDisconnected(): boolean {
     return this.#problem !== undefined;
   }
 
@@ -148,7 +148,7 @@ export class Follower implements Component {
     return true;
   }
 
-  async #take({ bytes: start }: JournalPlace, page: JournalPage, signal: AbortSignal): Promise<void> {
+  async #take({ bytes: start }: JournalPosition, page: JournalPage, signal: AbortSignal): Promise<void> {
     const { journal, memory } = this.#parts;
     this.#behind = estimateLines(start, page);
     for (const group of lineGroups({ start, lines: page.lines })) {

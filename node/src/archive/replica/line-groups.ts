@@ -1,7 +1,7 @@
 /** Divides journal lines into groups whose files are applied together. Pure. */
 import type { JournalLines, JournalPage } from "../archive.ts";
 import { type JournalEntry, parseLine, type Withdrawal } from "../catalog/journal.ts";
-import { keyOf } from "../catalog/over-lines.ts";
+import { keyOf } from "../catalog/superseded-lines.ts";
 
 const LINE_FEED = 10;
 /**

@@ -8,20 +8,20 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { HoldingQueries, JournalService, WithdrawalService } from "../archive.ts";
 import type { JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import { KeyedLock } from "../ingest/keyed-lock.ts";
-import type { ReplicaMemory } from "./memory.ts";
 import type { Primary } from "./primary.ts";
+import type { ReplicaProgress } from "./progress.ts";
 
 export interface MissingFilesParts {
   readonly journal: Pick<JournalService, "takeMissing">;
   readonly holdings: Pick<HoldingQueries, "heldOf">;
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt">;
-  readonly memory: ReplicaMemory;
+  readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "warn">;
 }
 
 /** Interval for checking whether they were uploaded again. */
-const LOOK_MS = 30_000;
+const CHECK_INTERVAL_MS = 30_000;
 
 export class MissingFiles {
   readonly #parts: MissingFilesParts;
@@ -69,7 +69,7 @@ export class MissingFiles {
   async watch(signal: AbortSignal): Promise<void> {
     const { memory } = this.#parts;
     while (memory.missing.length > 0) {
-      await pause(LOOK_MS, undefined, { signal });
+      await pause(CHECK_INTERVAL_MS, undefined, { signal });
       for (const entry of memory.missing) if (await this.#isSettled(entry, signal)) await memory.settled(entry);
       this.#report();
     }

@@ -8,8 +8,8 @@ import {
   type SnapshotResponse,
 } from "../../contract/member-api.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import type { MemberAnswer, MemberConnection } from "../../platform/outgoing/member-connection.ts";
-import type { JournalPage, JournalPlace } from "../archive.ts";
+import type { MemberConnection, MemberResponse } from "../../platform/outgoing/member-connection.ts";
+import type { JournalPage, JournalPosition } from "../archive.ts";
 
 export interface Primary {
   /**
@@ -19,7 +19,7 @@ export interface Primary {
    * @returns `undefined` if the journal up to the position is not a prefix of the primary's
    * @throws {PeerError} it cannot be reached, or refuses
    */
-  page(after: JournalPlace, waits: boolean, signal: AbortSignal): Promise<JournalPage | undefined>;
+  page(after: JournalPosition, waits: boolean, signal: AbortSignal): Promise<JournalPage | undefined>;
   /** @returns `undefined` when no collection holds the file any more @throws as `page` */
   file(hash: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined>;
 }
@@ -31,26 +31,29 @@ export interface SnapshotSource {
 
 /** @param token - the access token, read each time because it may change */
 export function createPrimary(connection: MemberConnection, token: () => Promise<string>): Primary & SnapshotSource {
-  const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberAnswer> => {
+  const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberResponse> => {
     const headers = { authorization: `Bearer ${await token()}` };
     return connection.request({ method, path, headers }, signal);
   };
   return {
     page: async (after, waits, signal) => {
       const wait = waits ? JOURNAL_WAIT_SECONDS : 0;
-      const answer = await ask(`${MEMBER_PATHS.journal}?bytes=${after.bytes}&mark=${after.mark}&wait=${wait}`, signal);
-      const lines = Buffer.concat(await answer.body.toArray({ signal }));
-      if (answer.status === 204) return { lines, end: after.bytes };
-      if (answer.status === 410) return undefined;
-      if (answer.status !== 200) throw refusal(answer.status, "its journal");
-      return { lines, end: Number(answer.headers[JOURNAL_END_HEADER]) };
+      const response = await ask(
+        `${MEMBER_PATHS.journal}?bytes=${after.bytes}&mark=${after.mark}&wait=${wait}`,
+        signal,
+      );
+      const lines = Buffer.concat(await response.body.toArray({ signal }));
+      if (response.status === 204) return { lines, end: after.bytes };
+      if (response.status === 410) return undefined;
+      if (response.status !== 200) throw refusal(response.status, "its journal");
+      return { lines, end: Number(response.headers[JOURNAL_END_HEADER]) };
     },
     file: async (hash, signal) => {
-      const answer = await ask(`${MEMBER_PATHS.files}/${hash}`, signal);
-      if (answer.status === 200) return answer.body;
-      await answer.body.dump();
-      if (answer.status === 404) return undefined;
-      throw refusal(answer.status, `file ${hash}`);
+      const response = await ask(`${MEMBER_PATHS.files}/${hash}`, signal);
+      if (response.status === 200) return response.body;
+      await response.body.dump();
+      if (response.status === 404) return undefined;
+      throw refusal(response.status, `file ${hash}`);
     },
     snapshot: async (unusable, signal) => {
       const query = unusable === undefined ? "" : `?unusable=${encodeURIComponent(unusable)}`;

@@ -4,7 +4,7 @@
  */
 
 /** An archive has at most this many besides its primary, because `spec.replicas` is 32 at most. */
-const MOST_REPLICAS = 31;
+const MAX_REPLICAS = 31;
 
 interface PrimaryConfig {
   readonly name: string;
@@ -17,11 +17,11 @@ export function replicaUrls({ name, url, replicas }: PrimaryConfig, hasObjectSto
   const [, base, own] = /^(.+-)(\d+)$/.exec(name) ?? [];
   const host = `https://${name}.`;
   if (base === undefined || !url.startsWith(host)) return [];
-  const numbers = Array.from({ length: MOST_REPLICAS + 1 }, (_none, number) => number);
+  const numbers = Array.from({ length: MAX_REPLICAS + 1 }, (_none, number) => number);
   // Ordered by number across both StatefulSets, because the caller stops asking at a run of unknown names.
   const pods = numbers.flatMap((number) => [
     ...(number === Number(own) ? [] : [`${base}${number}`]),
-    ...(hasObjectStore && number < MOST_REPLICAS ? [`${base}reader-${number}`] : []),
+    ...(hasObjectStore && number < MAX_REPLICAS ? [`${base}reader-${number}`] : []),
   ]);
   return pods.map((pod) => `https://${pod}.${url.slice(host.length)}`);
 }

@@ -6,8 +6,8 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { FetchFile } from "../ingest/take-lines.ts";
 import { lastLines } from "./line-groups.ts";
-import { ReplicaMemory } from "./memory.ts";
 import { MissingFiles } from "./missing-files.ts";
+import { ReplicaProgress } from "./progress.ts";
 import { replicaUrls } from "./replica-urls.ts";
 import { type ReplicaSource, TakeBack } from "./take-back.ts";
 
@@ -69,7 +69,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
   };
   const restart = vi.fn();
   const close = vi.fn(async () => {});
-  const memory = new ReplicaMemory(join(dir.path, "replica.json"));
+  const memory = new ReplicaProgress(join(dir.path, "replica.json"));
   const logger = { info: () => {}, warn: () => {} };
   let atMs = 0;
   const takeBack = new TakeBack({

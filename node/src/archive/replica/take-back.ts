@@ -6,11 +6,11 @@
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { setTimeout as pause } from "node:timers/promises";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import type { JournalPage, JournalPlace, JournalService } from "../archive.ts";
+import type { JournalPage, JournalPosition, JournalService } from "../archive.ts";
 import { StorageError } from "../storage/errors.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
 import type { MissingFiles } from "./missing-files.ts";
@@ -42,7 +42,7 @@ const PAUSE_MS = 1_000;
 const CONCURRENT_REQUESTS = 8;
 /** First and maximum poll interval while an archive without files is serving. */
 const EMPTY_PAUSE = { firstMs: 1_000, longestMs: 5 * 60_000 } as const;
-const START: JournalPlace = { bytes: 0, mark: createHash("sha256").digest("hex") };
+const START: JournalPosition = { bytes: 0, mark: createHash("sha256").digest("hex") };
 /** Attempts per file, each starting with a different replica. After that, recovery continues without the file. */
 const MAX_ATTEMPTS = 5;
 
@@ -102,7 +102,7 @@ export class TakeBack implements Component {
   async #takeBack(signal: AbortSignal): Promise<void> {
     const { unfinishedFile, missing, monotonicMs } = this.#parts;
     await missing.load();
-    this.#goal = goalOf(await readIfThere(unfinishedFile));
+    this.#goal = goalOf(await readIfExists(unfinishedFile));
     const untilMs = monotonicMs() + STARTING_MS;
     while (!(await this.#step(monotonicMs() >= untilMs, signal)));
     await missing.take(this.#responding, signal);
@@ -135,7 +135,7 @@ export class TakeBack implements Component {
   }
 
   /** @returns URL of the replica that has the rest of a partial recovery, while it does not respond */
-  #missedSource(place: JournalPlace): string | undefined {
+  #missedSource(place: JournalPosition): string | undefined {
     const goal = this.#goal;
     if (goal === undefined || place.bytes >= goal.bytes) return undefined;
     const isSource = ({ url }: ReplicaSource) => url === goal.url;
@@ -188,7 +188,7 @@ export class TakeBack implements Component {
     }
   }
 
-  async #queryAll(place: JournalPlace, signal: AbortSignal): Promise<readonly ReplicaState[]> {
+  async #queryAll(place: JournalPosition, signal: AbortSignal): Promise<readonly ReplicaState[]> {
     const { replicas } = this.#parts;
     const found: ReplicaState[] = [];
     for (let at = 0; at < replicas.length; at += CONCURRENT_REQUESTS) {
@@ -203,7 +203,7 @@ export class TakeBack implements Component {
     return found;
   }
 
-  async #query(replica: ReplicaSource, place: JournalPlace, signal: AbortSignal): Promise<ReplicaState> {
+  async #query(replica: ReplicaSource, place: JournalPosition, signal: AbortSignal): Promise<ReplicaState> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_MS)]);
     try {
       const page = await replica.page(place, false, within);
@@ -220,7 +220,7 @@ export class TakeBack implements Component {
 
   async #takeFrom(
     { replica, page }: Extract<ReplicaState, { kind: "ahead" }>,
-    place: JournalPlace,
+    place: JournalPosition,
     signal: AbortSignal,
   ) {
     const { journal, missing, unfinishedFile, logger } = this.#parts;

@@ -10,7 +10,7 @@ import { BucketError } from "./errors.ts";
 
 /** A capture is a few kilobytes, and its reader requests this much at first. */
 const BLOCK_BYTES = 1 << 18;
-const MOST_AHEAD = 15;
+const MAX_AHEAD = 15;
 /** In memory: 32 MiB. */
 const HELD_BLOCKS = 128;
 /** This long after the last read, the memory is freed and the next reader sees any changes to the objects. */
@@ -42,7 +42,7 @@ export class BucketFiles implements AsyncDisposable {
       read: async (position, length) => {
         const end = Math.min(size, position + length);
         if (position >= end) return Buffer.alloc(0);
-        ahead = position === expected ? Math.min(MOST_AHEAD, ahead * 2 + 1) : 0;
+        ahead = position === expected ? Math.min(MAX_AHEAD, ahead * 2 + 1) : 0;
         expected = end;
         const first = Math.floor(position / BLOCK_BYTES);
         const last = Math.floor((end - 1) / BLOCK_BYTES);

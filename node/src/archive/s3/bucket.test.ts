@@ -11,7 +11,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { selfSigned } from "../../federation/identity/certificate.ts";
 import { Bucket, type BucketSettings } from "./bucket.ts";
-import { bucketLogin } from "./credentials.ts";
+import { bucketCredentials } from "./credentials.ts";
 
 const MIB = 1024 ** 2;
 const OBJECT = { key: "one", sizeBytes: 100 * MIB, etag: '"1"' };
@@ -73,7 +73,7 @@ test("a certificate from a private CA is accepted as soon as the Secret has that
   await once(server, "listening");
   await using secret = await secretOf(LOGIN);
   const endpoint = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await using bucket = new Bucket({ endpoint, bucket: "backups", login: bucketLogin(secret.path) });
+  await using bucket = new Bucket({ endpoint, bucket: "backups", login: bucketCredentials(secret.path) });
   const objects = () => Readable.from(bucket.list("", AbortSignal.timeout(20_000))).toArray();
   await expect(objects()).rejects.toThrow(/self.signed/);
   await secret.write({ "ca.crt": certificate });
@@ -95,7 +95,7 @@ test("a session token that expires meanwhile is replaced by the one that the Sec
       .write(renewed)
       .then(() => response.writeHead(400).end("<Error><Code>ExpiredToken</Code><Message>Too late.</Message></Error>"));
   };
-  await using service = await bucketOf(answer, { login: bucketLogin(secret.path) });
+  await using service = await bucketOf(answer, { login: bucketCredentials(secret.path) });
   expect(await Readable.from(service.bucket.list("", service.signal)).toArray()).toEqual([]);
   expect(tokens).toEqual(["for some hours", "renewed"]);
 });

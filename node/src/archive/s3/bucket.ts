@@ -17,10 +17,10 @@ import {
 } from "@aws-sdk/client-s3";
 import type { BucketAddressing } from "../../contract/config-schema.ts";
 import type { WebClientOptions } from "../../platform/outgoing/web-client.ts";
-import { type BucketLogin, DEFAULT_REGION } from "./credentials.ts";
+import { type BucketCredentials, DEFAULT_REGION } from "./credentials.ts";
 import { BucketError } from "./errors.ts";
 import { RequestHandler } from "./request-handler.ts";
-import { type BucketRequest, meaningOf } from "./service-errors.ts";
+import { type BucketRequest, toBucketError } from "./service-errors.ts";
 
 export interface BucketSettings {
   /** URL of the service. */
@@ -32,7 +32,7 @@ export interface BucketSettings {
   /** Absent: `Path`, which nearly all services understand. */
   readonly addressing?: BucketAddressing | undefined;
   /** Absent: requests are not signed, and the system's CAs are trusted. */
-  readonly login?: BucketLogin | undefined;
+  readonly login?: BucketCredentials | undefined;
   /** Replaces the system's DNS lookup. */
   readonly lookup?: WebClientOptions["lookup"];
 }
@@ -270,7 +270,7 @@ export class Bucket implements AsyncDisposable {
       return await sent;
     } catch (error) {
       if (signal.aborted) throw signal.reason;
-      throw meaningOf(error, request, this.#settings);
+      throw toBucketError(error, request, this.#settings);
     }
   }
 

@@ -11,7 +11,7 @@ import { RequestHandler } from "./request-handler.ts";
 
 type CredentialProvider = Extract<S3ClientConfig["credentials"], (...args: never) => unknown>;
 
-export interface BucketLogin {
+export interface BucketCredentials {
   /** Absent: requests are not signed. */
   readonly credentials?: CredentialProvider | undefined;
   /** CA certificates for the service, PEM; `undefined`: the system's CAs. */
@@ -23,7 +23,7 @@ export interface BucketLogin {
  * Without keys there, or without a folder, the role from the environment is used
  * @param region - where to request credentials of that role; absent: in the region that the environment names
  */
-export function bucketLogin(folder: string | undefined, region?: string): BucketLogin {
+export function bucketCredentials(folder: string | undefined, region?: string): BucketCredentials {
   const ca = async () => (folder === undefined ? undefined : optionalSetting(folder, "ca.crt"));
   const role = roleOf({ folder, region, ca });
   if (folder === undefined && role === undefined) return { ca };
@@ -68,7 +68,7 @@ async function keysIn(folder: string): Promise<Keys | undefined> {
   }
 }
 
-interface RoleUse extends Pick<BucketLogin, "ca"> {
+interface RoleUse extends Pick<BucketCredentials, "ca"> {
   readonly folder: string | undefined;
   readonly region: string | undefined;
 }

@@ -43,13 +43,13 @@ export class RequestHandler implements HttpHandler<object> {
     const signal = abortSignal instanceof AbortSignal ? abortSignal : AbortSignal.timeout(UNSIGNALLED_MS);
     try {
       const request = { method: method as "GET" | "POST" | "PUT" | "DELETE", url, headers, body: bytesOf(body) };
-      const answer = await this.#client.send(request, signal);
+      const response = await this.#client.send(request, signal);
       return {
         response: new HttpResponse({
-          statusCode: answer.status,
-          reason: answer.statusText,
-          headers: Object.fromEntries(headersOf(answer).map(([name, value]) => [name.toLowerCase(), value])),
-          body: answer.body,
+          statusCode: response.status,
+          reason: response.statusText,
+          headers: Object.fromEntries(headersOf(response).map(([name, value]) => [name.toLowerCase(), value])),
+          body: response.body,
         }),
       };
     } catch (error) {

@@ -16,7 +16,7 @@ interface BucketLocation {
 const EXPIRED: ReadonlySet<string> = new Set(["ExpiredToken", "InvalidToken", "TokenRefreshRequired"]);
 
 /** @returns the error itself when no service responded */
-export function meaningOf(error: unknown, { action, key = "" }: BucketRequest, place: BucketLocation): unknown {
+export function toBucketError(error: unknown, { action, key = "" }: BucketRequest, place: BucketLocation): unknown {
   const status = statusOf(error);
   if (status === undefined) return error;
   const { name, message } = error as Error;

@@ -1,16 +1,16 @@
 /** Bucket settings, from the configuration or from the files of a mounted Secret. */
 import type { BucketAddressing } from "../../contract/config-schema.ts";
 import type { BucketSettings } from "./bucket.ts";
-import { bucketLogin, optionalSetting, setting } from "./credentials.ts";
+import { bucketCredentials, optionalSetting, setting } from "./credentials.ts";
 import { BucketError } from "./errors.ts";
 
 interface ConfiguredBucket extends Omit<BucketSettings, "login"> {
-  /** Folder; absent: see `bucketLogin`. */
+  /** Folder; absent: see `bucketCredentials`. */
   readonly credentials?: string | undefined;
 }
 
 export function configuredBucket({ credentials, ...place }: ConfiguredBucket): BucketSettings {
-  return { ...place, login: bucketLogin(credentials, place.region) };
+  return { ...place, login: bucketCredentials(credentials, place.region) };
 }
 
 /**
@@ -27,7 +27,7 @@ export async function bucketSettings(folder: string): Promise<BucketSettings> {
     bucket: await setting(folder, "bucket"),
     prefix: await optionalSetting(folder, "prefix"),
     addressing: addressingOf(await optionalSetting(folder, "addressing")),
-    login: bucketLogin(folder, region),
+    login: bucketCredentials(folder, region),
   };
 }
 

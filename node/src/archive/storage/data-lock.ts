@@ -12,7 +12,7 @@ import { StartError } from "../../platform/config/errors.ts";
 const SQLITE_BUSY = 5;
 
 /** True if another process holds the lock, which it may be about to release. */
-export function isHeldByAnother(error: unknown): boolean {
+export function isLockedByOtherProcess(error: unknown): boolean {
   return error instanceof StartError && (error.cause as { errcode?: unknown } | undefined)?.errcode === SQLITE_BUSY;
 }
 

@@ -1,6 +1,6 @@
 /** A thread that copies SQLite databases while others write them, and reads what a copy of the catalog contains. */
 import { DatabaseSync } from "node:sqlite";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { journalBytes } from "../catalog/journal-bytes.ts";
 import type { DatabaseCopyCalls } from "./database-copy.ts";
 import { storageErrorOf } from "./errors.ts";
@@ -27,4 +27,4 @@ const calls: DatabaseCopyCalls = {
   },
 };
 
-answerCalls(() => calls, { name: "database copier", errorOf: (error) => storageErrorOf(error, "") });
+handleCalls(() => calls, { name: "database copier", errorOf: (error) => storageErrorOf(error, "") });

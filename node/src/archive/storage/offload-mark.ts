@@ -5,7 +5,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isSha256Hex } from "../../contract/sha256-hex.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 
 export interface OffloadMark {
   /** The object's key. */
@@ -20,7 +20,7 @@ const SUFFIX = ".offloaded";
 
 /** @param place - path that the file has on the volume */
 export async function readMark(place: string): Promise<OffloadMark | undefined> {
-  const text = await readIfThere(`${place}${SUFFIX}`);
+  const text = await readIfExists(`${place}${SUFFIX}`);
   return text === undefined ? undefined : (JSON.parse(text) as OffloadMark);
 }
 

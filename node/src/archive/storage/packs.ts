@@ -18,7 +18,7 @@ export interface SmallFile {
   readonly bytes: Uint8Array;
 }
 
-export interface PackPlaces {
+export interface PackPaths {
   /** The folder of the packs. */
   readonly incoming: string;
   readonly pathOf: (hash: string) => string;
@@ -32,11 +32,11 @@ const REST_MS = 60_000;
 const AT_ONCE = 32;
 
 export class Packs {
-  readonly #places: PackPlaces;
+  readonly #places: PackPaths;
   readonly #ending = new AbortController();
   #flushing: Promise<void> = Promise.resolve();
 
-  constructor(places: PackPlaces) {
+  constructor(places: PackPaths) {
     this.#places = places;
   }
 

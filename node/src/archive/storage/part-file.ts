@@ -50,7 +50,7 @@ export class PartFile implements AsyncDisposable {
   static async open(path: string, options: PartFileOptions, signal: AbortSignal): Promise<PartFile> {
     const file = await open(path, "a+");
     try {
-      return new PartFile(path, file, await hashed(file, signal), options);
+      return new PartFile(path, file, await hashFile(file, signal), options);
     } catch (error) {
       await file.close();
       throw error;
@@ -120,7 +120,7 @@ export class PartFile implements AsyncDisposable {
 }
 
 /** Hashes a file from its beginning. @returns the hash, to which more can be added, and the bytes read */
-export async function hashed(
+export async function hashFile(
   file: FileHandle,
   signal: AbortSignal,
 ): Promise<{ readonly hash: Hash; readonly size: number }> {

@@ -23,7 +23,7 @@ export interface BlockLength {
 }
 
 /** The data after a record's header, as far as they were read. */
-export interface Ahead {
+export interface BufferedData {
   readonly ahead: Uint8Array;
   /** True when no data follow `ahead`. */
   readonly ended: boolean;
@@ -85,7 +85,7 @@ function afterBlank(ahead: Uint8Array, from: number): number {
  *
  * @returns `undefined` when part of the block is missing
  */
-export function trueLength(head: RecordHead, view: Ahead): BlockLength | undefined {
+export function trueLength(head: RecordHead, view: BufferedData): BlockLength | undefined {
   const { ahead } = view;
   const stated = head.lengthProblem === undefined ? head.contentLength : undefined;
   const next = nextStart(view, stated);
@@ -110,7 +110,7 @@ interface Borders {
   readonly end: number;
 }
 
-function nextStart({ ahead, ended }: Ahead, stated: number | undefined): number | undefined {
+function nextStart({ ahead, ended }: BufferedData, stated: number | undefined): number | undefined {
   if (stated !== undefined && stated <= ahead.length) {
     const afterEndMark = afterBlank(ahead, stated);
     if ((afterEndMark === ahead.length && ended) || isFollowed(ahead, stated)) return afterEndMark;
@@ -124,7 +124,7 @@ function markBefore(ahead: Uint8Array, next: number, { format }: RecordHead): nu
   return ahead[next - 1] === LF && ahead[next - 2] === LF ? 2 : 0;
 }
 
-function tooLong(head: RecordHead, view: Ahead, { next, end }: Borders): BlockLength | undefined {
+function tooLong(head: RecordHead, view: BufferedData, { next, end }: Borders): BlockLength | undefined {
   const isLast = next === view.ahead.length;
   const block = view.ahead.subarray(0, end);
   const isWhole =

@@ -143,7 +143,7 @@ export async function* chunksBetween(source: FileSource, start: number, end: num
  * filled while the consumer has the other. With a new buffer per chunk, garbage collection takes a third of the CPU
  * time of sending a file.
  */
-export async function* passingChunks(source: FileSource, start: number, end: number): AsyncGenerator<Uint8Array, void> {
+export async function* reusedChunks(source: FileSource, start: number, end: number): AsyncGenerator<Uint8Array, void> {
   const bufferBytes = Math.min(SENT_BYTES, end + 1 - start);
   const buffers = [Buffer.allocUnsafeSlow(bufferBytes), Buffer.allocUnsafeSlow(bufferBytes)] as const;
   const read = (at: number, buffer: Uint8Array) => {

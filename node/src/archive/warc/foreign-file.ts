@@ -65,7 +65,7 @@ function inflated(bytes: Buffer): Buffer {
 }
 
 /** @returns what the file is and what to do with it; `undefined` if the type is not recognised */
-export async function adviceOn(source: ByteSource): Promise<string | undefined> {
+export async function describeFileType(source: ByteSource): Promise<string | undefined> {
   if (source.size === 0) return "empty file: nothing was written to it, or its copy failed; fetch it again";
   const bytes = Buffer.from(await source.read(0, HEAD_BYTES));
   return KINDS.find(({ is }) => is(bytes))?.advice;

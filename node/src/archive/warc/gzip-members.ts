@@ -9,7 +9,7 @@ import { Readable } from "node:stream";
 import { constants, crc32, createInflateRaw, type InflateRaw, inflateRawSync } from "node:zlib";
 import { chunksFrom, type SourceWindow, STREAM_BYTES } from "./byte-source.ts";
 import { openGzipRun } from "./gzip-run.ts";
-import { type MemberCodec, MemberCut, MemberDamage, type MemberOutcome, type MemoryLimits } from "./members.ts";
+import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, type MemoryLimits } from "./members.ts";
 import { startsRecord } from "./record-head.ts";
 
 const TRAILER_BYTES = 8;
@@ -110,7 +110,7 @@ function streamMember(window: SourceWindow, offset: number, head: number): Membe
     }
     const end = offset + head + engine.bytesWritten;
     const trailer = await window.view(end, TRAILER_BYTES);
-    if (trailer.length < TRAILER_BYTES) throw new MemberCut(CUT);
+    if (trailer.length < TRAILER_BYTES) throw new MemberTruncated(CUT);
     if (!trailerFits(trailer, crc, decoded)) throw new MemberDamage(DAMAGED);
     member.length = end + TRAILER_BYTES - offset;
   }
@@ -120,7 +120,7 @@ function streamMember(window: SourceWindow, offset: number, head: number): Membe
 /** Errors of zlib are damage; those of the source (disk, network) are passed on unchanged. */
 function asDamage(error: unknown): unknown {
   const code = errorCode(error);
-  if (code === "Z_BUF_ERROR") return new MemberCut(CUT);
+  if (code === "Z_BUF_ERROR") return new MemberTruncated(CUT);
   return code.startsWith("Z_") ? new MemberDamage(DAMAGED) : error;
 }
 

@@ -2,7 +2,7 @@
  * Reads one record's block once and finds what indexes and checks need: the HTTP head, whether the digests match, the
  * digest of the payload, and the first bytes of a request's body.
  */
-import { inspectHeld } from "./inspect-held.ts";
+import { inspectInMemory } from "./inspect-in-memory.ts";
 import { inspectStreamed } from "./inspect-streamed.ts";
 import type { ArchiveRecord, InspectedRecord } from "./record.ts";
 
@@ -14,5 +14,5 @@ import type { ArchiveRecord, InspectedRecord } from "./record.ts";
  */
 export function inspectRecord(record: ArchiveRecord): InspectedRecord | Promise<InspectedRecord> {
   const { bytes } = record.block;
-  return bytes === undefined ? inspectStreamed(record) : inspectHeld(record, bytes);
+  return bytes === undefined ? inspectStreamed(record) : inspectInMemory(record, bytes);
 }

@@ -8,9 +8,9 @@ import { DecodedStream, fillFor, type Steps, withoutWaiting } from "./decoded-st
 import { lostRecord, type RecordHead } from "./headers.ts";
 import { MemberChain } from "./member-chain.ts";
 import { type MemberCodec, MemberDamage, type MemberRun, RUN_BYTES, WHOLE_FILE, type WholeMember } from "./members.ts";
-import { BLOCK_CUT, type OpenPlace, type OpenRecord, openRecord } from "./open-record.ts";
+import { BLOCK_TRUNCATED, type OpenRecord, openRecord, type PendingPlace } from "./open-record.ts";
 import type { ArchiveEntry } from "./record.ts";
-import { HEADER_CUT, readHead, START_BYTES, skipEndMark, startsRecord, startsWithWarc } from "./record-head.ts";
+import { HEADER_TRUNCATED, readHead, START_BYTES, skipEndMark, startsRecord, startsWithWarc } from "./record-head.ts";
 
 const CR = 0x0d;
 const LF = 0x0a;
@@ -159,7 +159,7 @@ async function* readChain(
   skip: number,
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
   const chain = new MemberChain(window, codec, offset, WHOLE_FILE);
-  const placeOf = (position: number): OpenPlace => ({ ...chain.placeOf(position), length: 0 });
+  const placeOf = (position: number): PendingPlace => ({ ...chain.placeOf(position), length: 0 });
   const pass = new MemberPass(DecodedStream.ofChunks(chain.chunks(), 0), placeOf, true);
   let failed: string | undefined;
   try {
@@ -189,7 +189,7 @@ async function* streamedRecords(pass: MemberPass): AsyncGenerator<Iterable<Archi
     const isWhole = (await opened.finish?.()) !== false;
     pass.lastEnd = pass.stream.position;
     if (isWhole) continue;
-    pass.problem ??= BLOCK_CUT;
+    pass.problem ??= BLOCK_TRUNCATED;
     return;
   }
 }
@@ -197,11 +197,11 @@ async function* streamedRecords(pass: MemberPass): AsyncGenerator<Iterable<Archi
 /** Reads the decoded bytes of one or more members once, record by record. */
 class MemberPass {
   readonly stream: DecodedStream;
-  readonly #placeOf: (position: number) => OpenPlace;
+  readonly #placeOf: (position: number) => PendingPlace;
   /** True when no other member can complete these bytes. A record that is cut off is then read as far as it goes. */
   readonly #isBlockComplete: boolean;
   /** Places of the first two records, which is enough to know whether there is only one. */
-  readonly places: OpenPlace[] = [];
+  readonly places: PendingPlace[] = [];
   /** The first problem found, if any. */
   problem: string | undefined;
   /** Identifies the record that is incomplete although no other member can complete it. */
@@ -211,7 +211,7 @@ class MemberPass {
   /** Where the last complete record ends. */
   lastEnd = 0;
 
-  constructor(stream: DecodedStream, placeOf: (position: number) => OpenPlace, isBlockComplete: boolean) {
+  constructor(stream: DecodedStream, placeOf: (position: number) => PendingPlace, isBlockComplete: boolean) {
     this.stream = stream;
     this.#placeOf = placeOf;
     this.#isBlockComplete = isBlockComplete;
@@ -242,7 +242,7 @@ class MemberPass {
     }
     const place = this.#placeOf(start);
     const opened = yield* openRecord(this.stream, head, place, false);
-    this.problem ??= opened === undefined ? BLOCK_CUT : opened.record.lengthProblem;
+    this.problem ??= opened === undefined ? BLOCK_TRUNCATED : opened.record.lengthProblem;
     if (opened === undefined) this.lost = lostRecord(head);
     if (opened !== undefined && this.places.length < 2) this.places.push(place);
     return opened;
@@ -251,7 +251,7 @@ class MemberPass {
 
 /** True for bytes that may begin a header whose rest is in the next member. */
 function isHeadStart(bytes: Uint8Array, reason: string): boolean {
-  if (reason === HEADER_CUT) return true;
+  if (reason === HEADER_TRUNCATED) return true;
   return bytes.length < WARC_MAGIC.length && WARC_MAGIC.startsWith(Buffer.from(bytes).toString("latin1").toLowerCase());
 }
 const WARC_MAGIC = "warc/1";

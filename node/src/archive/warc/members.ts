@@ -66,4 +66,4 @@ export class MemberDamage extends Error {
 }
 
 /** The stored bytes ended before the member did. What was decoded until then is intact. */
-export class MemberCut extends MemberDamage {}
+export class MemberTruncated extends MemberDamage {}

@@ -7,10 +7,10 @@ import { fieldOf, type RecordHead } from "./headers.ts";
 import { MemberDamage } from "./members.ts";
 import type { ArchiveRecord, HeaderField, RecordBlock } from "./record.ts";
 
-export const BLOCK_CUT = "content-length beyond end of data";
+export const BLOCK_TRUNCATED = "content-length beyond end of data";
 
 /** A place whose length is filled in when the end of the member is known. */
-export interface OpenPlace {
+export interface PendingPlace {
   readonly offset: number;
   length: number;
   readonly skip: number;
@@ -34,7 +34,7 @@ export interface OpenRecord {
 export function* openRecord(
   stream: DecodedStream,
   head: RecordHead,
-  place: OpenPlace,
+  place: PendingPlace,
   mayBeCut: boolean,
 ): Steps<OpenRecord | undefined> {
   const length = yield* blockLength(stream, head, mayBeCut);
@@ -45,7 +45,7 @@ export function* openRecord(
 export function* openBlock(
   stream: DecodedStream,
   head: RecordHead,
-  place: OpenPlace,
+  place: PendingPlace,
   { bytes, problem }: BlockLength,
 ): Steps<OpenRecord | undefined> {
   if (bytes <= MAX_MEMORY_BLOCK && stream.lacks(bytes)) yield bytes;
@@ -55,7 +55,7 @@ export function* openBlock(
   return bytes <= MAX_MEMORY_BLOCK || stream.ended ? undefined : streamedRecord(stream, settled, place);
 }
 
-function memoryRecord(stream: DecodedStream, head: RecordHead, place: OpenPlace): OpenRecord {
+function memoryRecord(stream: DecodedStream, head: RecordHead, place: PendingPlace): OpenRecord {
   const bytes = stream.ahead.subarray(0, head.contentLength);
   stream.skip(head.contentLength);
   const block: RecordBlock = {
@@ -68,7 +68,7 @@ function memoryRecord(stream: DecodedStream, head: RecordHead, place: OpenPlace)
   return { record: recordOf(head, place, block), finish: undefined };
 }
 
-function streamedRecord(stream: DecodedStream, head: RecordHead, place: OpenPlace): OpenRecord {
+function streamedRecord(stream: DecodedStream, head: RecordHead, place: PendingPlace): OpenRecord {
   let left = head.contentLength;
   let failure: unknown;
   let isShort = false;
@@ -77,7 +77,7 @@ function streamedRecord(stream: DecodedStream, head: RecordHead, place: OpenPlac
     try {
       const part = await stream.take(Math.min(left, STREAM_BYTES));
       if (part === undefined && left <= SHORT_BYTES) isShort = true;
-      else if (part === undefined) failure = new MemberDamage(BLOCK_CUT);
+      else if (part === undefined) failure = new MemberDamage(BLOCK_TRUNCATED);
       left -= part?.length ?? 0;
       return part;
     } catch (error) {
@@ -97,7 +97,7 @@ function streamedRecord(stream: DecodedStream, head: RecordHead, place: OpenPlac
     record: recordOf(head, place, block),
     async finish() {
       while ((await next()) !== undefined);
-      if (isShort || (failure instanceof MemberDamage && failure.message === BLOCK_CUT)) return false;
+      if (isShort || (failure instanceof MemberDamage && failure.message === BLOCK_TRUNCATED)) return false;
       if (failure !== undefined) throw asError(failure);
       return true;
     },
@@ -108,11 +108,11 @@ function asError(failure: unknown): Error {
   return failure instanceof Error ? failure : new Error("read failed", { cause: failure });
 }
 
-function recordOf(head: RecordHead, place: OpenPlace, block: RecordBlock): ArchiveRecord {
+function recordOf(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
   return head.format === "warc" ? warcRecord(head, place, block) : arcRecord(head, place, block);
 }
 
-function warcRecord(head: RecordHead, place: OpenPlace, block: RecordBlock): ArchiveRecord {
+function warcRecord(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
   return {
     format: "warc",
     version: head.version,
@@ -138,7 +138,7 @@ function withoutBrackets(uri: string | undefined): string | undefined {
 }
 
 /** ARC has no record types: the first record describes the file, and every other one is a response. */
-function arcRecord(head: RecordHead, place: OpenPlace, block: RecordBlock): ArchiveRecord {
+function arcRecord(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
   const uri = fieldOf(head.fields, "uri");
   return {
     format: "arc",

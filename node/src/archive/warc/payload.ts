@@ -16,7 +16,7 @@ import { WarcError } from "./errors.ts";
 import { fieldOf, MAX_HEADER_BYTES } from "./headers.ts";
 import { holdsHttp, httpHeadOf, isChunked } from "./http-block.ts";
 import { httpHeadLength } from "./http-head.ts";
-import { joined, peek } from "./peek.ts";
+import { peek, prepend } from "./peek.ts";
 import type { ArchiveRecord, HttpHead } from "./record.ts";
 
 /** At most this many content codings are removed from one body; bodies normally have one. */
@@ -60,7 +60,7 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
     start = start.length === 0 ? next.value : Buffer.concat([start, next.value]);
   }
   const http = httpHeadOf(record, start);
-  const rest = joined(start.subarray(http?.length ?? 0), chunks);
+  const rest = prepend(start.subarray(http?.length ?? 0), chunks);
   if (http !== undefined && isChunked(http)) return withTrueCodings({ http, body: dechunk(rest), length: undefined });
   return withTrueCodings({ http, body: rest, length: record.block.length - (http?.length ?? 0) });
 }

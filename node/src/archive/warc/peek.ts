@@ -16,11 +16,11 @@ export async function peek(
     next = await chunks.next();
     first = next.done === true ? before : Buffer.concat([before, next.value]);
   }
-  return { first, whole: joined(first, chunks) };
+  return { first, whole: prepend(first, chunks) };
 }
 
 /** A stream of which some bytes were read already. */
-export async function* joined(first: Uint8Array, rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+export async function* prepend(first: Uint8Array, rest: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   try {
     if (first.length > 0) yield first;
     for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;

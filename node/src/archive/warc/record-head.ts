@@ -14,7 +14,7 @@ const SLASH = 0x2f;
 const DASH = 0x2d;
 /** Longest ARC record line: a URL of 16 KiB and its fields. Bytes. */
 const MAX_ARC_LINE_BYTES = 1 << 15;
-export const HEADER_CUT = "header cut off";
+export const HEADER_TRUNCATED = "header cut off";
 /** Bytes examined when deciding whether a record starts here. */
 export const START_BYTES = 512;
 
@@ -43,7 +43,7 @@ function* readWarcHead(stream: DecodedStream): Steps<HeadOutcome> {
     const length = headerLength(ahead, scanned);
     if (length !== undefined && length <= MAX_HEADER_BYTES) return parseWarcHead(ahead.subarray(0, length));
     if (ahead.length >= MAX_HEADER_BYTES) return { reason: "header too long" };
-    if (stream.ended) return { reason: HEADER_CUT };
+    if (stream.ended) return { reason: HEADER_TRUNCATED };
     scanned = ahead.length;
     yield ahead.length * 2 + START_BYTES;
   }

@@ -12,8 +12,8 @@ import { WarcError } from "./errors.ts";
 import { gzipCodec } from "./gzip-members.ts";
 import { MemberChain } from "./member-chain.ts";
 import { readMemberRecords } from "./member-records.ts";
-import { type MemberCodec, MemberCut, MemberDamage, ONE_RECORD, WHOLE_FILE } from "./members.ts";
-import { type OpenPlace, openBlock, openRecord } from "./open-record.ts";
+import { type MemberCodec, MemberDamage, MemberTruncated, ONE_RECORD, WHOLE_FILE } from "./members.ts";
+import { openBlock, openRecord, type PendingPlace } from "./open-record.ts";
 import { readPlainRecords } from "./plain-records.ts";
 import type { ArchiveEntry, ArchiveRecord, ByteSource, Compression, RecordPlace } from "./record.ts";
 import { readHead, START_BYTES, startsRecord, startsRecordHere } from "./record-head.ts";
@@ -104,7 +104,7 @@ export async function readRecordAt(
     await moveTo(stream, place.skip, signal);
     const outcome = await fillFor(stream, readHead(stream));
     if (!("head" in outcome)) throw new WarcError("NO_RECORD", { offset: place.offset, reason: outcome.reason });
-    const found: OpenPlace = { offset: place.offset, length: 0, skip: place.skip };
+    const found: PendingPlace = { offset: place.offset, length: 0, skip: place.skip };
     const { head } = outcome;
     const isMeasured = isPlain && place.length !== undefined && place.length > head.length;
     const steps = isMeasured
@@ -150,7 +150,7 @@ async function checkSum(stream: DecodedStream, { skip }: RecordPlace): Promise<v
   try {
     if (skip === 0) await stream.fill(END_BYTES);
   } catch (error) {
-    if (!(error instanceof MemberCut)) throw error;
+    if (!(error instanceof MemberTruncated)) throw error;
   }
 }
 

@@ -8,7 +8,7 @@
 import { Readable } from "node:stream";
 import { constants, createZstdDecompress, type ZstdDecompress, zstdDecompressSync } from "node:zlib";
 import { chunksFrom, type SourceWindow, STREAM_BYTES } from "./byte-source.ts";
-import { type MemberCodec, MemberCut, MemberDamage, type MemberOutcome, type MemoryLimits } from "./members.ts";
+import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, type MemoryLimits } from "./members.ts";
 
 /** 2^25 = 32 MiB: four times what decoders must support (RFC 8878, 3.1.1.1.2), a quarter of what `--ultra` asks for. */
 const MAX_WINDOW_LOG = 25;
@@ -124,7 +124,7 @@ function streamFrame(
       member.length = engine.bytesWritten;
     } catch (error) {
       const code = errorCode(error);
-      if (code === "Z_BUF_ERROR") throw new MemberCut(CUT);
+      if (code === "Z_BUF_ERROR") throw new MemberTruncated(CUT);
       throw code.startsWith("Z") ? new MemberDamage(reasonOf(code)) : error;
     } finally {
       member.read = engine.bytesWritten;

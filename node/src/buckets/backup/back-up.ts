@@ -5,10 +5,10 @@
 import { stat } from "node:fs/promises";
 import type { StoredFiles } from "../../archive/archive.ts";
 import { Bucket } from "../../archive/s3/bucket.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import { BucketError } from "../../archive/s3/errors.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/s3/send-file.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
-import { together } from "../../archive/s3/together.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -76,7 +76,7 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonl
     if (missing.get(hash) === sizeBytes) missing.delete(hash);
   }
   const damaged: string[] = [];
-  await together(missing, async ([hash, size]) => {
+  await copyConcurrently(missing, async ([hash, size]) => {
     if (!(await send(parts, { hash, size }, signal))) damaged.push(hash);
   });
   // A node that lost its volume has no files. If its backup included the settings made since, it would be restored

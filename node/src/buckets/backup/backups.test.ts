@@ -40,7 +40,7 @@ test.each([
       read: unexpected,
       sizeOf: unexpected,
       pathOf: () => "",
-      mend: unexpected,
+      repair: unexpected,
     },
     metrics: () => ({ sent: () => undefined, ended: (isWell) => void results.push(isWell) }),
     nodeId: () => "",

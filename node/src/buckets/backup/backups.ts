@@ -10,8 +10,8 @@ import { LISTED_BACKUPS } from "../../contract/backup-requests.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -55,7 +55,7 @@ const DAY_MS = 24 * 3_600_000;
 /** Retry delay after a failure, so that a fix takes effect soon. */
 const RETRY_MS = 3_600_000;
 /** The clock may be corrected while the node waits. */
-const LOOK_MS = 3_600_000;
+const CHECK_INTERVAL_MS = 3_600_000;
 
 /**
  * When the next backup starts, epoch milliseconds. It is due immediately if one was missed while the node was down, or
@@ -74,7 +74,7 @@ export function nextBackupMs(
 
 function plannedMs(schedule: string | undefined, last: AdminBackup, startedMs: number): number {
   const begunMs = last.begun === undefined ? undefined : Date.parse(last.begun);
-  if (schedule === undefined || scheduleTrouble(schedule) !== undefined) {
+  if (schedule === undefined || scheduleProblem(schedule) !== undefined) {
     return begunMs === undefined ? startedMs : begunMs + (last.result === "Failed" ? RETRY_MS : DAY_MS);
   }
   const next = nextTimeMs(schedule, begunMs ?? startedMs) ?? Number.POSITIVE_INFINITY;
@@ -92,7 +92,7 @@ export function createBackups(parts: BackupsParts): Backups {
   let ended = 0;
   let running: Promise<unknown> | undefined;
   /** Aborted to end the pause when a backup is requested. */
-  let asked = new AbortController();
+  let requested = new AbortController();
   let following: Promise<void> = Promise.resolve();
 
   const updateMetrics = () =>
@@ -102,11 +102,11 @@ export function createBackups(parts: BackupsParts): Backups {
     );
   const isNew = (request: string | undefined) => request !== undefined && request !== last.requested?.request;
   const wakeForRequest = (): void => {
-    if (isNew(parts.requests.current()?.backup)) asked.abort();
+    if (isNew(parts.requests.current()?.backup)) requested.abort();
   };
   const run = async (place: BackupConfig): Promise<void> => {
     const begun = wholeSeconds(new Date());
-    asked = new AbortController();
+    requested = new AbortController();
     const request = openRequest(parts.requests, last);
     if (request !== undefined && isNew(request)) last = { ...last, requested: { request, state: "Running" } };
     const attempted = attempt({ ...parts, place, begun, sent: (bytes) => metrics?.sent(bytes) }, signal);
@@ -127,10 +127,10 @@ export function createBackups(parts: BackupsParts): Backups {
       const nowMs = Date.now();
       startedMs = Math.min(startedMs, nowMs);
       const pauseMs = nextBackupMs(place.schedule, last, { nowMs, startedMs }) - nowMs;
-      if (pauseMs <= 0 || asked.signal.aborted) await run(place);
+      if (pauseMs <= 0 || requested.signal.aborted) await run(place);
       else {
-        const woken = AbortSignal.any([signal, asked.signal]);
-        await delay(Math.min(pauseMs, LOOK_MS), undefined, { signal: woken }).catch(() => undefined);
+        const woken = AbortSignal.any([signal, requested.signal]);
+        await delay(Math.min(pauseMs, CHECK_INTERVAL_MS), undefined, { signal: woken }).catch(() => undefined);
       }
     }
   };
@@ -139,7 +139,7 @@ export function createBackups(parts: BackupsParts): Backups {
     status: () => (backup === undefined ? undefined : last),
     onDemand: backup && {
       begin: () => {
-        asked.abort();
+        requested.abort();
         return ended + (running === undefined ? 1 : 2);
       },
       progress: () => ({ ended, last }),
@@ -148,9 +148,9 @@ export function createBackups(parts: BackupsParts): Backups {
     idle: async () => void (await running),
     start: async () => {
       if (backup === undefined) return;
-      const problem = scheduleTrouble(backup.schedule);
+      const problem = scheduleProblem(backup.schedule);
       if (problem !== undefined) state.note()(`backup: ${problem}; until then a backup is made once a day`);
-      last = parseReport(AdminBackupSchema, await readIfThere(file)) ?? {};
+      last = parseReport(AdminBackupSchema, await readIfExists(file)) ?? {};
       parts.requests.onChange(wakeForRequest);
       wakeForRequest();
       updateMetrics();

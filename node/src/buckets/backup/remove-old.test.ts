@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { fileKey, journalKey } from "./bucket-layout.ts";
-import { type Keep, oldBackups, removeOldBackups } from "./remove-old.ts";
+import { oldBackups, type Retention, removeOldBackups } from "./remove-old.ts";
 
 const DAYS = [1, 2, 3, 4].map((day) => ({ at: `2026-12-0${day}T00:00:00Z` }));
 const daysOf = (backups: readonly { readonly at: string }[]) => backups.map(({ at }) => Number(at.slice(8, 10)));
@@ -30,7 +30,10 @@ const journalOf = (...hashes: readonly string[]) =>
 async function leftOf(
   journals: readonly string[],
   at = `2026-12-0${journals.length}T00:00:00Z`,
-  { keep, nowMs }: { readonly keep: Keep; readonly nowMs: number } = { keep: { copies: 1 }, nowMs: Date.parse(at) },
+  { keep, nowMs }: { readonly keep: Retention; readonly nowMs: number } = {
+    keep: { copies: 1 },
+    nowMs: Date.parse(at),
+  },
 ) {
   const files = [LOST, FIRST, LATER].map((hash) => [fileKey(NODE, hash), ""] as const);
   const backups = journals.map((text, day) => [journalKey(NODE, `2026-12-0${day + 1}T00:00:00Z`), text] as const);

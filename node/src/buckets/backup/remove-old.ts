@@ -9,12 +9,12 @@ import type { BackupConfig } from "../../contract/config-schema.ts";
 import { filesFolder, type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { heldFiles, lastEntry, linesIn } from "./journal-lines.ts";
 
-export type Keep = Pick<BackupConfig, "copies" | "ageSeconds">;
+export type Retention = Pick<BackupConfig, "copies" | "ageSeconds">;
 
 /** @param backups - of one archive, oldest first. The newest is always kept */
 export function oldBackups<B extends Pick<StoredBackup, "at">>(
   backups: readonly B[],
-  { copies = Number.POSITIVE_INFINITY, ageSeconds = Number.POSITIVE_INFINITY }: Keep,
+  { copies = Number.POSITIVE_INFINITY, ageSeconds = Number.POSITIVE_INFINITY }: Retention,
   nowMs: number,
 ): readonly B[] {
   return backups.filter(({ at }, index) => {
@@ -27,7 +27,7 @@ interface Removal {
   readonly bucket: Pick<Bucket, "list" | "read" | "delete">;
   /** Node id. */
   readonly archive: string;
-  readonly keep: Keep;
+  readonly keep: Retention;
   /** Name of the backup that was just made. It may be dated in the future: see `nameOf`. */
   readonly at: string;
   /** Epoch milliseconds. */

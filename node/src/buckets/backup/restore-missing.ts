@@ -7,12 +7,12 @@ import { Readable } from "node:stream";
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
 import { editKey, finalState, type JournalState, parsedLines } from "../../archive/catalog/journal-state.ts";
-import { keyOf } from "../../archive/catalog/over-lines.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { Bucket, type StoredObject } from "../../archive/s3/bucket.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import { optionalSetting } from "../../archive/s3/credentials.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
-import { together } from "../../archive/s3/together.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
 import { filesFolder, type StoredBackup, storedBackups } from "./bucket-layout.ts";
 import { laterWithdrawals, selectBackup } from "./select-backup.ts";
@@ -55,7 +55,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const objects = await objectsOf(bucket, backup, missing, signal);
   let progress: RestoreProgress = { backup: backup.at, missing: missing.length, added: 0, withdrawn, failed: 0 };
   parts.onProgress(progress);
-  await together(missing, async (entry) => {
+  await copyConcurrently(missing, async (entry) => {
     const object = objects.get(entry.hash);
     const outcome = await restoreFile(parts, entry, object && (() => bucket.read(object, signal)), signal);
     progress =

@@ -6,20 +6,20 @@ import { createReadStream, createWriteStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { Bucket, type StoredObject } from "../../archive/s3/bucket.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import { optionalSetting } from "../../archive/s3/credentials.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
-import { together } from "../../archive/s3/together.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfThere } from "../../platform/files/durable-file.ts";
+import { readIfExists } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { filesFolder, storedBackups } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { heldFiles } from "./journal-lines.ts";
-import { rememberLacking } from "./lacking-files.ts";
+import { recordMissingFiles } from "./missing-files.ts";
 import { laterWithdrawals, selectBackup } from "./select-backup.ts";
 
 interface RestoreParts {
@@ -55,9 +55,9 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
     const hash = object.key.slice(folder.length);
     if (missing.delete(hash)) objects.set(hash, object);
   }
-  await together(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
+  await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
   await blobs.stop();
-  await rememberLacking(dataDir, [...missing.keys()]);
+  await recordMissingFiles(dataDir, [...missing.keys()]);
   await keepOwnValues(dataDir, draft);
   await rename(draft, journal);
   await syncFolder(dataDir);
@@ -67,7 +67,7 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
 /** Settings made before the restore take precedence over those in the backup. */
 async function keepOwnValues(dataDir: string, draft: string): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
-  await appendFile(draft, (await readIfThere(journal)) ?? "", { flush: true });
+  await appendFile(draft, (await readIfExists(journal)) ?? "", { flush: true });
   // Its values came from a different journal.
   for (const suffix of ["", "-wal", "-shm"]) await rm(`${catalog}${suffix}`, { force: true });
 }

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type RestoreReport, RestoreReportSchema, type RestoreRequest } from "../../contract/backup-requests.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { BackupError } from "./errors.ts";
@@ -70,7 +70,7 @@ export class Restores implements Component {
   }
 
   async start(): Promise<void> {
-    this.#requested = parseReport(RestoreReportSchema, await readIfThere(this.#file));
+    this.#requested = parseReport(RestoreReportSchema, await readIfExists(this.#file));
     this.#parts.requests.onChange(() => this.#wake.abort());
     this.#following = this.#follow(this.#lifetime.signal);
   }

@@ -1,8 +1,8 @@
 /** Selects the backup to restore, and finds what was withdrawn after it was made. */
 import type { Readable } from "node:stream";
 import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
-import { keyOf } from "../../archive/catalog/over-lines.ts";
-import { FREED_COPY, isFreeing } from "../../archive/freed-copies.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { FREED_COPY, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { StoredBackup } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 

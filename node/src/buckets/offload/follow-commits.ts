@@ -6,7 +6,7 @@
  * any time, so this node creates its own.
  */
 import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
-import { together } from "../../archive/s3/together.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import type { ArchiveFile, BucketCopies } from "./bucket-copies.ts";
 
 /** Positions in the commit order; 0: nothing yet. */
@@ -51,7 +51,7 @@ async function deleteWithdrawn(
     const hashes = [...new Set(withdrawn.map(({ hash }) => hash))];
     const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
     const gone = hashes.filter((hash) => !held.has(hash));
-    await together(gone, (hash) => copies.delete(hash, signal));
+    await copyConcurrently(gone, (hash) => copies.delete(hash, signal));
     progress = { ...progress, deleted: last.sequence };
     await remember(progress);
   }
@@ -66,7 +66,7 @@ async function sendNew(deps: FollowDeps, before: Progress, signal: AbortSignal):
     const begun = (sequence: number): void => {
       sent = sequence;
     };
-    await together(untilTimeIsUp(files, begun, isTimeUp), (file) => send(deps, file, signal));
+    await copyConcurrently(untilTimeIsUp(files, begun, isTimeUp), (file) => send(deps, file, signal));
     progress = { ...progress, sent };
     await remember(progress);
     if (isTimeUp()) return progress;

@@ -3,7 +3,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import type { AdminObjectStore } from "../../contract/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -13,7 +13,7 @@ import { reasonOf } from "./errors.ts";
 import type { Progress } from "./follow-commits.ts";
 import type { OffloadMetrics } from "./metrics.ts";
 import { openBucket } from "./open-bucket.ts";
-import { type Identity, inOwnFolder, type Remembered } from "./own-folder.ts";
+import { type Identity, inOwnFolder, type OffloadState } from "./own-folder.ts";
 import { volumeSpace } from "./volume-space.ts";
 
 export interface OffloadingParts {
@@ -63,7 +63,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     new BucketProbe({
       objectStore,
       ...parts,
-      nextChange: () => parts.services.holdings.nextNews(),
+      nextChange: () => parts.services.holdings.nextChange(),
       changed: () => measure(),
     });
   const current = (): AdminObjectStore | undefined => (probe?.status.isWell === false ? probe.status : status);
@@ -83,7 +83,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
   const follow = async (place: ObjectStoreConfig, sink: OffloadMetrics): Promise<void> => {
     let runPass: OffloadPass | undefined;
     while (!signal.aborted) {
-      const next = parts.services.holdings.nextNews();
+      const next = parts.services.holdings.nextChange();
       let pauseMs = AGAIN_MS;
       let fileChange = new Promise<void>(() => undefined);
       try {
@@ -100,11 +100,11 @@ export function createOffloading(parts: OffloadingParts): Offloading {
   return {
     name: "object store",
     status: current,
-    recover: async (file, asked) => {
+    recover: async (file, requested) => {
       if (objectStore === undefined || metrics === undefined) return false;
-      const { folder } = await rememberedOf(parts);
+      const { folder } = await readOffloadState(parts);
       await using opened = await openCopies(objectStore, { ...parts, sink: metrics }, folder);
-      const mark = await opened.copies.checked(file, AbortSignal.any([signal, asked]));
+      const mark = await opened.copies.checked(file, AbortSignal.any([signal, requested]));
       return mark !== undefined && (await parts.services.offloads.offload(file.hash, mark));
     },
     start: async () => {
@@ -127,16 +127,16 @@ type PartsWithSink = OffloadingParts & { readonly sink: OffloadMetrics };
 async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promise<OffloadPass> {
   const { config, services, sink } = parts;
   const file = dataFiles(config.dataDir).objectStore;
-  let remembered = await rememberedOf(parts);
+  let remembered = await readOffloadState(parts);
   const remember = async (progress: Progress): Promise<void> => {
     remembered = { ...remembered, ...progress };
     await writeDurably(file, JSON.stringify(remembered));
   };
   // Loaded lazily: most nodes have no bucket, and the S3 client takes memory and time to load.
-  const [{ findLost }, { followCommits }, { makeRoom }] = await Promise.all([
+  const [{ findLost }, { followCommits }, { evictFiles: makeRoom }] = await Promise.all([
     import("./find-lost.ts"),
     import("./follow-commits.ts"),
-    import("./make-room.ts"),
+    import("./evict-files.ts"),
   ]);
   return async (signal) => {
     await using opened = await openCopies(place, parts, remembered.folder);
@@ -153,12 +153,12 @@ async function createPass(place: ObjectStoreConfig, parts: PartsWithSink): Promi
   };
 }
 
-export async function rememberedOf({
+export async function readOffloadState({
   config,
   identity,
-}: Pick<OffloadingParts, "config" | "identity">): Promise<Remembered> {
-  const text = await readIfThere(dataFiles(config.dataDir).objectStore);
-  return inOwnFolder(text === undefined ? undefined : (JSON.parse(text) as Remembered), identity());
+}: Pick<OffloadingParts, "config" | "identity">): Promise<OffloadState> {
+  const text = await readIfExists(dataFiles(config.dataDir).objectStore);
+  return inOwnFolder(text === undefined ? undefined : (JSON.parse(text) as OffloadState), identity());
 }
 
 async function openCopies(place: ObjectStoreConfig, { services, logger, sink }: PartsWithSink, folder: string) {

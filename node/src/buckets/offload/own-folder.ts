@@ -6,7 +6,7 @@ import { endsOf, movesTo, type SignedMove } from "../../contract/moves.ts";
 import type { Progress } from "./follow-commits.ts";
 
 /** In the file `object-store.json`. */
-export interface Remembered extends Progress {
+export interface OffloadState extends Progress {
   /** In the bucket. It is named after the identity that the node had when it began to use it. */
   readonly folder: string;
 }
@@ -21,7 +21,7 @@ export interface Identity {
  * Keeps the folder recorded on the volume if it is this node's. If the volume is a copy of another node's, this node
  * starts in its own folder.
  */
-export function inOwnFolder(state: Remembered | undefined, identity: Identity): Remembered {
+export function inOwnFolder(state: OffloadState | undefined, identity: Identity): OffloadState {
   if (state !== undefined && possibleFolders(identity).includes(state.folder)) return state;
   return { folder: folderOf(identity.nodeId), epoch: "", sent: 0, deleted: 0 };
 }

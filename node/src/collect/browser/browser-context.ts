@@ -8,11 +8,11 @@ import { selfSigned } from "../../federation/identity/certificate.ts";
 import { browserPod } from "../../platform/config/env.ts";
 import { startChromium, switchesFor } from "./chromium.ts";
 import { PLAYWRIGHT_SWITCHES } from "./playwright-switches.ts";
-import { type Answer, RecordingProxy } from "./recording-proxy.ts";
+import { type ProxyHandler, RecordingProxy } from "./recording-proxy.ts";
 import { openRemoteChromium } from "./remote-chromium.ts";
 
 export interface ContextRequest {
-  readonly handler: Answer;
+  readonly handler: ProxyHandler;
   readonly nowMs: () => number;
   /** Options in addition to the common viewport and user agent, such as `storageState`. */
   readonly options?: BrowserContextOptions;

@@ -19,7 +19,7 @@ import {
   LINK_PATHS,
   pipeBothWays,
 } from "./browser-link.ts";
-import { startDevToolsChromium } from "./open-chromium.ts";
+import { startDevToolsChromium } from "./devtools-chromium.ts";
 
 export interface BrowserServerParts {
   /** The only node that is served. */

@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { access } from "node:fs/promises";
 import { join } from "node:path";
-import { browserPod, programPlaces } from "../../platform/config/env.ts";
+import { browserPod, programLocations } from "../../platform/config/env.ts";
 import { CrawlError } from "../crawl/errors.ts";
 
 /** Executable names used by distributions. */
@@ -15,7 +15,7 @@ export async function checkBrowser(): Promise<void> {
 
 /** @throws {CrawlError} `BROWSER_MISSING` */
 export async function findChromium(): Promise<string> {
-  const { chromium, folders } = programPlaces();
+  const { chromium, folders } = programLocations();
   const paths =
     chromium === undefined ? folders.flatMap((folder) => NAMES.map((name) => join(folder, name))) : [chromium];
   for (const place of paths) {

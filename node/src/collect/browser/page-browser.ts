@@ -172,8 +172,8 @@ export class PageBrowser {
   async #watchForHang(page: Page, signal: AbortSignal): Promise<never> {
     for (;;) {
       await delay(HEARTBEAT_MS, undefined, { signal });
-      const answer = page.evaluate("0").catch(() => undefined);
-      const isAlive = await Promise.race([answer.then(() => true), delay(this.#hangingMs, false, { signal })]);
+      const response = page.evaluate("0").catch(() => undefined);
+      const isAlive = await Promise.race([response.then(() => true), delay(this.#hangingMs, false, { signal })]);
       if (!isAlive) throw new Error(`the page was unresponsive for ${this.#hangingMs / 1_000} s`);
     }
   }

@@ -16,8 +16,8 @@ import type { WebRequest } from "../../platform/outgoing/web-client.ts";
 import type { CookieJar } from "../crawl/cookies.ts";
 import { type FetchedPage, headersOf, headOf, receive, requestBytes, storedHeaders } from "../crawl/fetched-page.ts";
 import type { KnownPayload } from "../crawl/frontier.ts";
-import type { HeadersFor } from "../crawl/introduction.ts";
 import type { Budget, PageFetcher } from "../crawl/page-fetcher.ts";
+import type { HeadersFor } from "../crawl/request-headers.ts";
 import { sha1Field } from "../crawl/warc-writer.ts";
 import type { ProxiedRequest } from "./recording-proxy.ts";
 

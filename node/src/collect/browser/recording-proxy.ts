@@ -25,18 +25,18 @@ export interface ProxiedRequest {
 }
 
 /** Handles a browser request. If it throws, the connection is closed. */
-export type Answer = (request: ProxiedRequest, response: ServerResponse) => Promise<void>;
+export type ProxyHandler = (request: ProxiedRequest, response: ServerResponse) => Promise<void>;
 
 export class RecordingProxy {
   readonly username = USER;
   readonly password = randomBytes(24).toString("base64url");
-  readonly #handler: Answer;
+  readonly #handler: ProxyHandler;
   readonly #outer: Server;
   readonly #sockets = new Set<Socket>();
   /** Total body size of the requests in progress. */
   #held = 0;
 
-  constructor({ key, certificate }: KeyAndCertificate, handler: Answer) {
+  constructor({ key, certificate }: KeyAndCertificate, handler: ProxyHandler) {
     this.#handler = handler;
     const options = { maxHeaderSize: MAX_HEADER_BYTES, requestTimeout: 0, headersTimeout: 0 };
     const inner = createServer(options, (request, response) => {

@@ -5,15 +5,16 @@ import { type StorageError, storageErrorOf } from "../../archive/storage/errors.
 import { fieldOf } from "../../archive/warc/headers.ts";
 import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import { namedSites } from "../../platform/outgoing/web-client.ts";
+import { configuredSites } from "../../platform/outgoing/web-client.ts";
 import { PageBrowser, type RenderedPage } from "../browser/page-browser.ts";
-import { redactPage } from "../sessions/anonymous-page.ts";
-import { type SecretMasker, secretsOf } from "../sessions/secret-words.ts";
+import { redactPage } from "../sessions/redact-page.ts";
+import { type SecretMasker, secretsOf } from "../sessions/secret-masker.ts";
 import { SessionWatch } from "../sessions/session-watch.ts";
 import type { CrawlState, CrawlTask, RenewedLogin } from "./crawl-calls.ts";
 import { CrawlError } from "./errors.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Problem } from "./findings.ts";
+import type { FreeSpace } from "./free-space.ts";
 import {
   type FetchResult,
   type Frontier,
@@ -24,8 +25,7 @@ import {
   type Settled,
   type Target,
 } from "./frontier.ts";
-import type { HostThrottle } from "./host-turns.ts";
-import { crawlHeadersWithLogin, introduction, robotNameOf } from "./introduction.ts";
+import type { HostThrottle } from "./host-throttle.ts";
 import { hasMoved } from "./moved-site.ts";
 import { PageFetcher } from "./page-fetcher.ts";
 import {
@@ -40,11 +40,11 @@ import {
 import { isLogin, isLoginUrl, isLogoutUrl } from "./page-problems.ts";
 import type { PageReader } from "./page-reader.ts";
 import { crawlInfo, recordsOf, renderedRecords } from "./records.ts";
+import { crawlHeaders, crawlHeadersWithLogin, robotNameOf } from "./request-headers.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
 import { crawlableUrl, Scope } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";
 import { sitemapsOf } from "./sitemaps.ts";
-import type { VolumeRoom } from "./volume-room.ts";
 import { type NewRecord, sha1Field, WarcWriter } from "./warc-writer.ts";
 
 /** Concurrent requests of one crawl, across all hosts. */
@@ -64,7 +64,7 @@ export interface RunParts {
   readonly turns: HostThrottle;
   readonly nowMs: () => number;
   /** These two are shared by all crawls. */
-  readonly room: VolumeRoom;
+  readonly room: FreeSpace;
   readonly reader: PageReader;
 }
 
@@ -98,8 +98,8 @@ export class CrawlRun {
     this.#config = config;
     this.#parts = parts;
     const seeds = seedListOf(config).urls;
-    const named = new Set(seeds.flatMap((seed) => namedSites(new URL(seed))));
-    const baseHeaders = introduction(config, seeds);
+    const named = new Set(seeds.flatMap((seed) => configuredSites(new URL(seed))));
+    const baseHeaders = crawlHeaders(config, seeds);
     this.#secrets = config.login === undefined ? undefined : secretsOf(config.login);
     const hasCookies = (url: string) => this.#fetcher.cookies.header(url) !== "";
     const headersFor =

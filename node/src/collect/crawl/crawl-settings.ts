@@ -2,8 +2,8 @@
 
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/config-schema.ts";
 import { isSinglePage, REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
-import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
-import { patternTrouble } from "../../platform/config/url-patterns.ts";
+import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
+import { patternProblem } from "../../platform/config/url-patterns.ts";
 import type { CrawlRequest, CrawlSettings } from "./crawl-service.ts";
 import { CrawlError } from "./errors.ts";
 import { crawlableUrl } from "./scope.ts";
@@ -52,7 +52,7 @@ export function withExclusions(settings: CrawlSettings, patterns: readonly strin
     );
   }
   for (const pattern of exclude) {
-    const problem = settings.exclude?.includes(pattern) === true ? undefined : patternTrouble(pattern);
+    const problem = settings.exclude?.includes(pattern) === true ? undefined : patternProblem(pattern);
     if (problem !== undefined) throw invalid(problem);
   }
   return { ...settings, exclude };
@@ -65,7 +65,7 @@ export function withSchedule(settings: CrawlSettings, schedule: string | undefin
   // The parser also accepts a date instead of a cron expression.
   const problem = schedule.includes(":")
     ? "enter a cron expression with five fields, such as 30 2 * * *"
-    : scheduleTrouble(schedule);
+    : scheduleProblem(schedule);
   if (problem !== undefined) throw invalid(problem);
   if (nextTimeMs(schedule, nowMs) === undefined) throw invalid(`the schedule "${schedule}" matches no future date`);
   return { ...others, schedule };
@@ -73,7 +73,7 @@ export function withSchedule(settings: CrawlSettings, schedule: string | undefin
 
 /** When a schedule is due next, epoch milliseconds; `undefined`: never, or it is invalid. */
 export function nextRunMs({ schedule }: Pick<CrawlConfig, "schedule">, nowMs: number): number | undefined {
-  return schedule === undefined || scheduleTrouble(schedule) !== undefined ? undefined : nextTimeMs(schedule, nowMs);
+  return schedule === undefined || scheduleProblem(schedule) !== undefined ? undefined : nextTimeMs(schedule, nowMs);
 }
 
 function seedUrl(seed: string): string {

@@ -1,7 +1,7 @@
 /** Stores the crawls that users start in the journal, so that replicas, backups and a rebuild have them. */
 import Type from "typebox";
 import Value from "typebox/value";
-import type { EditService } from "../../archive/edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import { CrawlConfigSchema } from "../../contract/config-schema.ts";
 import type { CrawlProgress } from "./crawl-calls.ts";
 import type { CrawlEntry } from "./crawl-entry.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { workerData } from "node:worker_threads";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { UrlCalls } from "./crawl-urls.ts";
 import { FRONTIER_FILE } from "./frontier.ts";
 import { listUrls } from "./frontier-urls.ts";
@@ -10,4 +10,4 @@ import { listUrls } from "./frontier-urls.ts";
 const { folder } = workerData as { readonly folder: string };
 const calls: UrlCalls = { list: ({ name, query }) => listUrls(join(folder, name, FRONTIER_FILE), query) };
 
-answerCalls(() => calls, { name: "crawl URLs", errorOf: (error) => storageErrorOf(error, folder) });
+handleCalls(() => calls, { name: "crawl URLs", errorOf: (error) => storageErrorOf(error, folder) });

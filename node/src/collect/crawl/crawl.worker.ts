@@ -5,7 +5,7 @@
 import { workerData } from "node:worker_threads";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { CrawlCalls } from "./crawl-calls.ts";
 import { Crawler, type CrawlerParts } from "./crawler.ts";
 
@@ -21,7 +21,7 @@ function open(): CrawlCalls {
   return { poll };
 }
 
-answerCalls(open, {
+handleCalls(open, {
   name: "crawl",
   errorOf: (error) => storageErrorOf(error, options.folder),
   close: () => void crawler?.stop(),

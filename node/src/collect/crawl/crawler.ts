@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { CrawlConfig } from "../../contract/config-schema.ts";
-import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
+import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import {
   type CrawlCalls,
@@ -16,12 +16,12 @@ import {
   waitsForSession,
 } from "./crawl-calls.ts";
 import { CrawlRun } from "./crawl-run.ts";
+import { FreeSpace } from "./free-space.ts";
 import { FRONTIER_FILE, Frontier, type Run, type Target } from "./frontier.ts";
-import { HostThrottle } from "./host-turns.ts";
+import { HostThrottle } from "./host-throttle.ts";
 import { PageReader } from "./page-reader.ts";
 import { siteOf } from "./scope.ts";
 import { firstSeed, seedListOf, seedsDefinition } from "./seed-list.ts";
-import { VolumeRoom } from "./volume-room.ts";
 import { finishedFiles, recoverOpenFiles } from "./warc-writer.ts";
 
 export interface CrawlerParts {
@@ -63,7 +63,7 @@ export class Crawler {
   readonly temporaryFolder: string;
   readonly #parts: CrawlerParts;
   readonly #turns: HostThrottle;
-  readonly #room: VolumeRoom;
+  readonly #room: FreeSpace;
   readonly #reader = new PageReader();
   readonly #crawls = new Map<string, OpenCrawl>();
   readonly #lifetime = new AbortController();
@@ -74,7 +74,7 @@ export class Crawler {
     this.#parts = parts;
     this.temporaryFolder = join(parts.folder, BROWSERS);
     this.#turns = new HostThrottle(parts.nowMs);
-    this.#room = new VolumeRoom(parts.folder, parts.reserveBytes);
+    this.#room = new FreeSpace(parts.folder, parts.reserveBytes);
     // Also removes browser profiles left by a killed process.
     rmSync(this.temporaryFolder, { recursive: true, force: true });
     mkdirSync(this.temporaryFolder, { recursive: true });
@@ -225,7 +225,7 @@ export class Crawler {
     if (config.schedule === undefined) return isSame ? undefined : nowMs;
     // The last run may have been dated by a clock that was ahead.
     const sinceMs = Math.min(run?.begunMs ?? nowMs, nowMs);
-    return scheduleTrouble(config.schedule) === undefined ? nextTimeMs(config.schedule, sinceMs) : undefined;
+    return scheduleProblem(config.schedule) === undefined ? nextTimeMs(config.schedule, sinceMs) : undefined;
   }
 
   /** One for each crawl that has run and was not removed. */

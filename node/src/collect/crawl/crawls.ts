@@ -5,11 +5,11 @@ import { existsSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { basename } from "node:path";
 import type { IntakeService } from "../../archive/archive.ts";
-import type { EditService } from "../../archive/edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import type { CollectionConfig, CrawlConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { scheduleTrouble } from "../../platform/config/schedule.ts";
-import { patternTrouble } from "../../platform/config/url-patterns.ts";
+import { scheduleProblem } from "../../platform/config/schedule.ts";
+import { patternProblem } from "../../platform/config/url-patterns.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import type { NodeState } from "../../platform/lifecycle/node-state.ts";
@@ -27,11 +27,11 @@ import {
 import type { CrawlService } from "./crawl-service.ts";
 import { CrawlStore } from "./crawl-store.ts";
 import { CrawlUrls } from "./crawl-urls.ts";
+import { HEADROOM_BYTES } from "./free-space.ts";
 import type { CrawlMetrics } from "./metrics.ts";
 import { RequestedCrawls } from "./requested-crawls.ts";
 import { ScopePreviews } from "./scope-previews.ts";
 import { crawlsOf, type SharedCrawls } from "./shared-crawls.ts";
-import { HEADROOM_BYTES } from "./volume-room.ts";
 
 export interface CrawlsParts {
   readonly config: NodeConfig;
@@ -105,7 +105,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const keepsUnknown = parts.keepsUnknown === true || crawls.length < configured.length;
   const poller = new Poller({ ...parts, keepsUnknown, requested }, crawls, lifetime.signal);
   const configProblems = configured.flatMap((crawl) => {
-    const problem = exclusionProblem(crawl) ?? scheduleTrouble(crawl.schedule);
+    const problem = exclusionProblem(crawl) ?? scheduleProblem(crawl.schedule);
     return problem === undefined ? [] : [`crawl ${crawl.name}: ${problem}`];
   });
   const schedulePoll = (inMs: number): void => {
@@ -151,7 +151,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
 
 function exclusionProblem({ exclude = [] }: CrawlConfig): string | undefined {
   for (const pattern of exclude) {
-    const problem = patternTrouble(pattern);
+    const problem = patternProblem(pattern);
     if (problem !== undefined) return `skipped because ${problem}`;
   }
   return undefined;

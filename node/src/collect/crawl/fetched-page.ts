@@ -3,8 +3,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { HeaderField } from "../../archive/warc/record.ts";
-import type { WebAnswer, WebClient } from "../../platform/outgoing/web-client.ts";
-import type { RequestHeaders } from "./introduction.ts";
+import type { WebClient, WebResponse } from "../../platform/outgoing/web-client.ts";
+import type { RequestHeaders } from "./request-headers.ts";
 import { BODY } from "./warc-writer.ts";
 
 /** Time limit for one response, even if the server keeps sending. */
@@ -128,7 +128,7 @@ export async function receive(
 }
 
 /** The body is kept without its transfer coding, so the headers must not claim one. */
-export function headersOf({ rawHeaders }: WebAnswer): FetchedPage["headers"] {
+export function headersOf({ rawHeaders }: WebResponse): FetchedPage["headers"] {
   const headers: HeaderField[] = [];
   for (let at = 0; at < rawHeaders.length; at += 2) headers.push([rawHeaders[at] ?? "", rawHeaders[at + 1] ?? ""]);
   return headers.filter(([name]) => name.toLowerCase() !== "transfer-encoding");
@@ -140,7 +140,7 @@ export function storedHeaders(headers: FetchedPage["headers"], { isLoggedIn }: R
 }
 
 export function headOf(
-  { status, statusText }: Pick<WebAnswer, "status" | "statusText">,
+  { status, statusText }: Pick<WebResponse, "status" | "statusText">,
   headers: FetchedPage["headers"],
 ): Buffer {
   const lines = headers.map(([name, value]) => `${name}: ${value}\r\n`);

@@ -2,7 +2,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapKind } from "./crawl-report.ts";
-import { LONGEST_SERIES, longestSeries, shapeOf } from "./likeness.ts";
+import { LONGEST_SERIES, longestSeries, shapeOf } from "./page-fingerprint.ts";
 
 export const FINDINGS_SCHEMA = `
   CREATE TABLE problems (kind TEXT PRIMARY KEY, count INTEGER NOT NULL) WITHOUT ROWID;

@@ -9,7 +9,7 @@ import { inTransaction, type Migration, openForWriting, prepared } from "../../a
 import type { CrawlState } from "./crawl-calls.ts";
 import type { CrawlReport } from "./crawl-report.ts";
 import { FINDINGS_SCHEMA, Findings, type Problem } from "./findings.ts";
-import { isSuspect } from "./likeness.ts";
+import { isSuspect } from "./page-fingerprint.ts";
 import type { OpenFile } from "./warc-writer.ts";
 
 const MIGRATIONS: readonly Migration[] = [

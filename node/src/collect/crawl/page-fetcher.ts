@@ -2,8 +2,8 @@
 import { WebClient, type WebClientOptions } from "../../platform/outgoing/web-client.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
-import type { HeadersFor, RequestHeaders } from "./introduction.ts";
-import type { VolumeRoom } from "./volume-room.ts";
+import type { FreeSpace } from "./free-space.ts";
+import type { HeadersFor, RequestHeaders } from "./request-headers.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
 const LONGEST_BODY_MS = 30 * 60_000;
@@ -13,7 +13,7 @@ const SPACE_CHECK_BYTES = 4 * 1024 ** 2;
 export interface FetcherParts {
   /** Folder for response bodies. */
   readonly folder: string;
-  readonly room: VolumeRoom;
+  readonly room: FreeSpace;
   readonly nowMs: () => number;
   /** Bytes that the crawl may still receive, without what is being fetched. */
   readonly leftBytes: () => number;

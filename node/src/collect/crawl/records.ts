@@ -1,6 +1,6 @@
 /** Describes what was fetched as the records of a WARC file. Pure. */
 
-import { shownTextPage } from "../../archive/ingest/page-texts.ts";
+import { renderedTextPage } from "../../archive/ingest/page-texts.ts";
 import type { CrawlConfig } from "../../contract/config-schema.ts";
 import type { RenderedPage } from "../browser/page-browser.ts";
 import type { FetchedPage } from "./fetched-page.ts";
@@ -69,7 +69,7 @@ export function renderedRecords(
   });
   return [
     record("view", "image/png", screenshot),
-    record("text", "text/html; charset=utf-8", shownTextPage(title, text)),
+    record("text", "text/html; charset=utf-8", renderedTextPage(title, text)),
     record("pageinfo", "application/json", list),
   ];
 }

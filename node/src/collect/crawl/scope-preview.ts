@@ -5,11 +5,11 @@ import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
 import { LiveSites } from "../quality/live-sites.ts";
+import { FreeSpace } from "./free-space.ts";
 import type { Target } from "./frontier.ts";
 import { hasMoved } from "./moved-site.ts";
 import { linksOf, type PageAnalysis } from "./page-links.ts";
 import { Scope } from "./scope.ts";
-import { VolumeRoom } from "./volume-room.ts";
 
 /** `resources` are fetched regardless of scope. */
 export type LinkGroup = "followed" | "resources" | "outside" | "pattern" | "robots";
@@ -51,7 +51,7 @@ async function previewSeed(seed: string, { settings, folder, reserveBytes }: Pre
   const sites = new LiveSites({
     page: seed,
     folder,
-    room: new VolumeRoom(folder, reserveBytes),
+    room: new FreeSpace(folder, reserveBytes),
     nowMs: () => Date.now(),
     leftBytes: () => LIMITS.bytes,
     networks: settings.networks,

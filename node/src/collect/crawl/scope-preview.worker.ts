@@ -1,8 +1,8 @@
 /** The thread of one scope preview. It parses untrusted pages, so its memory is limited. */
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { previewScope } from "./scope-preview.ts";
 import type { PreviewCalls } from "./scope-previews.ts";
 
 const calls: PreviewCalls = { preview: previewScope };
 
-answerCalls(() => calls, { name: "scope preview" });
+handleCalls(() => calls, { name: "scope preview" });

@@ -5,7 +5,7 @@
 import Value from "typebox/value";
 import type { CrawlConfig, NodeConfig } from "../../contract/config-schema.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../../federation/peers/peer-calls.ts";
-import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
+import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { campaignOf, SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../protocol/shared-crawl.ts";
 import type { CrawlProgress } from "./crawl-calls.ts";
 import { crawlableUrl, siteOf } from "./scope.ts";
@@ -167,9 +167,9 @@ export class SharedCrawls {
   async #pollPeer(shared: Shared, nodeId: string, signal: AbortSignal): Promise<void> {
     const { calls, monotonicMs } = this.#parts;
     const call = { method: "GET", path: `${SHARED_CRAWL.path}/${shared.campaign}` } as const;
-    const waiting = AbortSignal.any([signal, AbortSignal.timeout(SHARED_CRAWL.answerMs)]);
+    const waiting = AbortSignal.any([signal, AbortSignal.timeout(SHARED_CRAWL.responseMs)]);
     const response = await calls
-      .json(nodeId, call, { maxBytes: SHARED_CRAWL.answerBytes, signal: waiting })
+      .json(nodeId, call, { maxBytes: SHARED_CRAWL.responseBytes, signal: waiting })
       .catch(() => undefined);
     if (response === undefined) return;
     if (response.status >= 400 && response.status < 500) shared.peerProgress.set(nodeId, undefined);
@@ -196,6 +196,6 @@ const isAvailable = ({ state }: KnownPeer): boolean => state !== "dead";
 
 function ownOf({ schedule }: CrawlConfig, { state, begunMs, sites }: CrawlProgress): SharedCrawl {
   if (sites === undefined || state === "waiting") return NOT_STARTED;
-  const isPlanned = schedule !== undefined && scheduleTrouble(schedule) === undefined;
+  const isPlanned = schedule !== undefined && scheduleProblem(schedule) === undefined;
   return { round: isPlanned ? String(nextTimeMs(schedule, begunMs) ?? "last") : "once", ...sites };
 }

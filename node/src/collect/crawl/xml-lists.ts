@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { Parser } from "htmlparser2";
-import { joined } from "../../archive/warc/peek.ts";
+import { prepend } from "../../archive/warc/peek.ts";
 import { LinkSet } from "./link-set.ts";
 
 /** What sitemaps.org allows for one file, decompressed. The rest is left out. */
@@ -57,7 +57,7 @@ async function* decompressed(body: AsyncIterable<Uint8Array>): AsyncGenerator<Ui
   const parts = body[Symbol.asyncIterator]();
   const first = await parts.next();
   if (first.done === true) return;
-  const whole = joined(first.value, parts);
+  const whole = prepend(first.value, parts);
   if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) {
     yield* whole;
     return;

@@ -5,8 +5,8 @@ import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
-import type { Answer } from "../browser/recording-proxy.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
+import type { ProxyHandler } from "../browser/recording-proxy.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { screenshotDifference, textDifference } from "./page-difference.ts";
 import { ReplayBrowser } from "./replayed-page.ts";
@@ -17,7 +17,7 @@ const PAGE_MS = 90_000;
 const { source, folder } = workerData as { readonly source: ReplaySource; readonly folder: string };
 
 /** Forwards every page request to the archive, with the host name that the browser used. */
-const handler: Answer = async ({ method, url, headers, body }, response) => {
+const handler: ProxyHandler = async ({ method, url, headers, body }, response) => {
   const { host, pathname, search } = new URL(url);
   const upstream = request({
     host: "127.0.0.1",
@@ -71,4 +71,4 @@ const calls: CompareCalls = {
   end: () => browser.close(),
 };
 
-answerCalls(() => calls, { name: "comparison" });
+handleCalls(() => calls, { name: "comparison" });

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
-import { type PageRef, pageKey } from "./page-of-collection.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import { type PageRef, pageKey } from "./page-ref.ts";
 
 export interface CheckedPage extends PageRef {
   /** Name of the crawl that captured it. */
@@ -72,7 +72,7 @@ export class ComparisonStore {
   }
 
   async takeWaiting(): Promise<readonly CheckedPage[]> {
-    const text = await readIfThere(this.#waiting);
+    const text = await readIfExists(this.#waiting);
     await rm(this.#waiting, { force: true });
     return text === undefined ? [] : (JSON.parse(text) as readonly CheckedPage[]);
   }
@@ -101,7 +101,7 @@ export class ComparisonStore {
 
   async #load(): Promise<Map<string, Comparison>> {
     await mkdir(this.#folder, { recursive: true });
-    const lines = ((await readIfThere(this.#list)) ?? "").split("\n");
+    const lines = ((await readIfExists(this.#list)) ?? "").split("\n");
     const entries = new Map<string, Comparison>();
     for (const comparison of lines.flatMap(comparisonIn)) {
       const key = pageKey(comparison);

@@ -15,8 +15,8 @@ import type {
   RawCaptureService,
 } from "../../archive/archive.ts";
 import { epochSecondsOf } from "../../archive/captures/timestamp.ts";
-import type { MissingResourceService } from "../../archive/missing-resources.ts";
-import type { View } from "../../archive/view.ts";
+import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { siteOrigin } from "../../contract/site-host.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -25,7 +25,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { type CheckedPage, type Comparison, ComparisonStore } from "./comparison-store.ts";
-import { type PageRef, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-ref.ts";
 
 export type { Comparison };
 
@@ -292,7 +292,7 @@ function addressOf({ collection, timestamp, url }: PageRef, port: number): strin
   return shown && shown + pathname + search;
 }
 
-/** The text of a record that `shownTextPage` built. */
+/** The text of a record that `renderedTextPage` built. */
 function plainText(page: string): string {
   const start = page.indexOf("<pre>");
   return start < 0 ? page : decodeHTML(page.slice(start + "<pre>".length, page.lastIndexOf("</pre>")));

@@ -3,11 +3,11 @@ import { setTimeout as delay } from "node:timers/promises";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { fieldOf } from "../../archive/warc/headers.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import { namedSites } from "../../platform/outgoing/web-client.ts";
+import { configuredSites } from "../../platform/outgoing/web-client.ts";
 import type { FetchedPage } from "../crawl/fetched-page.ts";
-import { introduction } from "../crawl/introduction.ts";
 import { type FetcherParts, PageFetcher } from "../crawl/page-fetcher.ts";
 import { decodedBody, isHtml, redirection } from "../crawl/page-links.ts";
+import { crawlHeaders } from "../crawl/request-headers.ts";
 import { MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../crawl/robots.ts";
 
 const MAX_HOSTS = 8;
@@ -37,12 +37,12 @@ export class LiveSites {
   readonly #rules: SiteRules;
 
   constructor({ page, ...parts }: LiveSitesParts) {
-    const named = namedSites(new URL(page));
+    const named = configuredSites(new URL(page));
     this.#folder = parts.folder;
     this.#fetcher = new PageFetcher({
       ...parts,
       isNamed: (site) => named.includes(site),
-      headersFor: introduction({}, []),
+      headersFor: crawlHeaders({}, []),
     });
     this.#rules = new SiteRules((url) => this.#robots(url, AbortSignal.timeout(60_000)), parts.nowMs);
   }

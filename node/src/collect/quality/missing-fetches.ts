@@ -8,10 +8,14 @@ import type { Audience, IntakeService, RawCapture } from "../../archive/archive.
 import { surt } from "../../archive/captures/surt.ts";
 import { timestampOf } from "../../archive/captures/timestamp.ts";
 import { allExcludedPrefixes } from "../../archive/catalog/exclusion.ts";
-import { isHidden } from "../../archive/hidden-captures.ts";
-import type { MissingResource, MissingResourceService, PageResources } from "../../archive/missing-resources.ts";
+import type {
+  MissingResource,
+  MissingResourceService,
+  PageResources,
+} from "../../archive/services/missing-resources.ts";
+import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import type { PageWithdrawalService } from "../../archive/withdrawals.ts";
+import { isHidden } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -19,12 +23,12 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
 import { ingestCrawlFile } from "../crawl/crawls.ts";
 import { CrawlError } from "../crawl/errors.ts";
+import { FreeSpace } from "../crawl/free-space.ts";
 import { crawlInfo, recordsOf } from "../crawl/records.ts";
-import { VolumeRoom } from "../crawl/volume-room.ts";
 import { type NewRecord, WarcWriter } from "../crawl/warc-writer.ts";
 import { copyCapture } from "./copied-capture.ts";
 import { LiveSites } from "./live-sites.ts";
-import { type PageRef, pageKey } from "./page-of-collection.ts";
+import { type PageRef, pageKey } from "./page-ref.ts";
 
 export type FetchOutcome =
   | { readonly kind: "waiting" }
@@ -256,7 +260,7 @@ class Fetching {
     const sites = new LiveSites({
       page: page.url,
       folder: this.#folder,
-      room: new VolumeRoom(this.#folder, config.limits.reserveBytes),
+      room: new FreeSpace(this.#folder, config.limits.reserveBytes),
       nowMs,
       leftBytes: () => MAX_BYTES - this.#receivedBytes,
       networks,

@@ -2,7 +2,7 @@
 import type { BrowserContext, Page } from "playwright-core";
 import { type OpenContext, openContext } from "../browser/browser-context.ts";
 import { behaveLikeReader } from "../browser/page-behaviour.ts";
-import type { Answer } from "../browser/recording-proxy.ts";
+import type { ProxyHandler } from "../browser/recording-proxy.ts";
 
 export interface ReplayedPage {
   /** PNG of the viewport. */
@@ -20,12 +20,12 @@ const PREVIEW_QUALITY = 55;
 const TOOLBAR = "archive-toolbar";
 
 export class ReplayBrowser {
-  readonly #handler: Answer;
+  readonly #handler: ProxyHandler;
   #open: Promise<OpenContext> | undefined;
   #lifetime = new AbortController();
 
   /** @param handler - handles the browser's requests and refuses those that are not for an archived site */
-  constructor(handler: Answer) {
+  constructor(handler: ProxyHandler) {
     this.#handler = handler;
   }
 

@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import Type from "typebox";
 import Value from "typebox/value";
-import type { Edit, EditService, KeptEdits } from "../../archive/edits.ts";
-import { type PageRef, pageKey } from "./page-of-collection.ts";
+import type { CachedEdits, Edit, EditService } from "../../archive/edits/edits.ts";
+import { type PageRef, pageKey } from "./page-ref.ts";
 
 const KIND = "capture-review";
 
@@ -36,7 +36,7 @@ export interface ReviewService {
 
 export class Reviews implements ReviewService {
   readonly #edits: Pick<EditService, "write">;
-  readonly #kept: KeptEdits;
+  readonly #kept: CachedEdits;
 
   /** Must be created before the archive starts. */
   constructor(edits: Pick<EditService, "write" | "kept">) {

@@ -1,7 +1,7 @@
 /** Logins that a user saved for crawls. They are encrypted in one file, with a key that is not in it. */
 import Value from "typebox/value";
 import { CrawlConfigSchema } from "../../contract/config-schema.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { RenewedLogin } from "../crawl/crawl-calls.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { siteOf } from "../crawl/scope.ts";
@@ -150,7 +150,7 @@ export class SavedSessions implements SavedSessionService {
   }
 
   #entries(): Promise<Map<string, Entry>> {
-    this.#loading ??= readIfThere(this.#parts.file).then(
+    this.#loading ??= readIfExists(this.#parts.file).then(
       (text) => new Map(text === undefined ? [] : (JSON.parse(text) as [string, Entry][])),
     );
     return this.#loading;

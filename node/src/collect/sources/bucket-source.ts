@@ -1,7 +1,7 @@
 /** Archive files in a bucket of an S3 service. */
 import { basename } from "node:path";
 import type { Bucket } from "../../archive/s3/bucket.ts";
-import { type FileSource, isArchiveFile } from "./offered-file.ts";
+import { type FileSource, isArchiveFile } from "./source-file.ts";
 
 export function bucketSource(bucket: Bucket): FileSource {
   return {

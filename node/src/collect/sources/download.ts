@@ -2,9 +2,15 @@
 import { getDomain } from "tldts";
 import { fieldOf } from "../../archive/warc/headers.ts";
 import type { HeaderField } from "../../archive/warc/record.ts";
-import { asciiLocation, headersOf, namedSites, type WebAnswer, WebClient } from "../../platform/outgoing/web-client.ts";
+import {
+  asciiLocation,
+  configuredSites,
+  headersOf,
+  WebClient,
+  type WebResponse,
+} from "../../platform/outgoing/web-client.ts";
 import { SourceError } from "./errors.ts";
-import type { OpenedFile } from "./offered-file.ts";
+import type { OpenedFile } from "./source-file.ts";
 
 const MAX_REDIRECTS = 5;
 const RANGE_NOT_SATISFIABLE = 416;
@@ -12,7 +18,7 @@ const RANGE_NOT_SATISFIABLE = 416;
 export interface Downloaded {
   /** Names in their original case. */
   readonly headers: readonly HeaderField[];
-  readonly body: WebAnswer["body"];
+  readonly body: WebResponse["body"];
 }
 
 export class Downloads implements AsyncDisposable {
@@ -26,7 +32,7 @@ export class Downloads implements AsyncDisposable {
    */
   constructor(named: readonly string[], authorization: () => Promise<string | undefined> = async () => undefined) {
     const urls = named.flatMap((url) => URL.parse(url) ?? []);
-    const sites = new Set(urls.flatMap(namedSites));
+    const sites = new Set(urls.flatMap(configuredSites));
     this.#client = new WebClient({ isNamed: (site) => sites.has(site), checksCertificates: true });
     this.#authorization = authorization;
     this.#domains = new Set(urls.map(domainOf));

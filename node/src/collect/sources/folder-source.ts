@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { type FileSource, isArchiveFile } from "./offered-file.ts";
+import { type FileSource, isArchiveFile } from "./source-file.ts";
 
 /** A file modified more recently than this may still be being written. */
 const SETTLED_MS = 60_000;

@@ -6,17 +6,17 @@ import { StorageError } from "../../archive/storage/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { NodeConfig, SourceConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import { nextTimeMs, scheduleTrouble } from "../../platform/config/schedule.ts";
+import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { bucketSource } from "./bucket-source.ts";
 import { Downloads } from "./download.ts";
 import { folderSource } from "./folder-source.ts";
+import { ImportedFiles } from "./imported-files.ts";
 import type { SourceMetrics } from "./metrics.ts";
-import type { FileSource, SourceFile } from "./offered-file.ts";
 import { PartFiles } from "./part-files.ts";
-import { ImportedFiles } from "./taken-files.ts";
+import type { FileSource, SourceFile } from "./source-file.ts";
 import { urlSource } from "./url-source.ts";
 import { wasapiAuthorization, wasapiSource } from "./wasapi-source.ts";
 
@@ -50,7 +50,7 @@ interface Following extends SourcesParts {
 /** Polls until the signal aborts. Never rejects. */
 export async function followSource(config: SourceConfig, parts: Following, signal: AbortSignal): Promise<void> {
   const { name, schedule } = config;
-  const problem = scheduleTrouble(schedule);
+  const problem = scheduleProblem(schedule);
   const failed = new Set<string>();
   while (!signal.aborted) {
     try {
@@ -68,7 +68,7 @@ export async function followSource(config: SourceConfig, parts: Following, signa
 }
 
 function pauseMs(schedule: string | undefined, nowMs: number): number {
-  if (schedule === undefined || scheduleTrouble(schedule) !== undefined) return EVERY_MS;
+  if (schedule === undefined || scheduleProblem(schedule) !== undefined) return EVERY_MS;
   return Math.min(LONGEST_TIMER_MS, (nextTimeMs(schedule, nowMs) ?? Number.POSITIVE_INFINITY) - nowMs);
 }
 

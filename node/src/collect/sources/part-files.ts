@@ -3,8 +3,8 @@ import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import { PartFile } from "../../archive/storage/part-file.ts";
-import type { SourceFile } from "./offered-file.ts";
-import { keyDigest } from "./taken-files.ts";
+import { keyDigest } from "./imported-files.ts";
+import type { SourceFile } from "./source-file.ts";
 
 export interface FetchedFile {
   readonly path: string;

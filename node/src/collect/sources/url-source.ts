@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { fieldOf, parseLength } from "../../archive/warc/headers.ts";
 import type { Downloads } from "./download.ts";
 import { SourceError } from "./errors.ts";
-import type { FileSource } from "./offered-file.ts";
+import type { FileSource } from "./source-file.ts";
 
 /** Statuses of servers that allow GET but not HEAD, as with URLs signed for one method. */
 const HEAD_REFUSED: ReadonlySet<number> = new Set([403, 405, 501]);

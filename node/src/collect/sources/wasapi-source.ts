@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { SourceConfig } from "../../contract/config-schema.ts";
 import type { Downloads } from "./download.ts";
 import { SourceError } from "./errors.ts";
-import { type FileSource, isArchiveFile, type SourceFile } from "./offered-file.ts";
+import { type FileSource, isArchiveFile, type SourceFile } from "./source-file.ts";
 
 export type WasapiConfig = Extract<SourceConfig["from"], { readonly wasapi: string }>;
 

@@ -4,9 +4,9 @@ import { nothingWithheld } from "../../../../test/testkit/federation-in-process.
 import type { CaptureListService, ListedCapture, RawCapture, View } from "../../archive/archive.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import type { KnownPeer } from "../peers/peer-calls.ts";
-import { AskedPeers } from "./ask-peers.ts";
 import { createFederatedCaptures } from "./federated-captures.ts";
 import { PeerCaptures } from "./peer-capture.ts";
+import { PeerCaptureQueries } from "./query-peers.ts";
 
 const URL = "http://example.org/";
 const VIEW: View = { name: "memento", collections: [], audience: "public" };
@@ -72,7 +72,7 @@ function setUp(
   const service = createFederatedCaptures({
     lists,
     captures: { nearest: async () => own && openHere(own) },
-    peers: new AskedPeers({ calls, directory, hasPagesOf: () => true, withheld, monotonicMs: () => nowMs }),
+    peers: new PeerCaptureQueries({ calls, directory, hasPagesOf: () => true, withheld, monotonicMs: () => nowMs }),
     remote: new PeerCaptures(calls, limits),
     mayAskAnonymously: () => true,
   });

@@ -15,11 +15,11 @@ import type {
   RawCaptureService,
   View,
 } from "../../archive/archive.ts";
-import { earliestMoment, epochSecondsOf } from "../../archive/captures/timestamp.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import { CodedError } from "../../contract/coded-error.ts";
-import type { AskedPeers, PeerCaptureList, PeerQuery } from "./ask-peers.ts";
-import { jointList, withUntrusted } from "./joint-list.ts";
+import { mergeLists, withUntrusted } from "./merge-lists.ts";
 import type { PeerCaptures } from "./peer-capture.ts";
+import type { PeerCaptureList, PeerCaptureQueries, PeerQuery } from "./query-peers.ts";
 
 /** Timeouts for peers, in milliseconds. Shorter when this archive has a capture itself. */
 const TIMEOUTS_MS = { withoutLocal: 3_000, withLocal: 1_000, list: 5_000 } as const;
@@ -29,7 +29,7 @@ const MAX_TRIES = 3;
 export interface FederatedCapturesDeps {
   readonly captures: RawCaptureService;
   readonly lists: CaptureListService;
-  readonly peers: Pick<AskedPeers, "ask">;
+  readonly peers: Pick<PeerCaptureQueries, "ask">;
   readonly remote: Pick<PeerCaptures, "open">;
   /** Whether the rate limit allows sending another anonymous query to peers. */
   readonly mayAskAnonymously: () => boolean;
@@ -42,7 +42,7 @@ export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSea
         return deps.captures.nearest(where, timestamp, url, signal);
       return nearestOfAll(deps, where, { timestamp, url }, signal);
     },
-    listAll: (...asked) => listAll(deps, ...asked),
+    listAll: (...requested) => listAll(deps, ...requested),
   };
 }
 
@@ -146,7 +146,7 @@ async function unlessFailed(
 }
 
 function nearestFirst(found: readonly Candidate[], timestamp: string): readonly Candidate[] {
-  const wanted = epochSecondsOf(earliestMoment(timestamp));
+  const wanted = epochSecondsOf(earliestTimestamp(timestamp));
   const distance = ({ capture }: Candidate): number => Math.abs(epochSecondsOf(capture.timestamp) - wanted);
   return found.toSorted((a, b) => Number(b.isTrusted) - Number(a.isTrusted) || distance(a) - distance(b));
 }
@@ -180,7 +180,7 @@ async function listAll(
   const listsOf = (isTrusted: boolean) =>
     responses.filter(({ peer }) => peer.isTrusted === isTrusted).map(({ captures }) => captures);
   return {
-    ...withUntrusted(jointList([own, ...listsOf(true)], limit), listsOf(false), limit),
+    ...withUntrusted(mergeLists([own, ...listsOf(true)], limit), listsOf(false), limit),
     archives: [
       { nodeId: undefined, hasAnswered: true },
       ...responses.map(({ nodeId, hasAnswered }) => ({ nodeId, hasAnswered })),

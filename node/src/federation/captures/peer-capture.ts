@@ -4,7 +4,7 @@ import { replayPath } from "../../contract/replay-path.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { MementoError } from "./errors.ts";
-import { recordedAnswer } from "./recorded-answer.ts";
+import { recordedResponse } from "./recorded-response.ts";
 
 interface Limits {
   readonly atOnce: number;
@@ -49,8 +49,8 @@ export class PeerCaptures {
     try {
       signal.throwIfAborted();
       const path = `${CAPTURES_PATH}${replayPath(wanted.collection, wanted.timestamp, wanted.url)}`;
-      const answer = await this.#calls.stream(nodeId, { method: "GET", path }, ended.signal);
-      const recorded = recordedAnswer(answer);
+      const response = await this.#calls.stream(nodeId, { method: "GET", path }, ended.signal);
+      const recorded = recordedResponse(response);
       if ((recorded?.length ?? 0) > bytes) throw new MementoError("TOO_LARGE", { maxBytes: bytes });
       if (recorded === undefined) end();
       return (
@@ -58,7 +58,7 @@ export class PeerCaptures {
           ...recorded,
           url: wanted.url,
           heldBy: nodeId,
-          body: limited(answer.body, bytes, end),
+          body: limited(response.body, bytes, end),
           [Symbol.asyncDispose]: async () => end(),
         }
       );

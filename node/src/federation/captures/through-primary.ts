@@ -2,11 +2,11 @@
 import type { Readable } from "node:stream";
 import type { RawCaptureService } from "../../archive/archive.ts";
 import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
-import { recordedAnswer } from "./recorded-answer.ts";
+import { recordedResponse } from "./recorded-response.ts";
 
 export interface Primary {
   /** Whether it was recently unreachable. */
-  readonly isAway: () => boolean;
+  readonly isUnreachable: () => boolean;
   readonly send: (
     request: { readonly method: string; readonly path: string; readonly headers: Readonly<Record<string, string>> },
     signal: AbortSignal,
@@ -22,7 +22,7 @@ export function throughPrimary(local: RawCaptureService, primary: Primary): RawC
     nearest: async (where, timestamp, url, signal) => {
       const found = await local.nearest(where, timestamp, url, signal);
       const includesPeers = typeof where !== "string" && where.audience !== undefined;
-      if (found !== undefined || !includesPeers || primary.isAway()) return found;
+      if (found !== undefined || !includesPeers || primary.isUnreachable()) return found;
       const response = await request(primary, replayPath(ALL_ARCHIVES, timestamp, url), signal);
       if (response === undefined) return undefined;
       const { status, body } = response;
@@ -30,7 +30,7 @@ export function throughPrimary(local: RawCaptureService, primary: Primary): RawC
       body.on("error", () => {});
       const fields = Object.entries(response.headers).map(([name, value]) => [name, String(value)] as const);
       const headers = Object.fromEntries(fields);
-      const recorded = recordedAnswer({ status, headers });
+      const recorded = recordedResponse({ status, headers });
       const heldBy = headers["asfp-source"];
       if (recorded === undefined) body.destroy();
       const dispose = async () => void body.destroy();

@@ -9,8 +9,8 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { SIGNATURES } from "../../protocol/message-signature.ts";
 import type { Coordination } from "./coordination.ts";
+import { InMemoryStore } from "./in-memory-store.ts";
 import { createCoordinationMetrics } from "./metrics.ts";
-import { OwnMemory } from "./own-memory.ts";
 import { RedisConnection } from "./redis-connection.ts";
 import { redisCoordination, redisCounter } from "./redis-coordination.ts";
 import { RedisGeneration } from "./redis-generation.ts";
@@ -39,7 +39,7 @@ export interface SharedState {
 const LOSS_REPORTED_MS = 600_000;
 
 export function createCoordination({ config, nodeId, registry, state, logger }: CoordinationParts): SharedState {
-  const ownMemory = () => new OwnMemory(() => performance.now());
+  const ownMemory = () => new InMemoryStore(() => performance.now());
   const { redis } = config.coordination ?? {};
   const untrusted = ownMemory();
   if (redis === undefined) {
@@ -73,7 +73,7 @@ export function createCoordination({ config, nodeId, registry, state, logger }: 
     // Several archives may share a Redis. In a cluster, the hash tag keeps the generation on the same server as the keys that it vouches for.
     prefix: (isCluster) => (isCluster ? `archivestream:{${nodeId()}}:` : `archivestream:${nodeId()}:`),
     check: (client, prefix) => generation.check(client, prefix),
-    told: onStatus,
+    onStatus,
     random: Math.random,
   });
   const metrics = createCoordinationMetrics(registry, () => connection.isConnected);

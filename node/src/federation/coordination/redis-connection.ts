@@ -11,7 +11,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CoordinationError } from "./errors.ts";
 import { CONNECT_MS, newClient, type RedisClient, type RedisFiles, settingsIn } from "./redis-client.ts";
-import { redisTrouble } from "./redis-trouble.ts";
+import { redisProblem } from "./redis-problem.ts";
 
 export interface RedisConnectionOptions extends RedisFiles {
   /** Prefix of every key that the node uses. */
@@ -19,7 +19,7 @@ export interface RedisConnectionOptions extends RedisFiles {
   /** Runs for each new connection before it is used, and then regularly. When it throws, the connection ends. */
   readonly check?: (client: RedisClient, prefix: string) => Promise<void>;
   /** Called with the reason when connecting fails, and with `undefined` once connected. */
-  readonly told: (problem: string | undefined) => void;
+  readonly onStatus: (problem: string | undefined) => void;
   /** Returns 0 to 1, for jitter, so that nodes that lost the same Redis do not all reconnect at once. */
   readonly random: () => number;
 }
@@ -85,7 +85,7 @@ export class RedisConnection implements Component {
     try {
       return await command(open.client, this.#options.prefix(open.client.isCluster));
     } catch (error) {
-      const reason = redisTrouble(error);
+      const reason = redisProblem(error);
       open.lost.resolve(reason);
       throw new CoordinationError("FAILED", { reason }, { cause: error });
     }
@@ -102,13 +102,13 @@ export class RedisConnection implements Component {
       try {
         this.#open = await connected(this.#options, signal);
         failures = 0;
-        this.#options.told(undefined);
+        this.#options.onStatus(undefined);
         tried();
         using _checking = setInterval(() => this.#check(), CHECK_MS);
         this.#reason = await this.#open.lost.promise;
       } catch (error) {
-        this.#reason = error instanceof CoordinationError ? error.message : redisTrouble(error);
-        if (!signal.aborted) this.#options.told(this.#reason);
+        this.#reason = error instanceof CoordinationError ? error.message : redisProblem(error);
+        if (!signal.aborted) this.#options.onStatus(this.#reason);
         tried();
       }
       this.#open?.client.disconnect();
@@ -125,7 +125,7 @@ async function connected(options: RedisConnectionOptions, stopping: AbortSignal)
   const lost = Promise.withResolvers<string>();
   const failed = Promise.withResolvers<never>();
   const fail = (error: unknown): void => {
-    lost.resolve(redisTrouble(error));
+    lost.resolve(redisProblem(error));
     failed.reject(error);
   };
   client.on("error", fail);

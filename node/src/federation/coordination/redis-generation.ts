@@ -3,7 +3,7 @@
  * its volume which one it saw last. Another value means that nonces which were stored before are gone.
  */
 import { randomUUID } from "node:crypto";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { RedisClient } from "./redis-client.ts";
 
@@ -38,7 +38,7 @@ export class RedisGeneration implements Component {
   }
 
   async start(): Promise<void> {
-    const text = await readIfThere(this.#parts.file);
+    const text = await readIfExists(this.#parts.file);
     if (text !== undefined) this.#seen = JSON.parse(text) as Seen;
   }
 

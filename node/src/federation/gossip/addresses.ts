@@ -7,13 +7,13 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";
 import type { GossipClock } from "./clock.ts";
 import type { Documents } from "./members.ts";
-import type { AskedAddress } from "./reports.ts";
+import type { AddressResult } from "./reports.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
 interface AddressParts {
   readonly links: Pick<PeerLinks, "identify">;
   readonly documents: () => Documents;
-  readonly letsIn: (nodeId: string) => boolean;
+  readonly mayDial: (nodeId: string) => boolean;
   readonly seeds: readonly string[];
   readonly failureOf: (error: unknown) => PeerFailure;
   readonly clock: GossipClock;
@@ -28,7 +28,7 @@ const SEED_REFRESH_MS = 600_000;
 export class AddressBook {
   readonly #parts: AddressParts;
   readonly #changed: () => void;
-  readonly #results = new Map<string, AskedAddress>();
+  readonly #results = new Map<string, AddressResult>();
   readonly #dueMs = new Map<string, number>();
   readonly #loggedSeeds = new Set<string>();
 
@@ -38,7 +38,7 @@ export class AddressBook {
   }
 
   /** The result for each address of the federation document, in order, omitting those not tried yet. */
-  get report(): readonly AskedAddress[] {
+  get report(): readonly AddressResult[] {
     return (this.#parts.documents().federation?.addresses ?? []).flatMap((address) => this.#results.get(address) ?? []);
   }
 
@@ -96,20 +96,21 @@ export class AddressBook {
     }
   }
 
-  #record(asked: AskedAddress): void {
-    const before = this.#results.get(asked.address);
-    if (JSON.stringify(before) === JSON.stringify(asked)) return;
-    this.#results.set(asked.address, asked);
+  #record(requested: AddressResult): void {
+    const before = this.#results.get(requested.address);
+    if (JSON.stringify(before) === JSON.stringify(requested)) return;
+    this.#results.set(requested.address, requested);
     this.#changed();
-    if (asked.failure !== undefined) this.#parts.logger.warn(asked, "could not identify the peer at this address");
+    if (requested.failure !== undefined)
+      this.#parts.logger.warn(requested, "could not identify the peer at this address");
   }
 
   /** Logged once for each node that answers at a seed. */
   #logSeed(address: string, nodeId: string, admission: string): void {
     if (this.#loggedSeeds.has(nodeId) || !this.#seeds().includes(address)) return;
     this.#loggedSeeds.add(nodeId);
-    const { letsIn, logger } = this.#parts;
-    if (letsIn(nodeId)) logger.info({ address, nodeId, admission }, "connected to a seed");
+    const { mayDial, logger } = this.#parts;
+    if (mayDial(nodeId)) logger.info({ address, nodeId, admission }, "connected to a seed");
     else {
       const command = `archive-node peer approve ${nodeId}`;
       logger.warn({ address, nodeId, command }, "a seed is awaiting approval: verify its node id with its owner");

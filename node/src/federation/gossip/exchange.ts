@@ -8,7 +8,7 @@ import { PEERS_PAGE, PEERS_PUSH, type PeersPage, PeersPageSchema } from "../../p
 import type { SignedRevocation } from "../../protocol/revocation.ts";
 import type { SignedSuspicion } from "../../protocol/suspicion.ts";
 import type { PeerCall, PeerCalls } from "../peers/peer-calls.ts";
-import type { Heard } from "./relayed-records.ts";
+import type { ReceivedCounts } from "./relayed-records.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
 export const PULL_RESULTS = ["unchanged", "changed", "refused", "garbage", "unreachable"] as const;
@@ -34,7 +34,7 @@ export interface ExchangeParts {
   /** Monotonic clock. */
   readonly nowMs: () => number;
   /** Processes a page received from a peer. */
-  readonly receive: (source: string, page: PeersPage) => Heard;
+  readonly receive: (source: string, page: PeersPage) => ReceivedCounts;
   readonly takesPushes: (nodeId: string) => boolean;
   readonly newest: (after: number) => { readonly changed: readonly SignedPeerRecord[]; readonly number: number };
   /** Of this node's own list. */

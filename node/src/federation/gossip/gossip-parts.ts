@@ -25,11 +25,11 @@ export interface GossipParts {
   readonly links: PeerLinks;
   readonly documents: () => Documents;
   /** Whether the trust document currently admits a node; false for this node itself. */
-  readonly letsIn: (nodeId: string) => boolean;
+  readonly mayDial: (nodeId: string) => boolean;
   readonly ownNodeId: () => string;
   readonly own: OwnRecordAccess;
   readonly serviceKey: () => KeyObject;
-  readonly revocations: Pick<Revocations, "told" | "take">;
+  readonly revocations: Pick<Revocations, "toRelay" | "take">;
   /** Signature checks. They are injected so that a simulation can verify once for all its nodes. */
   readonly checkRecord: typeof checkPeerRecord;
   readonly isSuspicionSigned: typeof isSuspicionSigned;

@@ -11,16 +11,16 @@ import type { SignedRevocation } from "../../protocol/revocation.ts";
 import { groupOf } from "../peers/peer-table.ts";
 import { shuffled } from "../peers/shuffled.ts";
 import { AddressBook } from "./addresses.ts";
+import { DepartureNotices } from "./departure-notices.ts";
 import { ListExchange, type PullResult } from "./exchange.ts";
-import { Farewell } from "./farewell.ts";
 import type { GossipParts } from "./gossip-parts.ts";
 import { isNamed, namedIds } from "./members.ts";
 import type { GossipMetrics } from "./metrics.ts";
 import { Neighbours } from "./neighbours.ts";
 import { choosePartners } from "./partners.ts";
-import { type Heard, RelayedRecords } from "./relayed-records.ts";
+import { type ReceivedCounts, RelayedRecords } from "./relayed-records.ts";
 import { SettledMembers } from "./settled-members.ts";
-import { SharedView, type Unread } from "./shared-view.ts";
+import { type PageQuery, SharedView } from "./shared-view.ts";
 import { GOSSIP_LIMITS, jittered, roundPeriodMs } from "./timing.ts";
 
 export class Gossip implements Component {
@@ -37,7 +37,7 @@ export class Gossip implements Component {
   readonly #stopping = new AbortController();
   #metrics: GossipMetrics | undefined;
   #loops: readonly Promise<void>[] = [];
-  readonly farewell: Farewell;
+  readonly farewell: DepartureNotices;
   /** This node's own record is sent with those of the peers, so that its changes spread equally fast. */
   #own: SignedPeerRecord | undefined;
   /** Incremented whenever an input of the reports changes. */
@@ -65,7 +65,7 @@ export class Gossip implements Component {
       probed: (result) => this.#metrics?.probed(result),
       suspected: (kind) => this.#metrics?.suspected(kind),
     });
-    this.farewell = new Farewell({
+    this.farewell = new DepartureNotices({
       ...parts,
       present: () => shuffled(this.living(PEERS_PUSH.feature), parts.random),
     });
@@ -73,7 +73,7 @@ export class Gossip implements Component {
     this.#exchange = new ListExchange({
       calls: links,
       nowMs: clock.nowMs,
-      receive: (source, page) => this.hear(source, page),
+      receive: (source, page) => this.receive(source, page),
       takesPushes: (nodeId) => this.#neighbours.offers(nodeId, PEERS_PUSH.feature),
       newest: (after) => this.#view.newest(after, PEERS_PUSH.records / 2),
       digest: () => this.digest,
@@ -148,7 +148,7 @@ export class Gossip implements Component {
   }
 
   /** A page of the list served to other nodes; see `SharedView`. */
-  page(unread: Unread, limit: number) {
+  page(unread: PageQuery, limit: number) {
     const page = this.#view.page(unread, limit);
     const { suspicions } = this.#neighbours.piggyback;
     const revocations = this.#revocationsToSend();
@@ -161,7 +161,7 @@ export class Gossip implements Component {
   }
 
   /** Processes the records, suspicions and revocations that a peer pushed or returned. */
-  readonly hear = (source: string, { peers, suspicions = [], revocations = [] }: PeersPush): Heard => {
+  readonly receive = (source: string, { peers, suspicions = [], revocations = [] }: PeersPush): ReceivedCounts => {
     for (const signed of revocations) {
       if (!this.#parts.revocations.take(signed)) continue;
       this.#version += 1;
@@ -227,7 +227,7 @@ export class Gossip implements Component {
   /** Each exchange carries a random subset, so that all are sent eventually. */
   #revocationsToSend(): readonly SignedRevocation[] {
     const { revocations, random } = this.#parts;
-    const { told } = revocations;
+    const { toRelay: told } = revocations;
     if (told.length === 0) return told;
     const from = Math.floor(random() * told.length);
     return [...told.slice(from), ...told.slice(0, from)].slice(0, GOSSIP_LIMITS.revocationsRelayed);

@@ -4,7 +4,7 @@
  * milliseconds.
  */
 import type { PeerState } from "../../contract/federation-reports.ts";
-import { drawn, shuffled } from "../peers/shuffled.ts";
+import { inRandomOrder, shuffled } from "../peers/shuffled.ts";
 import { GOSSIP_LIMITS, probesPerPeriod, suspicionMs } from "./timing.ts";
 
 interface Member {
@@ -92,7 +92,7 @@ export class Membership {
   /** Up to `max` suitable peers, chosen at random. */
   someOf(isSuitable: (nodeId: string) => boolean, max: number): readonly string[] {
     const chosen: string[] = [];
-    for (const nodeId of drawn(this.#members.keys(), this.#random)) {
+    for (const nodeId of inRandomOrder(this.#members.keys(), this.#random)) {
       if (isSuitable(nodeId)) chosen.push(nodeId);
       if (chosen.length >= max) break;
     }

@@ -22,7 +22,7 @@ export interface NeighboursParts {
   /** 0 to 1. */
   readonly random: () => number;
   readonly ownNodeId: () => string;
-  readonly letsIn: (nodeId: string) => boolean;
+  readonly mayDial: (nodeId: string) => boolean;
   readonly serviceKey: () => KeyObject;
   readonly ownIncarnation: () => number;
   /** Called when this node is suspected at that incarnation. */
@@ -91,7 +91,7 @@ export class Neighbours {
   /** Whether this node still tracks a former id of the peer that is now refused. */
   hasLeftId({ signed }: PeerEntry): boolean {
     const former = signed === undefined ? [] : movesOf(signed.record).map((move) => endsOf(move).old);
-    return former.some((nodeId) => this.#membership.has(nodeId) && !this.#parts.letsIn(nodeId));
+    return former.some((nodeId) => this.#membership.has(nodeId) && !this.#parts.mayDial(nodeId));
   }
 
   /**

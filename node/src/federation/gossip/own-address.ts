@@ -34,7 +34,7 @@ interface Pauses {
 /** A peer calls a new node within seconds, and once more after ten minutes. */
 const PAUSES: Pauses = { firstMs: 60_000, nextMs: 3_600_000 };
 const CALL_MS = 20_000;
-const ANSWER_BYTES = 8 * 1024;
+const RESPONSE_BYTES = 8 * 1024;
 /** Omits the peer's message, because the peer may be untrusted. */
 const NOT_FOUND =
   "peers cannot reach this node at its advertised address: correct that address or open its port; see the log for details";
@@ -82,7 +82,7 @@ export class OwnAddress implements Component {
     if (peer === undefined) return false;
     const call = { method: "POST", path: PROBE.path, body: { node_id: ownNodeId() } } as const;
     const signal = AbortSignal.any([stopping, AbortSignal.timeout(CALL_MS)]);
-    const { status, body } = await links.json(peer, call, { maxBytes: ANSWER_BYTES, signal });
+    const { status, body } = await links.json(peer, call, { maxBytes: RESPONSE_BYTES, signal });
     if (status === 200) {
       this.#logged = undefined;
       this.#isFound = true;

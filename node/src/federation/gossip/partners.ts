@@ -1,5 +1,5 @@
 /** Selects the gossip partners for one round. Pure. */
-import { drawn } from "../peers/shuffled.ts";
+import { inRandomOrder } from "../peers/shuffled.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
 export interface Candidates {
@@ -19,13 +19,13 @@ export interface Candidates {
  */
 export function choosePartners(candidates: Candidates, random: () => number): readonly string[] {
   const { alive, anchors, isTried, groupOf } = candidates;
-  const tried = firstOf(drawn(alive, random), isTried);
-  const anchor = firstOf(drawn(anchors, random), (nodeId) => nodeId !== tried);
+  const tried = firstOf(inRandomOrder(alive, random), isTried);
+  const anchor = firstOf(inRandomOrder(anchors, random), (nodeId) => nodeId !== tried);
   const chosen = new Set([tried, anchor].filter((nodeId) => nodeId !== undefined));
   const groups = new Set(Array.from(chosen, groupOf));
   const crowded: string[] = [];
   // The first few drawn are usually in different groups, so little of a long list is examined.
-  for (const nodeId of drawn(alive, random)) {
+  for (const nodeId of inRandomOrder(alive, random)) {
     if (chosen.size >= GOSSIP_LIMITS.fanOut) break;
     if (chosen.has(nodeId)) continue;
     const group = groupOf(nodeId);

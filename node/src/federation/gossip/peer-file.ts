@@ -22,7 +22,7 @@ const SavedPeer = Type.Object({
 const SavedPeers = Type.Object({ version: Type.Literal(1), peers: Type.Array(SavedPeer) });
 
 /** Loads the saved peers, dropping invalid records. Returns none if the file is missing or invalid. */
-export async function readKeptPeers(dataDir: string, nowMs: number): Promise<readonly PeerEntry[]> {
+export async function readSavedPeers(dataDir: string, nowMs: number): Promise<readonly PeerEntry[]> {
   const text = await readFile(dataFiles(dataDir).peers, "utf8").catch(() => "");
   let kept: unknown;
   try {
@@ -46,14 +46,14 @@ export async function readKeptPeers(dataDir: string, nowMs: number): Promise<rea
 }
 
 /** Removes a peer from the file of a stopped node, so that it does not come back with the next start. */
-export async function forgetKeptPeer(dataDir: string, nodeId: string): Promise<void> {
-  const all = await readKeptPeers(dataDir, Date.now());
+export async function removeSavedPeer(dataDir: string, nodeId: string): Promise<void> {
+  const all = await readSavedPeers(dataDir, Date.now());
   const others = all.filter((entry) => entry.nodeId !== nodeId);
   if (others.length < all.length) await writeDurably(dataFiles(dataDir).peers, fileText(others));
 }
 
 /** A saved peer as shown by commands on a stopped node, whose state is unknown. */
-export function keptAsSeen({ nodeId, signed, lastWorked, level }: PeerEntry) {
+export function toSeenPeer({ nodeId, signed, lastWorked, level }: PeerEntry) {
   const endpoints = [lastWorked, signed?.record.endpoint].filter((endpoint) => endpoint !== undefined);
   return { nodeId, endpoints: [...new Set(endpoints)], state: "unknown" as const, trust: level };
 }

@@ -4,7 +4,7 @@
  */
 import Value from "typebox/value";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import { PROBE, ProbeAnswerSchema } from "../../protocol/probe.ts";
+import { PROBE, ProbeResponseSchema } from "../../protocol/probe.ts";
 import type { PeerLinks } from "../peers/peer-links.ts";
 import type { GossipClock } from "./clock.ts";
 import { GOSSIP_LIMITS, ProbeTimeout } from "./timing.ts";
@@ -91,16 +91,19 @@ export class Prober {
       if (nowMs - askedMs >= GOSSIP_LIMITS.askOthersMs) this.#indirectProbeMs.delete(nodeId);
     }
     if (this.#indirectProbeMs.has(about)) return false;
-    const asked = helpers(about, PROBE.helpers);
-    if (asked.length === 0) return false;
+    const requested = helpers(about, PROBE.helpers);
+    if (requested.length === 0) return false;
     this.#indirectProbeMs.set(about, nowMs);
     const signal = this.#within(2 * GOSSIP_LIMITS.probeTimeoutMaxMs);
     const call = { method: "POST", path: PROBE.path, body: { node_id: about } } as const;
-    const answers = await Promise.all(
-      asked.map((helper) => links.json(helper, call, { maxBytes: PROBE.answerBytes, signal }).catch(() => undefined)),
+    const responses = await Promise.all(
+      requested.map((helper) =>
+        links.json(helper, call, { maxBytes: PROBE.responseBytes, signal }).catch(() => undefined),
+      ),
     );
-    return answers.some(
-      (answer) => answer?.status === 200 && Value.Check(ProbeAnswerSchema, answer.body) && answer.body.reached,
+    return responses.some(
+      (response) =>
+        response?.status === 200 && Value.Check(ProbeResponseSchema, response.body) && response.body.reached,
     );
   }
 

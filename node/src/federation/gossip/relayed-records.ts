@@ -7,7 +7,7 @@ import type { PeersPage } from "../../protocol/peers-page.ts";
 import type { PeerTable } from "../peers/peer-table.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
-export interface Heard {
+export interface ReceivedCounts {
   readonly learnt: number;
   /** Records that do not verify. */
   readonly refused: number;
@@ -39,7 +39,7 @@ export class RelayedRecords {
     });
   }
 
-  take(source: string, peers: PeersPage["peers"], nowMs: number): Heard {
+  take(source: string, peers: PeersPage["peers"], nowMs: number): ReceivedCounts {
     const counts = { learnt: 0, refused: 0, leftOut: 0 };
     for (const entry of peers) {
       const result = this.#takeOne(source, entry, nowMs);
@@ -54,7 +54,7 @@ export class RelayedRecords {
     for (const [id, { untilMs }] of this.#tombstones) if (untilMs <= nowMs) this.#tombstones.delete(id);
   }
 
-  #takeOne(source: string, entry: PeersPage["peers"][number], nowMs: number): keyof Heard | "known" {
+  #takeOne(source: string, entry: PeersPage["peers"][number], nowMs: number): keyof ReceivedCounts | "known" {
     const { node_id, record, sig } = entry;
     if (record === undefined || record === null) return "known";
     if (node_id === this.#parts.ownNodeId()) {

@@ -11,7 +11,7 @@ import { type Documents, isNamed } from "./members.ts";
 
 const DEFAULT_MAX_DISCOVERIES = 200;
 
-export interface AskedAddress {
+export interface AddressResult {
   readonly address: string;
   readonly claims?: string;
   readonly failure?: PeerFailure;
@@ -28,7 +28,7 @@ export interface Findings {
 export function peersReport(
   { federation }: Documents,
   { currentId, entryOf, stateOf, banOf }: Findings,
-  addresses: readonly AskedAddress[],
+  addresses: readonly AddressResult[],
 ): AdminPeers {
   const peers = (federation?.peers ?? []).map(({ nodeID }) => {
     const successor = currentId(nodeID);

@@ -23,7 +23,7 @@ function following(first: TrustDocument) {
     table,
     documents: () => now,
     ownNodeId: () => now.ownNodeId,
-    letsIn: (nodeId) => trust.mayDial(nodeId),
+    mayDial: (nodeId) => trust.mayDial(nodeId),
   });
   return { now, table, members: () => settled.current };
 }

@@ -13,16 +13,16 @@ interface Settled extends Documents {
 }
 
 export class SettledMembers {
-  readonly #parts: Pick<GossipParts, "table" | "documents" | "letsIn" | "ownNodeId">;
+  readonly #parts: Pick<GossipParts, "table" | "documents" | "mayDial" | "ownNodeId">;
   #settled: Settled | undefined;
 
-  constructor(parts: Pick<GossipParts, "table" | "documents" | "letsIn" | "ownNodeId">) {
+  constructor(parts: Pick<GossipParts, "table" | "documents" | "mayDial" | "ownNodeId">) {
     this.#parts = parts;
   }
 
   /** Returns the same set object while nothing has changed. */
   get current(): ReadonlySet<string> {
-    const { table, letsIn } = this.#parts;
+    const { table, mayDial } = this.#parts;
     const { trust, federation } = this.#parts.documents();
     const ownNodeId = this.#parts.ownNodeId();
     const tableVersion = table.version;
@@ -33,7 +33,7 @@ export class SettledMembers {
       before.federation === federation &&
       before.ownNodeId === ownNodeId;
     if (isSame && isAdmissionStatic(trust)) return before.members;
-    const members = membersOf({ trust, federation }, table.all(), letsIn);
+    const members = membersOf({ trust, federation }, table.all(), mayDial);
     this.#settled = { trust, federation, ownNodeId, tableVersion, members };
     return members;
   }

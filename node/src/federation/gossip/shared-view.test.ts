@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/signed-records.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
-import { SharedView, type Unread } from "./shared-view.ts";
+import { type PageQuery, SharedView } from "./shared-view.ts";
 import { GOSSIP_LIMITS } from "./timing.ts";
 
 /** The peers of a federation that is too large to send the full list to every node. */
@@ -22,7 +22,7 @@ function view(epoch: string) {
     records.set(signed.record.node_id, signed);
     shared.changed(signed.record.node_id);
   };
-  const read = (unread: Unread) => {
+  const read = (unread: PageQuery) => {
     const { peers, more, cursor } = shared.page(unread, 500);
     return { peers: peers.map(({ node_id, record }) => `${node_id} ${record.seq}`), more, cursor };
   };

@@ -49,7 +49,7 @@ export interface ViewParts {
 }
 
 /** What a caller has not read yet. */
-export interface Unread {
+export interface PageQuery {
   /** A cursor. One from another epoch is ignored. */
   readonly since?: string | undefined;
   /** Without a cursor: return only changes within this time. */
@@ -85,7 +85,7 @@ export class SharedView {
     return this.#digest;
   }
 
-  page({ since, withinMs = Number.POSITIVE_INFINITY, digest }: Unread, limit: number): ViewPage {
+  page({ since, withinMs = Number.POSITIVE_INFINITY, digest }: PageQuery, limit: number): ViewPage {
     this.#refresh();
     const { epoch, silentMs, nowMs } = this.#parts;
     const after = digest !== undefined && digest === this.digest ? this.#number : this.#after(since);

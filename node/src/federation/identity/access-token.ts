@@ -20,7 +20,7 @@ export class AccessToken {
   }
 
   /** Why no token is accepted, and what to do; `undefined` when one is. */
-  get trouble(): string | undefined {
+  get problem(): string | undefined {
     return this.#problem;
   }
 

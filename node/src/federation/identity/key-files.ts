@@ -6,7 +6,7 @@ import Value from "typebox/value";
 import type { Delegation } from "../../contract/delegation.ts";
 import { KEY_FILES } from "../../contract/documents.ts";
 import { type SignedMove, SignedMoveSchema } from "../../contract/moves.ts";
-import { readIfThere } from "../../platform/files/durable-file.ts";
+import { readIfExists } from "../../platform/files/durable-file.ts";
 import { verifyDelegation } from "./delegation.ts";
 import { IdentityError } from "./errors.ts";
 
@@ -42,7 +42,7 @@ export async function readPem(file: string): Promise<string> {
 /** @returns `undefined` when there is no such file. @throws {IdentityError} `BAD_KEY_FILE` */
 export async function readKeyFile(file: string): Promise<string | undefined> {
   try {
-    return await readIfThere(file);
+    return await readIfExists(file);
   } catch (error) {
     throw new IdentityError("BAD_KEY_FILE", { file, reason: "cannot be read" }, { cause: error });
   }

@@ -95,7 +95,7 @@ export async function openLocalDocuments(dataDir: string, name: string, now: () 
  * Whether the documents in a folder are managed externally: the node there has a trust document, but no identity of its
  * own.
  */
-export async function hasOthersDocuments(dataDir: string): Promise<boolean> {
+export async function hasManagedDocuments(dataDir: string): Promise<boolean> {
   const exists = (file: string) =>
     access(file).then(
       () => true,

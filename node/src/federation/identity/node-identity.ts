@@ -112,7 +112,7 @@ async function settleDocuments(
 
 async function takeToken(token: AccessToken, { tokenChanged }: IdentityListeners): Promise<void> {
   await token.takeFile();
-  tokenChanged(token.trouble);
+  tokenChanged(token.problem);
 }
 
 function watchAdmin(folder: string, changed: (tls: AdminTls) => void): WatchedFiles {

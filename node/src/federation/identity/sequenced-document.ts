@@ -8,7 +8,7 @@ import Value from "typebox/value";
 import { documentDigest } from "../../contract/sequenced-documents.ts";
 import { compressedFile, fromStoredText } from "../../contract/stored-documents.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { IdentityError } from "./errors.ts";
 
 export interface Sequenced {
@@ -135,7 +135,7 @@ function digestOf(document: object): string {
 }
 
 async function readDocument(file: string): Promise<unknown> {
-  const text = (await readIfThere(file)) ?? (await readIfThere(compressedFile(file)));
+  const text = (await readIfExists(file)) ?? (await readIfExists(compressedFile(file)));
   if (text === undefined) return undefined;
   try {
     return JSON.parse(fromStoredText(text));

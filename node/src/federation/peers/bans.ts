@@ -6,7 +6,7 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { NodeIdSchema } from "../../contract/documents.ts";
 import { Sha256Hex } from "../../contract/sha256.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 
 const FaultSchema = Type.Object({
   peer: NodeIdSchema,
@@ -86,7 +86,7 @@ export class Bans {
 /** A damaged file is treated as missing. */
 export async function readFaults(file: string): Promise<readonly PeerFault[]> {
   try {
-    const kept: unknown = JSON.parse((await readIfThere(file)) ?? "[]");
+    const kept: unknown = JSON.parse((await readIfExists(file)) ?? "[]");
     return Value.Check(Type.Array(FaultSchema), kept) ? kept : [];
   } catch {
     return [];

@@ -4,14 +4,18 @@ import { Breaker } from "./breaker.ts";
 test("opens after three failures in a row, lets one call try, and waits twice as long when that fails", () => {
   const breaker = new Breaker();
   for (const _ of [1, 2]) breaker.failed(0, "late");
-  expect(breaker.isShut(0)).toBe(false);
+  expect(breaker.refusesCalls(0)).toBe(false);
   breaker.failed(0, "late");
-  expect([breaker.isShut(0), breaker.isShut(4_999), breaker.isShut(5_000)]).toEqual([true, true, false]);
+  expect([breaker.refusesCalls(0), breaker.refusesCalls(4_999), breaker.refusesCalls(5_000)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
   expect(breaker.enter(5_000)).toBeUndefined();
   // Only one at a time.
   expect(breaker.enter(5_000)).toMatchObject({ last: "late" });
   breaker.failed(5_000, "late");
-  expect([breaker.isShut(14_999), breaker.isShut(15_000)]).toEqual([true, false]);
+  expect([breaker.refusesCalls(14_999), breaker.refusesCalls(15_000)]).toEqual([true, false]);
   breaker.enter(15_000);
   breaker.succeeded();
   expect(breaker.state(15_000)).toBe("closed");
@@ -20,7 +24,7 @@ test("opens after three failures in a row, lets one call try, and waits twice as
 test("opens when every second call fails, though never three in a row", () => {
   const breaker = new Breaker();
   let calls = 0;
-  while (!breaker.isShut(0)) {
+  while (!breaker.refusesCalls(0)) {
     calls += 1;
     if (calls % 2 === 1) breaker.failed(0, "garbage");
     else breaker.succeeded();

@@ -26,7 +26,7 @@ export class Breaker {
   }
 
   /** Whether a call would be refused now. */
-  isShut(nowMs: number): boolean {
+  refusesCalls(nowMs: number): boolean {
     return this.#openUntilMs !== undefined && (this.#isProbing || nowMs < this.#openUntilMs);
   }
 

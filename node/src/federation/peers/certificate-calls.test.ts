@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Channel } from "../../platform/outgoing/channel.ts";
 import { CERTIFICATE_PROFILE } from "../../protocol/certificate-profile.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
-import { CertificateCalls, certificateTarget, type MetPeer } from "./certificate-calls.ts";
+import { CertificateCalls, certificateTarget, type VerifiedPeer } from "./certificate-calls.ts";
 
 const HERE = "https://archive.example:8445/api/v1/federation";
 const ELSEWHERE = "https://victim.example:8445/api/v1/federation";
@@ -11,7 +11,7 @@ const NETWORKS = ["10.0.0.0/8"];
 
 function ruleOf(
   advertised: string | undefined,
-  peer: Partial<Omit<MetPeer, "record">> = {},
+  peer: Partial<Omit<VerifiedPeer, "record">> = {},
   features = ["token", "mtls"],
 ) {
   const record = { features, ...(advertised === undefined ? {} : { mtls_endpoint: advertised }) } as PeerRecord;

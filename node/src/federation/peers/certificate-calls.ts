@@ -4,7 +4,7 @@
  */
 
 import type { AddressRule } from "../../platform/outgoing/address-filter.ts";
-import type { Channel, OutgoingAnswer, OutgoingRequest } from "../../platform/outgoing/channel.ts";
+import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import type { PeerError } from "../../platform/outgoing/errors.ts";
 import type { DialTarget, Lookup } from "../../platform/outgoing/tls-dialler.ts";
 import { CERTIFICATE_PROFILE } from "../../protocol/certificate-profile.ts";
@@ -47,13 +47,13 @@ export class CertificateCalls {
    * @returns undefined if the request must use the session
    * @throws the signal's reason
    */
-  async request(request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingAnswer | undefined> {
+  async request(request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingResponse | undefined> {
     if (!this.#isWorking && this.#nowMs() >= this.#nextTrialMs) void this.#try();
     if (!this.#isWorking) return undefined;
     try {
-      const answer = await this.#channel.request(request, signal);
-      if (answer.status !== 401) return answer;
-      await answer.body.dump();
+      const response = await this.#channel.request(request, signal);
+      if (response.status !== 401) return response;
+      await response.body.dump();
     } catch (error) {
       const isGivenUp = signal.aborted && (error as Error | undefined)?.name !== "TimeoutError";
       if (isGivenUp) throw error;
@@ -109,7 +109,7 @@ export interface CertificateCallsParts {
   readonly lookup?: Lookup;
 }
 
-export interface MetPeer {
+export interface VerifiedPeer {
   readonly record: PeerRecord;
   /** Where the handshake reached it. */
   readonly at: DialTarget;
@@ -124,7 +124,7 @@ export interface MetPeer {
  * @returns undefined if the peer is called only through its session
  */
 export async function callsByCertificate(
-  peer: MetPeer,
+  peer: VerifiedPeer,
   { nodeId, nowMs, tls, allowedNetworks, lookup }: CertificateCallsParts,
   keyOn: (channel: Channel) => (spki: string) => PeerError | undefined,
 ): Promise<CertificateCalls | undefined> {
@@ -144,7 +144,7 @@ export async function callsByCertificate(
  * @param allowed - networks in CIDR notation allowed for learnt addresses
  */
 export function certificateTarget(
-  { record, at, authored, isNamed }: MetPeer,
+  { record, at, authored, isNamed }: VerifiedPeer,
   allowed: readonly string[],
 ): DialTarget | undefined {
   const { mtls_endpoint: endpoint, features } = record;

@@ -7,7 +7,7 @@ import { createPrivateKey, type KeyObject, sign, verify, X509Certificate } from 
 import { canonicalJson } from "../../contract/canonical-json.ts";
 import { DOMAINS } from "../../contract/domains.ts";
 import { spkiDigest } from "../../platform/outgoing/spki.ts";
-import type { ShownCertificate } from "../../protocol/handshake.ts";
+import type { PresentedCertificate } from "../../protocol/handshake.ts";
 
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
@@ -43,7 +43,7 @@ export function showCertificate(
  * @param spkis - digests of the certificate keys that the record names
  */
 export function provenChain(
-  { chain, sig }: ShownCertificate,
+  { chain, sig }: PresentedCertificate,
   nodeId: string,
   spkis: readonly string[],
 ): readonly Uint8Array[] | undefined {

@@ -4,23 +4,23 @@ import type { TSchema } from "typebox";
 import Value from "typebox/value";
 import type { Channel } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";
-import { parseAnswer, readUpTo } from "../../platform/outgoing/read-body.ts";
-import type { DialTarget, Secured } from "../../platform/outgoing/tls-dialler.ts";
+import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
+import type { DialTarget, TlsDetails } from "../../platform/outgoing/tls-dialler.ts";
 import {
   type Accepted,
   AcceptedSchema,
-  type FirstAnswer,
-  FirstAnswerSchema,
+  type FirstResponse,
+  FirstResponseSchema,
   type FirstRound,
   HANDSHAKE_PATH,
+  type HandshakeContext,
+  initiatorTranscript,
   keyChannel,
-  type Meeting,
-  proveCall,
-  provesAnswer,
+  type PresentedCertificate,
+  responderTranscript,
   type Session,
-  type ShownCertificate,
-  transcriptOfAnswerer,
-  transcriptOfCaller,
+  signInitiatorProof,
+  verifyResponderProof,
 } from "../../protocol/handshake.ts";
 import {
   ASFP_FEATURES,
@@ -39,7 +39,7 @@ export interface HandshakeClientParts {
   readonly nodeId: () => string;
   readonly serviceKey: () => KeyObject;
   /** This node's certificate proof within a size limit; undefined if its certificate is self-signed. */
-  readonly certificate: (roomChars: number) => ShownCertificate | undefined;
+  readonly certificate: (roomChars: number) => PresentedCertificate | undefined;
   readonly own: OwnRecord;
   /** Called when a different node than the expected one is found at an endpoint. */
   readonly onOtherNode: (found: SignedPeerRecord, at: DialTarget) => void;
@@ -47,7 +47,7 @@ export interface HandshakeClientParts {
 }
 
 /** The result of a handshake: the verified peer, and whether it admits this node. */
-export interface Met {
+export interface HandshakeResult {
   readonly nodeId: string;
   readonly signed: SignedPeerRecord;
   /** `sha256:<hex>` of the key of the server certificate. */
@@ -73,7 +73,7 @@ export async function handshake(
   expected: string | undefined,
   checkKey: (spki: string) => PeerError | undefined,
   signal: AbortSignal,
-): Promise<Met> {
+): Promise<HandshakeResult> {
   // Loaded lazily with its HTTP client, because an archive without peers needs neither.
   const outgoing = await import("../../platform/outgoing/channel.ts");
   const channel = new outgoing.Channel(target);
@@ -91,7 +91,7 @@ async function runHandshake(
   { channel, target }: { readonly channel: Channel; readonly target: DialTarget },
   expected: string | undefined,
   signal: AbortSignal,
-): Promise<Met> {
+): Promise<HandshakeResult> {
   const { endpoint } = channel;
   const record = await parts.own.current();
   const certificate = parts.certificate(ROOM_CHARS - JSON.stringify(record).length);
@@ -106,34 +106,39 @@ async function runHandshake(
     record,
     ...(certificate === undefined ? {} : { certificate }),
   };
-  const answer = checkedResponse<FirstAnswer>(FirstAnswerSchema, await post(channel, first, signal, 200));
+  const response = checkedResponse<FirstResponse>(FirstResponseSchema, await post(channel, first, signal, 200));
   const answeredMs = parts.nowMs();
-  if (answer.node_id === first.node_id) throw new PeerError("OWN_NODE", { endpoint });
+  if (response.node_id === first.node_id) throw new PeerError("OWN_NODE", { endpoint });
   const connection = channel.onlyConnection;
   if (connection === undefined) throw new PeerError("UNREACHABLE", { endpoint, reason: "the connection broke" });
-  const { signed, meeting } = provenContext(first, answer, { channel, connection }, parts.nowMs());
-  if (expected !== undefined && expected !== answer.node_id) {
+  const { signed, meeting } = provenContext(first, response, { channel, connection }, parts.nowMs());
+  if (expected !== undefined && expected !== response.node_id) {
     parts.onOtherNode(signed, target);
-    throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual: answer.node_id });
+    throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual: response.node_id });
   }
-  if (!supportsOurMajorVersion(answer.versions))
-    throw new PeerError("VERSION_UNSUPPORTED", { versions: answer.versions });
-  const { challenge } = answer;
-  const proof = proveCall(transcriptOfCaller(meeting, challenge, record), parts.serviceKey());
+  if (!supportsOurMajorVersion(response.versions))
+    throw new PeerError("VERSION_UNSUPPORTED", { versions: response.versions });
+  const { challenge } = response;
+  const proof = signInitiatorProof(initiatorTranscript(meeting, challenge, record), parts.serviceKey());
   const admission = await admissionOf(channel, { ...first, challenge, proof }, signal);
-  const clockAheadMs = answer.server_time - answeredMs;
+  const clockAheadMs = response.server_time - answeredMs;
   const { spki, chain } = connection;
-  return { nodeId: answer.node_id, signed, spki, chain, channel, clockAheadMs, admission };
+  return { nodeId: response.node_id, signed, spki, chain, channel, clockAheadMs, admission };
 }
 
-function contextOf(first: FirstRound, answer: FirstAnswer, channel: Channel, connection: Secured): Meeting {
+function contextOf(
+  first: FirstRound,
+  response: FirstResponse,
+  channel: Channel,
+  connection: TlsDetails,
+): HandshakeContext {
   const { authority } = channel;
   return {
     from: first.node_id,
-    to: answer.node_id,
+    to: response.node_id,
     authority,
     offered: first,
-    answered: answer,
+    answered: response,
     channel: connection.channel,
   };
 }
@@ -144,30 +149,34 @@ function contextOf(first: FirstRound, answer: FirstAnswer, channel: Channel, con
  */
 function provenContext(
   first: FirstRound,
-  answer: FirstAnswer,
-  { channel, connection }: { readonly channel: Channel; readonly connection: Secured },
+  response: FirstResponse,
+  { channel, connection }: { readonly channel: Channel; readonly connection: TlsDetails },
   nowMs: number,
-): { readonly signed: SignedPeerRecord; readonly meeting: Meeting } {
+): { readonly signed: SignedPeerRecord; readonly meeting: HandshakeContext } {
   const { endpoint } = channel;
   const expected = first.to ?? "any";
-  const checked = checkPeerRecord(answer.record, nowMs);
+  const checked = checkPeerRecord(response.record, nowMs);
   if ("refused" in checked) throw new PeerError("BAD_ANSWER", { reason: `its record: ${checked.refused}` });
   const { record, signed, serviceKey } = checked;
-  const direct = contextOf(first, answer, channel, connection);
+  const direct = contextOf(first, response, channel, connection);
   const proxied = { ...direct, channel: keyChannel(connection.spki) };
-  const isProven = (meeting: Meeting, proof: string) =>
-    record.node_id === answer.node_id &&
-    provesAnswer(transcriptOfAnswerer(meeting, first.nonce, signed), proof, serviceKey);
-  if (isProven(direct, answer.proof)) return { signed, meeting: direct };
+  const isProven = (meeting: HandshakeContext, proof: string) =>
+    record.node_id === response.node_id &&
+    verifyResponderProof(responderTranscript(meeting, first.nonce, signed), proof, serviceKey);
+  if (isProven(direct, response.proof)) return { signed, meeting: direct };
   const isNamed = record.tls_spki.includes(connection.spki);
-  if (!isNamed || answer.proxy_proof === undefined || !isProven(proxied, answer.proxy_proof)) {
-    const actual = `one that claims to be ${answer.node_id} without proof`;
+  if (!isNamed || response.proxy_proof === undefined || !isProven(proxied, response.proxy_proof)) {
+    const actual = `one that claims to be ${response.node_id} without proof`;
     throw new PeerError("IDENTITY_MISMATCH", { endpoint, expected, actual });
   }
   return { signed, meeting: proxied };
 }
 
-async function admissionOf(channel: Channel, second: object, signal: AbortSignal): Promise<Met["admission"]> {
+async function admissionOf(
+  channel: Channel,
+  second: object,
+  signal: AbortSignal,
+): Promise<HandshakeResult["admission"]> {
   try {
     const accepted = checkedResponse<Accepted>(AcceptedSchema, await post(channel, second, signal, 200));
     return { session: accepted.session };
@@ -180,15 +189,15 @@ async function admissionOf(channel: Channel, second: object, signal: AbortSignal
 async function post(channel: Channel, body: object, signal: AbortSignal, expected: number): Promise<unknown> {
   const headers = { "content-type": "application/json" };
   const request = { method: "POST", path: HANDSHAKE_PATH, headers, body: JSON.stringify(body) } as const;
-  const answer = await channel.request(request, signal);
+  const response = await channel.request(request, signal);
   let parsed: unknown;
   try {
-    parsed = parseAnswer(await readUpTo(answer.body, 2 * ASFP_LIMITS.handshakeBodyBytes));
+    parsed = parseJsonBody(await readUpTo(response.body, 2 * ASFP_LIMITS.handshakeBodyBytes));
   } catch (error) {
     throw channel.failure(error, signal);
   }
-  if (answer.status === expected) return parsed;
-  throw refusalOf(answer.status, parsed, answer.headers["retry-after"]);
+  if (response.status === expected) return parsed;
+  throw refusalOf(response.status, parsed, response.headers["retry-after"]);
 }
 
 /** Converts a status other than 200 to an error. */

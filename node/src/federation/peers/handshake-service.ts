@@ -6,18 +6,18 @@ import { HandshakeError } from "../../platform/outgoing/errors.ts";
 import {
   type Accepted,
   DocumentHandshakeSchema,
-  type FirstAnswer,
+  type FirstResponse,
   type FirstRound,
   FirstRoundSchema,
   firstRoundHash,
+  type HandshakeContext,
+  initiatorTranscript,
   keyChannel,
-  type Meeting,
-  proveAnswer,
-  provesCall,
+  responderTranscript,
   type SecondRound,
   SecondRoundSchema,
-  transcriptOfAnswerer,
-  transcriptOfCaller,
+  signResponderProof,
+  verifyInitiatorProof,
 } from "../../protocol/handshake.ts";
 import { ASFP_FEATURES, ASFP_VERSION, ASFP_VERSIONS, supportsOurMajorVersion } from "../../protocol/limits.ts";
 import { checkPeerRecord, type PeerRecord } from "../../protocol/peer-record.ts";
@@ -124,10 +124,10 @@ export class HandshakeService {
     const { nodeId, serviceKey, own } = this.#parts;
     const record = await own.current();
     const [proof, proxyProof] = this.#channels(call).map((channel) => {
-      const transcript = transcriptOfAnswerer(this.#context(message, call, channel), message.nonce, record);
-      return proveAnswer(transcript, serviceKey());
+      const transcript = responderTranscript(this.#context(message, call, channel), message.nonce, record);
+      return signResponderProof(transcript, serviceKey());
     });
-    const body: FirstAnswer = {
+    const body: FirstResponse = {
       status: "accepted",
       challenge,
       node_id: nodeId(),
@@ -184,8 +184,8 @@ export class HandshakeService {
     if ("refused" in checked) throw bad(`record: ${checked.refused}`);
     if (checked.record.node_id !== message.node_id) throw bad("record: it belongs to another node");
     const isProven = this.#channels(call).some((channel) => {
-      const transcript = transcriptOfCaller(this.#context(message, call, channel), message.challenge, checked.signed);
-      return provesCall(transcript, message.proof, checked.serviceKey);
+      const transcript = initiatorTranscript(this.#context(message, call, channel), message.challenge, checked.signed);
+      return verifyInitiatorProof(transcript, message.proof, checked.serviceKey);
     });
     if (!isProven) {
       throw bad("the proof does not verify for this node, address and connection");
@@ -199,7 +199,7 @@ export class HandshakeService {
     return key === undefined ? [channel] : [channel, keyChannel(key)];
   }
 
-  #context(message: FirstRound, { authority }: HandshakeCall, channel: Uint8Array): Meeting {
+  #context(message: FirstRound, { authority }: HandshakeCall, channel: Uint8Array): HandshakeContext {
     return { from: message.node_id, to: this.#parts.nodeId(), authority, offered: message, answered: OURS, channel };
   }
 

@@ -2,18 +2,18 @@
 import Type from "typebox";
 import Value from "typebox/value";
 import { SignedMoveSchema } from "../../contract/moves.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
-import type { KeptMoves } from "./moves.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
+import type { SavedMoves } from "./moves.ts";
 
 const SavedSchema = Type.Object({
   moves: Type.Array(SignedMoveSchema),
   recoveryKeys: Type.Record(Type.String(), Type.String()),
 });
-const NONE: KeptMoves = { moves: [], recoveryKeys: {} };
+const NONE: SavedMoves = { moves: [], recoveryKeys: {} };
 
 /** Loads the saved moves. A damaged file is treated as missing, because nodes keep advertising their moves. */
-export async function readMoves(file: string): Promise<KeptMoves> {
-  const text = await readIfThere(file);
+export async function readMoves(file: string): Promise<SavedMoves> {
+  const text = await readIfExists(file);
   try {
     const kept: unknown = JSON.parse(text ?? "");
     return Value.Check(SavedSchema, kept) ? kept : NONE;
@@ -34,7 +34,7 @@ export class MovesFile {
   }
 
   /** Schedules a write, which includes all changes made before it starts. */
-  keep(current: () => KeptMoves): void {
+  keep(current: () => SavedMoves): void {
     if (this.#isWaiting) return;
     this.#isWaiting = true;
     this.#written = this.#written

@@ -11,7 +11,7 @@ const MAX_MOVES = 64;
 /** Above this size, the moves of nodes that no document lists any more are dropped. */
 const MAX_STORED = 4_000;
 
-export interface KeptMoves {
+export interface SavedMoves {
   readonly moves: readonly SignedMove[];
   /** Hashes of recovery keys by node id. */
   readonly recoveryKeys: Readonly<Record<string, string>>;
@@ -35,12 +35,12 @@ export class Moves {
     this.#maxStored = maxStored;
   }
 
-  restore({ moves, recoveryKeys }: KeptMoves): void {
+  restore({ moves, recoveryKeys }: SavedMoves): void {
     for (const move of moves) this.#byOld.set(endsOf(move).old, move);
     for (const [nodeId, hash] of Object.entries(recoveryKeys)) this.#recoveryKeys.set(nodeId, hash);
   }
 
-  get kept(): KeptMoves {
+  get kept(): SavedMoves {
     return { moves: [...this.#byOld.values()], recoveryKeys: Object.fromEntries(this.#recoveryKeys) };
   }
 

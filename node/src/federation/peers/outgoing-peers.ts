@@ -1,10 +1,10 @@
 /** Calls peers by node id. The link to a peer is created on the first call. */
 
-import type { OutgoingAnswer } from "../../platform/outgoing/channel.ts";
+import type { OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import { parseAnswer, readUpTo } from "../../platform/outgoing/read-body.ts";
+import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
 import { handshake } from "./handshake-client.ts";
-import type { PeerAnswer, PeerCall } from "./peer-calls.ts";
+import type { PeerCall, PeerResponse } from "./peer-calls.ts";
 import { PeerLink, type PeerLinkParts } from "./peer-link.ts";
 import type { IdentifiedPeer, PeerLinks } from "./peer-links.ts";
 
@@ -32,15 +32,15 @@ export class OutgoingPeers implements PeerLinks {
     });
     // An error body may not be JSON, because a proxy may have sent its own error page.
     const isJson = (answer.headers["content-type"] ?? "").includes("json");
-    return { ...answer, body: isJson || answer.status < 300 ? parseAnswer(bytes) : undefined };
+    return { ...answer, body: isJson || answer.status < 300 ? parseJsonBody(bytes) : undefined };
   }
 
   async stream(
     nodeId: string,
     call: PeerCall,
     signal: AbortSignal,
-  ): Promise<PeerAnswer & { readonly body: AsyncIterable<Uint8Array> }> {
-    const { status, headers, body } = await this.#call(nodeId, call, signal, async (answer) => answer);
+  ): Promise<PeerResponse & { readonly body: AsyncIterable<Uint8Array> }> {
+    const { status, headers, body } = await this.#call(nodeId, call, signal, async (response) => response);
     return { status, headers, body: bodyOf(body, call.path, signal) };
   }
 
@@ -56,7 +56,7 @@ export class OutgoingPeers implements PeerLinks {
     return this.#links.get(nodeId)?.rttMs;
   }
 
-  encourage(nodeId: string): void {
+  resetBackoff(nodeId: string): void {
     this.#links.get(nodeId)?.resetBackoff();
   }
 
@@ -130,7 +130,7 @@ export class OutgoingPeers implements PeerLinks {
     nodeId: string,
     { method, path, headers, body, isFile }: PeerCall,
     signal: AbortSignal,
-    take: (answer: OutgoingAnswer) => Promise<T>,
+    take: (response: OutgoingResponse) => Promise<T>,
   ): Promise<T> {
     const isBytes = body instanceof Uint8Array;
     const sent = body === undefined ? {} : { body: isBytes ? body : JSON.stringify(body) };

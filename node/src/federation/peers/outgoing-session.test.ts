@@ -1,7 +1,7 @@
 /** Requests are signed with the peer's time, and only the peer's own response to the request is accepted. */
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/signed-records.ts";
-import { requestSigner, signAnswer } from "../../protocol/message-signature.ts";
+import { requestSigner, signResponse } from "../../protocol/message-signature.ts";
 import { signedCall } from "./outgoing-session.ts";
 
 const NOW_MS = Date.UTC(2026, 11, 1);
@@ -33,7 +33,7 @@ test("a response that was modified in transit, or belongs to another request, is
   const body = Buffer.from('{"peers":[]}');
   const answerTo = ({ headers }: typeof call, by = PEER, status = 200) => ({
     status,
-    headers: signAnswer({ status, headers: {}, body }, { ...PLAIN, headers }, by, NOW_MS),
+    headers: signResponse({ status, headers: {}, body }, { ...PLAIN, headers }, by, NOW_MS),
   });
   await expect(call.check(answerTo(call), body)).resolves.toBeUndefined();
   const refused = { code: "BAD_ANSWER" };

@@ -4,10 +4,10 @@
  */
 import type { KeyObject } from "node:crypto";
 import { checkDelegation } from "../../contract/delegation.ts";
-import type { Channel, OutgoingAnswer, OutgoingRequest } from "../../platform/outgoing/channel.ts";
+import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { Session } from "../../protocol/handshake.ts";
-import { checkAnswer, type Headers, SIGNATURES, signRequest } from "../../protocol/message-signature.ts";
+import { type Headers, SIGNATURES, signRequest, verifyResponse } from "../../protocol/message-signature.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import type { CertificateCalls } from "./certificate-calls.ts";
 
@@ -65,20 +65,20 @@ export class OutgoingSession {
     signal: AbortSignal,
     by: Caller,
     { nowMs, took }: { readonly nowMs: number; readonly took: (ms: number) => void },
-  ): Promise<OutgoingAnswer> {
+  ): Promise<OutgoingResponse> {
     const { session, channel, byCertificate } = this.#parts;
     const timed = async <T>(answering: Promise<T>): Promise<T> => {
       const beganMs = performance.now();
-      const answer = await answering;
-      if (answer !== undefined) took(performance.now() - beganMs);
-      return answer;
+      const response = await answering;
+      if (response !== undefined) took(performance.now() - beganMs);
+      return response;
     };
     const certified = await timed(Promise.resolve(byCertificate?.request(request, signal)));
     if (certified !== undefined) return certified;
     const headers = { ...request.headers, authorization: `ASFP ${session.token}` };
     const signing = signedCall({ ...request, headers }, this.#parts, by, nowMs);
-    const answer = await timed(channel.request({ ...request, headers: signing?.headers ?? headers }, signal));
-    return signing === undefined ? answer : { ...answer, check: (body) => signing.check(answer, body) };
+    const response = await timed(channel.request({ ...request, headers: signing?.headers ?? headers }, signal));
+    return signing === undefined ? response : { ...response, check: (body) => signing.check(response, body) };
   }
 
   /** Running calls may finish. */
@@ -95,7 +95,7 @@ export class OutgoingSession {
 export interface SignedCall {
   readonly headers: Headers;
   /** @throws {PeerError} `BAD_ANSWER` if the response is not signed by the peer for this request */
-  readonly check: (answer: Pick<OutgoingAnswer, "status" | "headers">, body: Uint8Array) => Promise<void>;
+  readonly check: (response: Pick<OutgoingResponse, "status" | "headers">, body: Uint8Array) => Promise<void>;
 }
 
 /**
@@ -121,13 +121,15 @@ export function signedCall(
   const headers = signRequest(plain, record.node_id, by, nowMs + peer.clockAheadMs);
   return {
     headers,
-    check: async (answer, body) => {
+    check: async (response, body) => {
       // A proxy may reject a request without the peer's signature. Only successful responses must be signed.
-      if (answer.status !== 200) return;
-      await checkAnswer({ ...answer, body }, { ...plain, headers }, delegation.serviceKey).catch((cause: unknown) => {
-        const reason = `its signature: ${cause instanceof Error ? cause.message : "it does not verify"}`;
-        throw new PeerError("BAD_ANSWER", { reason }, { cause });
-      });
+      if (response.status !== 200) return;
+      await verifyResponse({ ...response, body }, { ...plain, headers }, delegation.serviceKey).catch(
+        (cause: unknown) => {
+          const reason = `its signature: ${cause instanceof Error ? cause.message : "it does not verify"}`;
+          throw new PeerError("BAD_ANSWER", { reason }, { cause });
+        },
+      );
     },
   };
 }

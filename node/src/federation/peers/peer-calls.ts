@@ -17,7 +17,7 @@ export interface PeerCall {
   readonly isFile?: boolean;
 }
 
-export interface PeerAnswer {
+export interface PeerResponse {
   readonly status: number;
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
@@ -35,13 +35,13 @@ export interface PeerCalls {
     nodeId: string,
     call: PeerCall,
     options: { readonly maxBytes: number; readonly signal: AbortSignal },
-  ): Promise<PeerAnswer & { readonly body: unknown }>;
+  ): Promise<PeerResponse & { readonly body: unknown }>;
   /** Like `json`, but streams the body. It ends when `signal` aborts; read it to its end or `return()` it. */
   stream(
     nodeId: string,
     call: PeerCall,
     signal: AbortSignal,
-  ): Promise<PeerAnswer & { readonly body: AsyncIterable<Uint8Array> }>;
+  ): Promise<PeerResponse & { readonly body: AsyncIterable<Uint8Array> }>;
 }
 
 /** The information that services use to select peers. */

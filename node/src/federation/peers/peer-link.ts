@@ -6,14 +6,14 @@ import { X509Certificate } from "node:crypto";
 import type { FederationPeerEntry } from "../../contract/documents.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { AddressRule } from "../../platform/outgoing/address-filter.ts";
-import type { Channel, OutgoingAnswer, OutgoingRequest } from "../../platform/outgoing/channel.ts";
+import type { Channel, OutgoingRequest, OutgoingResponse } from "../../platform/outgoing/channel.ts";
 import { isPeerError, PeerError, type PeerErrorCode, peerFailure } from "../../platform/outgoing/errors.ts";
 import type { DialTarget } from "../../platform/outgoing/tls-dialler.ts";
 import { Breaker, type BreakerState } from "./breaker.ts";
 import { type CertificateCallsParts, callsByCertificate } from "./certificate-calls.ts";
 import { isOfNode } from "./certificate-proof.ts";
 import type { DialBacks } from "./dial-backs.ts";
-import { type HandshakeClientParts, handshake, type Met } from "./handshake-client.ts";
+import { type HandshakeClientParts, type HandshakeResult, handshake } from "./handshake-client.ts";
 import { OutgoingSession } from "./outgoing-session.ts";
 import type { PeerTable } from "./peer-table.ts";
 import { needsCertificate, type Trust } from "./trust.ts";
@@ -100,13 +100,13 @@ export class PeerLink {
   async call<T>(
     request: OutgoingRequest,
     signal: AbortSignal,
-    take: (answer: OutgoingAnswer) => Promise<T>,
+    take: (response: OutgoingResponse) => Promise<T>,
   ): Promise<T> {
     return this.#guarded(signal, async () => {
       const open = await this.#opened(signal);
-      const answer = await this.#sendOnce(open, request, signal);
-      if (answer !== undefined && answer.status !== 401) return take(answer);
-      await answer?.body.dump();
+      const response = await this.#sendOnce(open, request, signal);
+      if (response !== undefined && response.status !== 401) return take(response);
+      await response?.body.dump();
       if (this.#open === open) this.#drop();
       return take(await this.#send(await this.#opened(signal), request, signal));
     });
@@ -127,7 +127,7 @@ export class PeerLink {
     open: OutgoingSession,
     request: OutgoingRequest,
     signal: AbortSignal,
-  ): Promise<OutgoingAnswer | undefined> {
+  ): Promise<OutgoingResponse | undefined> {
     try {
       return await this.#send(open, request, signal);
     } catch (error) {
@@ -136,7 +136,7 @@ export class PeerLink {
     }
   }
 
-  #send(open: OutgoingSession, request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingAnswer> {
+  #send(open: OutgoingSession, request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingResponse> {
     const { nodeId, serviceKey, nowMs } = this.#parts;
     const took = (ms: number) => {
       this.#roundTripsMs.push(ms);
@@ -265,7 +265,10 @@ export class PeerLink {
   }
 
   /** Why a peer that proved its key is still refused: its certificate, its version or a pin. */
-  async #refusalOf({ signed: { record }, chain, spki }: Met, endpoint: string): Promise<PeerError | undefined> {
+  async #refusalOf(
+    { signed: { record }, chain, spki }: HandshakeResult,
+    endpoint: string,
+  ): Promise<PeerError | undefined> {
     const [leaf] = chain;
     const isOwn = leaf !== undefined && isOfNode(new X509Certificate(leaf), record.node_id, record.tls_spki);
     const admission = await this.#parts.trust.admitVerified(record, isOwn ? chain : []);
@@ -275,7 +278,7 @@ export class PeerLink {
     return this.#pinned(endpoint, spki);
   }
 
-  async #admitted(result: Met, at: DialTarget): Promise<OutgoingSession> {
+  async #admitted(result: HandshakeResult, at: DialTarget): Promise<OutgoingSession> {
     const { channel, admission, signed, spki, clockAheadMs } = result;
     if ("refusal" in admission) {
       await channel.destroy();

@@ -20,7 +20,7 @@ export interface PeerLinks extends PeerCalls {
   /** Median of the last round trips, milliseconds. */
   rttMs(nodeId: string): number | undefined;
   /** Resets the backoff, because the peer is known to be up. */
-  encourage(nodeId: string): void;
+  resetBackoff(nodeId: string): void;
   /**
    * Identifies the node at an address. Its verified record is stored, but it does not become trusted.
    *

@@ -17,5 +17,5 @@ test("mass revocations of unlisted identities do not displace those of listed no
   expect([signed(), signed(), signed()].map((one) => revocations.take(one))).toEqual([true, true, false]);
   expect(revocations.take(named)).toBe(true);
   expect(revocations.isRevoked(named.revocation.node_id)).toBe(true);
-  expect([revocations.told.length, revocations.take(signed())]).toEqual([2, false]);
+  expect([revocations.toRelay.length, revocations.take(signed())]).toEqual([2, false]);
 });

@@ -5,7 +5,7 @@
 import Type from "typebox";
 import Value from "typebox/value";
 import type { TrustDocument } from "../../contract/documents.ts";
-import { readIfThere, writeDurably } from "../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { isRevocationSigned, type SignedRevocation, SignedRevocationSchema } from "../../protocol/revocation.ts";
 
 /** Anyone can create and revoke identities, so only revocations of known nodes are kept, up to this limit. */
@@ -41,7 +41,7 @@ export class Revocations {
     this.#followed = new WeakMap();
   }
 
-  get told(): readonly SignedRevocation[] {
+  get toRelay(): readonly SignedRevocation[] {
     return [...this.#held.values()];
   }
 
@@ -53,7 +53,7 @@ export class Revocations {
     this.#held.set(node_id, signed);
     this.#followed = new WeakMap();
     const { keep, failed } = this.#parts;
-    this.#written = this.#written.then(() => keep(this.told)).catch(failed);
+    this.#written = this.#written.then(() => keep(this.toRelay)).catch(failed);
     this.#parts.changed();
     return true;
   }
@@ -90,7 +90,7 @@ export class Revocations {
 
 /** Loads the saved revocations. A damaged file is treated as missing, because peers keep relaying them. */
 export async function readRevocations(file: string): Promise<readonly SignedRevocation[]> {
-  const text = await readIfThere(file);
+  const text = await readIfExists(file);
   try {
     const kept: unknown = JSON.parse(text ?? "[]");
     return Value.Check(SavedSchema, kept) ? kept.filter(isRevocationSigned) : [];

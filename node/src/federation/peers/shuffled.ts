@@ -1,7 +1,7 @@
 /** Shuffles lists, so that nodes do not all contact the same peers in the same order. */
 
 /** Yields the items in random order (Fisher-Yates). Lazy, so a caller that needs only a few can stop early. */
-export function* drawn<T>(items: Iterable<T>, random: () => number): Generator<T, void> {
+export function* inRandomOrder<T>(items: Iterable<T>, random: () => number): Generator<T, void> {
   const left = [...items];
   for (let count = left.length; count > 0; count -= 1) {
     const at = Math.floor(random() * count);
@@ -12,5 +12,5 @@ export function* drawn<T>(items: Iterable<T>, random: () => number): Generator<T
 }
 
 export function shuffled<T>(items: Iterable<T>, random: () => number): T[] {
-  return [...drawn(items, random)];
+  return [...inRandomOrder(items, random)];
 }

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { recordSigner } from "../../../../test/testkit/signed-records.ts";
 import { signRequest } from "../../protocol/message-signature.ts";
-import { OwnMemory } from "../coordination/own-memory.ts";
+import { InMemoryStore } from "../coordination/in-memory-store.ts";
 import { firstTrustDocument } from "../identity/first-documents.ts";
 import { PeerTable } from "./peer-table.ts";
 import { SignedCalls, type SignedCallsParts } from "./signed-calls.ts";
@@ -37,7 +37,7 @@ function signed(to = SELF, aheadMs = 0) {
 }
 
 test("it is accepted only once across all replicas", async () => {
-  const shared = new OwnMemory(() => 0);
+  const shared = new InMemoryStore(() => 0);
   const request = signed();
   await expect(replica(shared).callerOf(request)).resolves.toMatchObject({ kind: "peer", nodeId: PEER.nodeId });
   await expect(replica(shared).callerOf(request)).rejects.toMatchObject({ code: "BAD_SIGNATURE" });
@@ -45,7 +45,7 @@ test("it is accepted only once across all replicas", async () => {
 });
 
 test("it is invalid at another node, path or method, and with another digest", async () => {
-  const memory = new OwnMemory(() => 0);
+  const memory = new InMemoryStore(() => 0);
   const refused = { code: "BAD_SIGNATURE" };
   await expect(replica(memory, OTHER).callerOf(signed())).rejects.toMatchObject(refused);
   const { headers } = signed();
@@ -62,7 +62,7 @@ test("it is invalid at another node, path or method, and with another digest", a
 });
 
 test("a clock may be 30 s ahead or 60 s behind; the refusal reports the difference", async () => {
-  const memory = new OwnMemory(() => 0);
+  const memory = new InMemoryStore(() => 0);
   await expect(replica(memory).callerOf(signed(SELF, 29_000))).resolves.toBeDefined();
   await expect(replica(memory).callerOf(signed(SELF, -59_000))).resolves.toBeDefined();
   await expect(replica(memory).callerOf(signed(SELF, 40_000))).rejects.toMatchObject({
@@ -77,8 +77,8 @@ test("it is refused when the nonce store is unavailable", async () => {
 });
 
 test("untrusted peers that fill the nonce store do not lock out trusted peers", async () => {
-  const free = new OwnMemory(() => 0);
-  const full = new OwnMemory(() => 0, { values: 0 });
+  const free = new InMemoryStore(() => 0);
+  const full = new InMemoryStore(() => 0, { values: 0 });
   await expect(replica(free, SELF, {}, full).callerOf(signed())).rejects.toMatchObject({ code: "CANNOT_TELL" });
   await expect(replica(free, SELF, { isTrusted: true }, full).callerOf(signed())).resolves.toBeDefined();
 });
@@ -93,6 +93,6 @@ test("the stored form of a nonce is short, however long the nonce is", async () 
 
 test("a service key is valid only until its delegation expires", async () => {
   const laterMs = 93 * 24 * 3_600_000;
-  const late = replica(new OwnMemory(() => 0), SELF, { nowMs: NOW_MS + laterMs });
+  const late = replica(new InMemoryStore(() => 0), SELF, { nowMs: NOW_MS + laterMs });
   await expect(late.callerOf(signed(SELF, laterMs))).rejects.toMatchObject({ code: "BAD_SIGNATURE" });
 });

@@ -7,7 +7,7 @@
 import type { FederationDocument, PolicyEntry, TrustDocument } from "../../contract/documents.ts";
 import { endsOf, type SignedMove } from "../../contract/moves.ts";
 import type { PeerRecord } from "../../protocol/peer-record.ts";
-import { type KeptMoves, Moves, type MovesParts } from "./moves.ts";
+import { Moves, type MovesParts, type SavedMoves } from "./moves.ts";
 import type { PeerTable } from "./peer-table.ts";
 
 export interface SuccessionsParts extends MovesParts {
@@ -15,7 +15,7 @@ export interface SuccessionsParts extends MovesParts {
   /** This node's own moves. A caller with one of this node's former ids has stolen its key. */
   readonly own: () => readonly SignedMove[];
   /** Persists the state. */
-  readonly keep: (current: () => KeptMoves) => void;
+  readonly keep: (current: () => SavedMoves) => void;
   /** Called when a node has moved, so that its former id is now refused. */
   readonly moved: () => void;
 }
@@ -42,7 +42,7 @@ export class Successions {
   }
 
   /** Restores the saved state. */
-  restore(kept: KeptMoves): void {
+  restore(kept: SavedMoves): void {
     this.#moves.restore(kept);
     this.#invalidate();
   }

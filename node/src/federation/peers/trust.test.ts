@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { testAuthority } from "../../../../test/testkit/certificate-authority.ts";
 import type { TrustDocument } from "../../contract/documents.ts";
 import { certificateDigest } from "./certificate-path.ts";
-import { type Admission, admission, type Shown } from "./trust.ts";
+import { type Admission, admission, type Presented } from "./trust.ts";
 
 const NAMED = "a".repeat(64);
 const STRANGER = "b".repeat(64);
@@ -29,7 +29,7 @@ function asked(change: Partial<TrustDocument>) {
     conditional: [{ nodeID: NARROWED, pins: [], authorities: [...digests(partner)], minVersion: "1.2" }],
     ...change,
   };
-  return (nodeID: string, shown: Shown = {}) => outcome(admission(document, nodeID, 0, shown));
+  return (nodeID: string, shown: Presented = {}) => outcome(admission(document, nodeID, 0, shown));
 }
 
 const byCompany = { authorities: digests(company) };

@@ -37,7 +37,7 @@ export const REFUSALS: Readonly<Record<Refusal, string>> = {
 };
 
 /** What a node has presented in addition to its key. */
-export interface Shown {
+export interface Presented {
   /** Certificate keys that its record lists; absent: pins are not compared. */
   readonly spkis?: readonly string[];
   /** Protocol versions that it speaks; absent: they are not compared. */
@@ -83,7 +83,7 @@ export function admission(
   document: TrustDocument | undefined,
   nodeId: string,
   nowMs: number,
-  shown: Shown = {},
+  shown: Presented = {},
 ): Admission {
   if (document === undefined) return { kind: "pending" };
   const { entries, revoked, authorities } = indexOf(document);
@@ -113,7 +113,7 @@ function byKeyAlone({ mode, require }: TrustDocument, trusted: Admission): Admis
   return mode === "Public" ? { kind: "open" } : { kind: "refused", reason: "certificate" };
 }
 
-function admissionByEntry(entry: ConditionalEntry, nowMs: number, shown: Shown): Admission {
+function admissionByEntry(entry: ConditionalEntry, nowMs: number, shown: Presented): Admission {
   const refused = (reason: Refusal): Admission => ({ kind: "refused", reason });
   if (entry.notBefore !== undefined && nowMs < Date.parse(entry.notBefore)) return refused("not-yet");
   if (entry.notAfter !== undefined && nowMs >= Date.parse(entry.notAfter)) return refused("expired");
@@ -126,7 +126,7 @@ function admissionByEntry(entry: ConditionalEntry, nowMs: number, shown: Shown):
   return { kind: "trusted", pins: entry.pins };
 }
 
-function isSignedByOne(wanted: readonly string[], { authorities }: Shown): boolean {
+function isSignedByOne(wanted: readonly string[], { authorities }: Presented): boolean {
   return wanted.some((authority) => authorities?.has(authority) === true);
 }
 
@@ -221,7 +221,7 @@ export class Trust {
   }
 
   /** A node is never its own peer. */
-  admits(nodeId: string, shown: Omit<Shown, "authorities"> = {}): Admission {
+  admits(nodeId: string, shown: Omit<Presented, "authorities"> = {}): Admission {
     if (nodeId === this.#ownNodeId()) return { kind: "refused", reason: "own" };
     return admission(this.#document(), nodeId, this.#nowMs(), { ...shown, ...this.#presentedBy(nodeId) });
   }
@@ -241,7 +241,7 @@ export class Trust {
     return admission.kind === "refused" ? admission.reason === "certificate" : admission.kind !== "pending";
   }
 
-  #presentedBy(nodeId: string): Pick<Shown, "authorities"> {
+  #presentedBy(nodeId: string): Pick<Presented, "authorities"> {
     const nowMs = this.#nowMs();
     const valid = (this.#vouchers.get(nodeId) ?? []).filter(({ untilMs }) => nowMs < untilMs);
     return { authorities: new Set(valid.map(({ authority }) => authority)) };

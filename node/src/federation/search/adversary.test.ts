@@ -3,9 +3,9 @@
  * anyone can run such a peer.
  */
 import { expect, test } from "vitest";
-import { asked, federationOf, type PeerAnswers } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, own } from "../../../../test/testkit/one-page-archives.ts";
-import type { FederatedAnswer } from "../../archive/archive.ts";
+import { federatedRequest, federationOf, type PeerHandler } from "../../../../test/testkit/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
+import type { FederatedResponse } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
@@ -32,21 +32,24 @@ const perfect = (url: string, more: Partial<SearchResultMessage> = {}): SearchRe
 });
 
 const peerWith =
-  (results: readonly SearchResultMessage[]): PeerAnswers =>
-  async () => ({ status: 200, body: { ...answerWith("peer", 1_000), results } });
-const honest = (count: number, from = 0): PeerAnswers =>
+  (results: readonly SearchResultMessage[]): PeerHandler =>
+  async () => ({ status: 200, body: { ...onePageResponse("peer", 1_000), results } });
+const honest = (count: number, from = 0): PeerHandler =>
   peerWith(
     Array.from({ length: count }, (_none, at): SearchResultMessage => {
-      const [plain] = answerWith(`honest${from + at}`).results;
+      const [plain] = onePageResponse(`honest${from + at}`).results;
       if (plain?.features === undefined) throw new Error("a hit has features");
       const simhash = (from + at + 1).toString(16).repeat(16).slice(0, 16);
       return { ...plain, features: { ...plain.features, simhash } };
     }),
   );
 
-const ask = (peers: Readonly<Record<string, PeerAnswers>>): Promise<FederatedAnswer> =>
-  federationOf(own, { peers, known: UNTRUSTED }).search(asked("word"), new AbortController().signal);
-const isOfLiar = ({ sources }: FederatedAnswer["hits"][number]): boolean => sources.join() === "liar";
+const ask = (peers: Readonly<Record<string, PeerHandler>>): Promise<FederatedResponse> =>
+  federationOf(localServices, { peers, known: UNTRUSTED }).search(
+    federatedRequest("word"),
+    new AbortController().signal,
+  );
+const isOfLiar = ({ sources }: FederatedResponse["hits"][number]): boolean => sources.join() === "liar";
 
 test("a flood of pages with inflated scores takes two fifths of the first page at most", async () => {
   const flood = Array.from({ length: 100 }, (_none, at) => perfect(`https://spam${at}.example/`));
@@ -75,7 +78,7 @@ test("an untrusted peer cannot replace the text of a page that a trusted archive
 test("an untrusted peer cannot demote another archive's page with false features", async () => {
   const worst = perfect("https://honest0.example/", { digest: "honest0" });
   const features = { level: 2 as const, impacts: [1], depth: 255, simhash: "0".repeat(16) };
-  const order = async (peers: Readonly<Record<string, PeerAnswers>>) => (await ask(peers)).hits.map(({ url }) => url);
+  const order = async (peers: Readonly<Record<string, PeerHandler>>) => (await ask(peers)).hits.map(({ url }) => url);
   // Node ids break ties: the malicious peer has the lower one.
   const lied = await order({ a: honest(3), liar: peerWith([{ ...worst, features }]), zeta: honest(3) });
   expect(lied).toEqual(await order({ a: honest(3), zeta: honest(3) }));

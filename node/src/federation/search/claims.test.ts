@@ -1,7 +1,7 @@
 /** Claims about a title, compared with the page itself. */
 import { expect, test } from "vitest";
 import type { ScoredPage } from "../../search/query/score-page.ts";
-import { isTrue } from "./claims.ts";
+import { claimHolds } from "./claims.ts";
 
 const LINE = "Roses, and a pond with a small boat on it";
 const SEARCHED = { words: ["boat"], languages: ["en"] };
@@ -37,5 +37,5 @@ test.each([
     simhash: "0".repeat(16),
     title: { units, length: 10 },
   };
-  expect(isTrue({ url: "https://garden.example/", title, features }, SEARCHED, PAGE)).toBe(expected);
+  expect(claimHolds({ url: "https://garden.example/", title, features }, SEARCHED, PAGE)).toBe(expected);
 });

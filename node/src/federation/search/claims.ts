@@ -4,7 +4,7 @@ import type { ScoredPage } from "../../search/query/score-page.ts";
 import { queryForms } from "../../search/text/analyzer.ts";
 import { fileName } from "../../search/text/text-extractor.ts";
 import { visitWords } from "../../search/text/tokens.ts";
-import { titleOf } from "./leaf-answer.ts";
+import { titleOf } from "./leaf-response.ts";
 
 export interface Claim {
   readonly url: string;
@@ -13,7 +13,7 @@ export interface Claim {
 }
 
 /** The query that the claim was made for. */
-export interface AskedWords {
+export interface SearchedWords {
   /** As `wordsOf` names them. */
   readonly words: readonly string[];
   readonly languages: readonly string[];
@@ -28,7 +28,7 @@ const TOLERANCE = { impact: 26, proximity: 0.1 } as const;
 const MIN_TITLE_OVERLAP = 0.75;
 
 /** @param found - what this node found in the page itself; `undefined` if it has no text */
-export function isTrue(claim: Claim, searched: AskedWords, found: ScoredPage | undefined): boolean {
+export function claimHolds(claim: Claim, searched: SearchedWords, found: ScoredPage | undefined): boolean {
   if (found?.hit === undefined || !isTitleOfPage(claim, found)) return false;
   const { level, impacts, look } = found.hit;
   const { title, features: claimed } = claim;
@@ -62,7 +62,7 @@ function wordsIn(text: string): ReadonlySet<string> {
 }
 
 /** Whether a title has a word of the query, in any of its forms. */
-function titleHasWord(title: string, { words, languages }: AskedWords, unit: number): boolean {
+function titleHasWord(title: string, { words, languages }: SearchedWords, unit: number): boolean {
   const word = words[unit] ?? "";
   const isPrefix = word.endsWith("*");
   const forms = new Set(queryForms(word, languages).flat());

@@ -3,9 +3,9 @@
  * not enough, and has the results merged. The response is ready by the deadline regardless of the peers.
  */
 import type {
-  AskedArchive,
-  FederatedAnswer,
+  ArchiveReport,
   FederatedRequest,
+  FederatedResponse,
   LeafSearchService,
   ParsedQuery,
 } from "../../archive/archive.ts";
@@ -14,9 +14,8 @@ import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { archiveReport, buildResponse } from "./federated-response.ts";
-import type { KnownStatistics } from "./known-statistics.ts";
-import { checkAnswer, type Leaf } from "./leaf-answer.ts";
-import { type Wanted, wordsOf, wordsThere } from "./may-match.ts";
+import { type Leaf, validateResponse } from "./leaf-response.ts";
+import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";
 import { keyOf, type Merged, mergeLeaves, missedLanguages } from "./merge.ts";
 import {
   MERGE_MS,
@@ -30,7 +29,8 @@ import {
 import type { PeerHealth } from "./peer-health.ts";
 import type { PeerProfiles } from "./peer-profiles.ts";
 import type { Selection } from "./peer-selection.ts";
-import type { Shown, SpotChecks } from "./spot-checks.ts";
+import type { ShownHit, SpotChecks } from "./spot-checks.ts";
+import type { StatisticsCache } from "./statistics-cache.ts";
 
 export interface FanOutDeps {
   /** This node's id. */
@@ -38,7 +38,7 @@ export interface FanOutDeps {
   readonly leaf: LeafSearchService;
   readonly client: PeerClient;
   readonly health: PeerHealth;
-  readonly statistics: KnownStatistics;
+  readonly statistics: StatisticsCache;
   readonly profiles: Pick<PeerProfiles, "of" | "disproved">;
   readonly checks: Pick<SpotChecks, "offer">;
   readonly clock: Clock;
@@ -49,9 +49,9 @@ export interface FanOutDeps {
 export interface SearchPlan extends Pick<Selection, "asked" | "tried"> {
   readonly request: FederatedRequest;
   readonly query: ParsedQuery;
-  readonly analyzed: Wanted;
+  readonly analyzed: AnalyzedQuery;
   /** Peers that are not queried, each with the reason. */
-  readonly skipped: readonly AskedArchive[];
+  readonly skipped: readonly ArchiveReport[];
   readonly budgetMs: number;
   readonly signal: AbortSignal;
 }
@@ -83,13 +83,13 @@ interface Results {
   readonly leaves: readonly Leaf[];
   readonly merged: Merged;
   /** Peers that were not queried, and trial peers that did not respond. */
-  readonly skipped: readonly AskedArchive[];
+  readonly skipped: readonly ArchiveReport[];
 }
 
 /** With less time left than this, no follow-up request is sent. */
 const MIN_FOLLOW_UP_MS = 50;
 
-export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<FederatedAnswer> {
+export async function fanOut(deps: FanOutDeps, plan: SearchPlan): Promise<FederatedResponse> {
   // This also fixes the node id for the whole search.
   const search: Search = { ...deps, ...plan, words: wordsOf(plan.query.groups) };
   const { self, health, statistics, clock, request, asked, tried, budgetMs } = search;
@@ -229,7 +229,7 @@ async function queryLocalIndex(search: Search, { languages, size }: Round, deadl
     },
     deadline.signal,
   );
-  const validated = checkAnswer(response, { nodeId: self, size, units: search.words.length });
+  const validated = validateResponse(response, { nodeId: self, size, units: search.words.length });
   if (validated === undefined) throw new Error("the response of the local index does not match its schema");
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
   const status = statusOfResponse(validated);
@@ -256,7 +256,7 @@ function merge(search: Search, outcomes: Outcomes, languages: readonly string[])
     .filter((nodeId) => !responded.has(nodeId))
     .map((nodeId) => {
       const profile = profiles.of(request.audience, nodeId);
-      const absent = profile === undefined ? [] : wordsThere(profile, search.analyzed).map((mayHave) => !mayHave);
+      const absent = profile === undefined ? [] : wordsInProfile(profile, search.analyzed).map((mayHave) => !mayHave);
       return statistics.of(request, nodeId, words, absent);
     });
   const untrustedPeers = [...asked, ...tried.map(({ peer }) => peer)].filter(({ isTrusted }) => !isTrusted);
@@ -344,7 +344,7 @@ function recordStalls(health: PeerHealth, first: Outcomes, second: Outcomes): vo
   }
 }
 
-function recordUsefulness(health: PeerHealth, { peers }: Outcomes, response: Pick<FederatedAnswer, "peers">): void {
+function recordUsefulness(health: PeerHealth, { peers }: Outcomes, response: Pick<FederatedResponse, "peers">): void {
   const usedHits = new Map(response.peers.map(({ node_id, used }) => [node_id, used]));
   for (const [nodeId, { leaf, tookMs }] of peers) {
     if (leaf !== undefined) health.responded(nodeId, tookMs, (usedHits.get(nodeId) ?? 0) > 0);
@@ -352,7 +352,7 @@ function recordUsefulness(health: PeerHealth, { peers }: Outcomes, response: Pic
 }
 
 /** The hits of the response that only peers have, as each of these described them. */
-function peerOnlyHits({ peers }: Outcomes, { hits }: Pick<FederatedAnswer, "hits">): readonly Shown[] {
+function peerOnlyHits({ peers }: Outcomes, { hits }: Pick<FederatedResponse, "hits">): readonly ShownHit[] {
   const urls = new Set(hits.filter(({ here }) => here === undefined).map(({ url }) => url));
   return [...peers.values()].flatMap(({ leaf }) => {
     if (leaf?.stats === undefined) return [];

@@ -1,16 +1,23 @@
 /** Which peers are queried, how often, and which responses come from the cache. */
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { asked, federationOf, type PeerAnswers } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, failing, never, own, quick, statuses } from "../../../../test/testkit/one-page-archives.ts";
+import { federatedRequest, federationOf, type PeerHandler } from "../../../../test/testkit/federation-in-process.ts";
+import {
+  failingPeer,
+  fastPeer,
+  localServices,
+  never,
+  onePageResponse,
+  statuses,
+} from "../../../../test/testkit/one-page-archives.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { SearchResultMessage } from "../../protocol/search-messages.ts";
 
 test("at most maxPeers peers are queried, the preferred ones first", async () => {
-  const peers = { far: quick, near: quick, light: quick, untrusted: quick };
+  const peers = { far: fastPeer, near: fastPeer, light: fastPeer, untrusted: fastPeer };
   const known = { far: { rttMs: 90 }, light: { weight: 1 }, untrusted: { isTrusted: false } };
-  const found = await federationOf(own, { peers, known, maxPeers: 2 }).search(
-    asked("word"),
+  const found = await federationOf(localServices, { peers, known, maxPeers: 2 }).search(
+    federatedRequest("word"),
     new AbortController().signal,
   );
   expect(statuses(found)).toEqual({ near: "ok", far: "ok", light: "not_selected", untrusted: "not_selected" });
@@ -19,12 +26,13 @@ test("at most maxPeers peers are queried, the preferred ones first", async () =>
 test("a peer that failed three times is skipped for 5 s, then gets a trial", async () => {
   const clock = createFakeClock();
   let calls = 0;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     calls += 1;
     return { status: 500, body: undefined };
   };
-  const federation = federationOf(own, { peers: { peer }, clock });
-  const once = async () => statuses(await federation.search(asked("word"), new AbortController().signal))["peer"];
+  const federation = federationOf(localServices, { peers: { peer }, clock });
+  const once = async () =>
+    statuses(await federation.search(federatedRequest("word"), new AbortController().signal))["peer"];
   expect([await once(), await once(), await once()]).toEqual(["unreachable", "unreachable", "unreachable"]);
   expect([await once(), calls]).toEqual(["breaker_open", 3]);
   clock.advance(5_000);
@@ -35,13 +43,13 @@ test("a search does not wait for a peer that failed before, and the next one has
   const clock = createFakeClock();
   let state: "broken" | "silent" | "well" = "broken";
   let calls = 0;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     calls += 1;
     if (state === "silent") return never();
-    return { status: state === "well" ? 200 : 500, body: state === "well" ? answerWith("peer") : undefined };
+    return { status: state === "well" ? 200 : 500, body: state === "well" ? onePageResponse("peer") : undefined };
   };
-  const federation = federationOf(own, { peers: { peer, quick }, clock });
-  const once = () => federation.search(asked("word"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { peer, quick: fastPeer }, clock });
+  const once = () => federation.search(federatedRequest("word"), new AbortController().signal);
   for (let failures = 0; failures < 3; failures += 1) await once();
   clock.advance(5_000);
   state = "silent";
@@ -60,11 +68,16 @@ test("a search does not wait for a peer that failed before, and the next one has
 
 test("slow peers lose their slots to responsive ones, even with short timeouts", async () => {
   const clock = createFakeClock();
-  const well = { far: quick, further: quick };
+  const well = { far: fastPeer, further: fastPeer };
   const known = { far: { rttMs: 80 }, further: { rttMs: 90 } };
-  const federation = federationOf(own, { peers: { hole: never, pit: never, ...well }, known, clock, maxPeers: 2 });
+  const federation = federationOf(localServices, {
+    peers: { hole: never, pit: never, ...well },
+    known,
+    clock,
+    maxPeers: 2,
+  });
   const once = async () => {
-    const response = federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
+    const response = federation.search(federatedRequest("word", { timeoutMs: 50 }), new AbortController().signal);
     await new Promise((resolve) => setTimeout(resolve));
     clock.advance(50);
     return statuses(await response);
@@ -76,10 +89,10 @@ test("slow peers lose their slots to responsive ones, even with short timeouts",
 test("a peer that missed a query with a short timeout gets its slot back after five minutes", async () => {
   const clock = createFakeClock();
   let isSlow = true;
-  const near: PeerAnswers = async () => (isSlow ? never() : { status: 200, body: answerWith("near") });
+  const near: PeerHandler = async () => (isSlow ? never() : { status: 200, body: onePageResponse("near") });
   const known = { far: { rttMs: 90 } };
-  const federation = federationOf(own, { peers: { near, far: quick }, known, clock, maxPeers: 1 });
-  const ask = () => federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { near, far: fastPeer }, known, clock, maxPeers: 1 });
+  const ask = () => federation.search(federatedRequest("word", { timeoutMs: 50 }), new AbortController().signal);
   const hurried = ask();
   await new Promise((resolve) => setTimeout(resolve));
   clock.advance(50);
@@ -94,27 +107,33 @@ test("a peer that missed a query with a short timeout gets its slot back after f
 test("a timeout that is too short for a trusted peer does not give its slot to an untrusted one", async () => {
   const clock = createFakeClock();
   let isSlow = true;
-  const trusted: PeerAnswers = async () => (isSlow ? never() : { status: 200, body: answerWith("trusted") });
+  const trusted: PeerHandler = async () => (isSlow ? never() : { status: 200, body: onePageResponse("trusted") });
   const known = { untrusted: { isTrusted: false } };
-  const federation = federationOf(own, { peers: { trusted, untrusted: quick }, known, clock, maxPeers: 1 });
-  const hurried = federation.search(asked("word", { timeoutMs: 50 }), new AbortController().signal);
+  const federation = federationOf(localServices, {
+    peers: { trusted, untrusted: fastPeer },
+    known,
+    clock,
+    maxPeers: 1,
+  });
+  const hurried = federation.search(federatedRequest("word", { timeoutMs: 50 }), new AbortController().signal);
   await new Promise((resolve) => setTimeout(resolve));
   clock.advance(50);
   expect(statuses(await hurried)).toEqual({ trusted: "timeout", untrusted: "not_selected" });
   isSlow = false;
-  const next = await federation.search(asked("word"), new AbortController().signal);
+  const next = await federation.search(federatedRequest("word"), new AbortController().signal);
   expect(statuses(next)).toEqual({ trusted: "ok", untrusted: "not_selected" });
 });
 
 test("an overloaded peer is skipped for its Retry-After, which does not count as a failure", async () => {
   const clock = createFakeClock();
   let calls = 0;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     calls += 1;
     return { status: 503, body: undefined, headers: { "retry-after": "7" } };
   };
-  const federation = federationOf(own, { peers: { peer }, clock });
-  const once = async () => statuses(await federation.search(asked("word"), new AbortController().signal))["peer"];
+  const federation = federationOf(localServices, { peers: { peer }, clock });
+  const once = async () =>
+    statuses(await federation.search(federatedRequest("word"), new AbortController().signal))["peer"];
   expect([await once(), await once(), await once(), calls]).toEqual(["refused", "refused", "refused", 1]);
   clock.advance(7_000);
   expect([await once(), calls]).toEqual(["refused", 2]);
@@ -124,15 +143,15 @@ test("a complete response is cached for the configured time, an incomplete one n
   const clock = createFakeClock();
   let calls = 0;
   let isWell = true;
-  const peer: PeerAnswers = async () => {
+  const peer: PeerHandler = async () => {
     calls += 1;
-    return { status: isWell ? 200 : 500, body: isWell ? answerWith("peer") : undefined };
+    return { status: isWell ? 200 : 500, body: isWell ? onePageResponse("peer") : undefined };
   };
   let withdrawn = 0;
   const settings = { cacheMs: 1_000 };
-  const federation = federationOf(own, { peers: { peer }, clock, settings, textOutUpTo: () => withdrawn });
-  const once = async (more: Parameters<typeof asked>[1] = {}) =>
-    (await federation.search(asked("word", more), new AbortController().signal)).hits.length;
+  const federation = federationOf(localServices, { peers: { peer }, clock, settings, textOutUpTo: () => withdrawn });
+  const once = async (more: Parameters<typeof federatedRequest>[1] = {}) =>
+    (await federation.search(federatedRequest("word", more), new AbortController().signal)).hits.length;
   expect([await once(), await once({ timeoutMs: 77 }), calls]).toEqual([2, 2, 1]);
   // Another query, and one for another audience.
   expect([await once({ limit: 3 }), await once({ audience: "member" }), calls]).toEqual([2, 2, 3]);
@@ -145,68 +164,71 @@ test("a complete response is cached for the configured time, an incomplete one n
 });
 
 test("concurrent searches are limited as configured", async () => {
-  const federation = federationOf(own, { peers: { hole: never }, settings: { maxConcurrent: 1 } });
+  const federation = federationOf(localServices, { peers: { hole: never }, settings: { maxConcurrent: 1 } });
   const signal = AbortSignal.timeout(50);
-  const first = federation.search(asked("word"), signal);
-  await expect(federation.search(asked("word"), signal)).rejects.toMatchObject({ code: "OVERLOADED" });
+  const first = federation.search(federatedRequest("word"), signal);
+  await expect(federation.search(federatedRequest("word"), signal)).rejects.toMatchObject({ code: "OVERLOADED" });
   await expect(first).rejects.toMatchObject({ name: "TimeoutError" });
 });
 
 test("from a peer that does not support url:, only the requested page is shown", async () => {
   const older =
-    (name: string): PeerAnswers =>
+    (name: string): PeerHandler =>
     async () => {
-      const { stats, ...response } = answerWith(name);
+      const { stats, ...response } = onePageResponse(name);
       if (stats === undefined) throw new Error("the response has no statistics");
       return { status: 200, body: { ...response, stats: { ...stats, units: Array(4).fill(stats.units[0]) } } };
     };
-  const federation = federationOf(own, { peers: { page: older("page"), other: older("other") } });
-  const found = await federation.search(asked("word url:https://page.example/"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { page: older("page"), other: older("other") } });
+  const found = await federation.search(
+    federatedRequest("word url:https://page.example/"),
+    new AbortController().signal,
+  );
   expect([found.hits.map(({ title }) => title), found.total]).toEqual([["own", "page"], 2]);
 });
 
 test("a peer that ignored a word of the query has the status partial", async () => {
-  const large: PeerAnswers = async () => ({ status: 200, body: { ...answerWith("large"), left_out: ["word"] } });
-  const federation = federationOf(own, { peers: { large, quick } });
-  const found = await federation.search(asked("word"), new AbortController().signal);
+  const large: PeerHandler = async () => ({ status: 200, body: { ...onePageResponse("large"), left_out: ["word"] } });
+  const federation = federationOf(localServices, { peers: { large, quick: fastPeer } });
+  const found = await federation.search(federatedRequest("word"), new AbortController().signal);
   expect(statuses(found)).toEqual({ large: "partial", quick: "ok" });
 });
 
 /** Pages of one archive, the best first. */
 const PAGES = Array.from({ length: 16 }, (_none, at): SearchResultMessage => {
-  const [plain] = answerWith(`page${at}`).results;
+  const [plain] = onePageResponse(`page${at}`).results;
   if (plain?.features === undefined) throw new Error("a hit has features");
   return { ...plain, features: { ...plain.features, impacts: [200 - at], simhash: at.toString(16).repeat(16) } };
 });
 
 function firstPages(size: number) {
   const others = PAGES.slice(size).map(({ urlkey, digest, features }) => ({ urlkey, digest, host: urlkey, features }));
-  return { ...answerWith("rich", 16), results: PAGES.slice(0, size), others };
+  return { ...onePageResponse("rich", 16), results: PAGES.slice(0, size), others };
 }
 
-const SIX_OTHERS = Object.fromEntries(Array.from({ length: 6 }, (_none, at) => [`other${at}`, quick]));
+const SIX_OTHERS = Object.fromEntries(Array.from({ length: 6 }, (_none, at) => [`other${at}`, fastPeer]));
 
 test("an archive that has most of the top hits gets a follow-up request for their titles and snippets", async () => {
   const sizes: number[] = [];
-  const rich: PeerAnswers = async ({ size = 0 }) => {
+  const rich: PeerHandler = async ({ size = 0 }) => {
     sizes.push(size);
     return { status: 200, body: firstPages(size) };
   };
-  const federation = federationOf(own, { peers: { rich, ...SIX_OTHERS } });
-  const { hits } = await federation.search(asked("word"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { rich, ...SIX_OTHERS } });
+  const { hits } = await federation.search(federatedRequest("word"), new AbortController().signal);
   expect(sizes).toEqual([7, 20]);
   expect(hits.map(({ title }) => title)).toEqual(PAGES.slice(0, 10).map(({ title }) => title));
 });
 
 test("a follow-up request that times out loses no hit of the first response", async () => {
   let calls = 0;
-  const rich: PeerAnswers = async ({ size = 0 }) => {
+  const rich: PeerHandler = async ({ size = 0 }) => {
     calls += 1;
-    const hurried = { ...answerWith("rich", 16), timed_out: true, results: PAGES.slice(7, 9) };
+    const hurried = { ...onePageResponse("rich", 16), timed_out: true, results: PAGES.slice(7, 9) };
     return { status: 200, body: calls === 1 ? firstPages(size) : hurried };
   };
-  const federation = federationOf(own, { peers: { rich, ...SIX_OTHERS } });
-  const found = await federation.search(asked("word"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { rich, ...SIX_OTHERS } });
+  const found = await federation.search(federatedRequest("word"), new AbortController().signal);
   expect(found.hits.slice(0, 9).map(({ title }) => title)).toEqual(PAGES.slice(0, 9).map(({ title }) => title));
   expect([calls, statuses(found)["rich"]]).toEqual([2, "partial"]);
 });
@@ -214,13 +236,13 @@ test("a follow-up request that times out loses no hit of the first response", as
 test("all archives are queried again when a new archive has pages in another language, but only once", async () => {
   const asks: (readonly string[] | undefined)[] = [];
   let language = "de";
-  const peer: PeerAnswers = async ({ languages }) => {
+  const peer: PeerHandler = async ({ languages }) => {
     asks.push(languages);
-    const { stats, ...response } = answerWith("peer");
+    const { stats, ...response } = onePageResponse("peer");
     return { status: 200, body: { ...response, stats: { ...stats, languages: [language] } } };
   };
-  const federation = federationOf(own, { peers: { peer } });
-  const once = () => federation.search(asked("word"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { peer } });
+  const once = () => federation.search(federatedRequest("word"), new AbortController().signal);
   await once();
   expect(asks).toEqual([[], ["de"]]);
   language = "fr";
@@ -232,14 +254,14 @@ test("all archives are queried again when a new archive has pages in another lan
 test("a peer that stalls on a follow-up request delays one search, and then none for ten minutes", async () => {
   const clock = createFakeClock();
   let calls = 0;
-  const stalling: PeerAnswers = async ({ size = 0 }) => {
+  const stalling: PeerHandler = async ({ size = 0 }) => {
     calls += 1;
     return calls === 1 ? { status: 200, body: firstPages(size) } : never();
   };
-  const federation = federationOf(own, { peers: { stalling, ...SIX_OTHERS }, clock });
+  const federation = federationOf(localServices, { peers: { stalling, ...SIX_OTHERS }, clock });
   const once = async () => {
     calls = 0;
-    const response = federation.search(asked("word", { timeoutMs: 2_000 }), new AbortController().signal);
+    const response = federation.search(federatedRequest("word", { timeoutMs: 2_000 }), new AbortController().signal);
     await new Promise((resolve) => setTimeout(resolve));
     clock.advance(2_000);
     return (await response).tookMs;
@@ -250,8 +272,9 @@ test("a peer that stalls on a follow-up request delays one search, and then none
 });
 
 test("connection failures are counted only by the breaker of the connection", async () => {
-  const peer = failing(new PeerError("UNREACHABLE", { endpoint: "https://peer.example", reason: "refused" }));
-  const federation = federationOf(own, { peers: { peer } });
-  const once = async () => statuses(await federation.search(asked("word"), new AbortController().signal))["peer"];
+  const peer = failingPeer(new PeerError("UNREACHABLE", { endpoint: "https://peer.example", reason: "refused" }));
+  const federation = federationOf(localServices, { peers: { peer } });
+  const once = async () =>
+    statuses(await federation.search(federatedRequest("word"), new AbortController().signal))["peer"];
   expect([await once(), await once(), await once(), await once()]).toEqual(Array(4).fill("unreachable"));
 });

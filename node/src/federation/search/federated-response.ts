@@ -2,14 +2,14 @@
  * Builds the response that the user gets: the requested page of hits, the status of each archive, the coverage, and a
  * notice about what is missing. Pure.
  */
-import type { AskedArchive, FederatedAnswer, FederatedHit, FederatedRequest } from "../../archive/archive.ts";
+import type { ArchiveReport, FederatedHit, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { SearchError } from "../../search/errors.ts";
-import { isCopy } from "../../search/query/diversify.ts";
-import type { KnownStatistics } from "./known-statistics.ts";
+import { isNearDuplicate } from "../../search/query/diversify.ts";
 import type { Merged } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
+import type { StatisticsCache } from "./statistics-cache.ts";
 
 /** What each archive of the federation contributed. */
 export interface Archives {
@@ -18,18 +18,18 @@ export interface Archives {
   /** The error of the local index, if it failed. */
   readonly localError: Error | undefined;
   readonly peers: ReadonlyMap<string, Outcome>;
-  readonly skipped: readonly AskedArchive[];
-  readonly statistics: Pick<KnownStatistics, "documentsOf" | "sampleOf">;
+  readonly skipped: readonly ArchiveReport[];
+  readonly statistics: Pick<StatisticsCache, "documentsOf" | "sampleOf">;
 }
 
 export function buildResponse(
   request: FederatedRequest,
   merged: Merged,
   archives: Archives,
-): Omit<FederatedAnswer, "tookMs"> {
+): Omit<FederatedResponse, "tookMs"> {
   const { self, skipped, statistics } = archives;
   const hits = pageOfHits(request, merged, archives);
-  const reportOf = (nodeId: string, { status, tookMs, leaf }: Outcome): AskedArchive =>
+  const reportOf = (nodeId: string, { status, tookMs, leaf }: Outcome): ArchiveReport =>
     archiveReport({
       nodeId,
       status,
@@ -99,7 +99,9 @@ export function collapseSimilar(
 
 /** Short texts under other titles can look alike, so the title has to be the same too. */
 function isSimilar(a: FederatedHit, b: FederatedHit): boolean {
-  return a.title === b.title && a.simhash !== undefined && b.simhash !== undefined && isCopy(a.simhash, b.simhash);
+  return (
+    a.title === b.title && a.simhash !== undefined && b.simhash !== undefined && isNearDuplicate(a.simhash, b.simhash)
+  );
 }
 
 /** Human-readable reasons, so that a response can be understood without a reference table. */
@@ -124,7 +126,7 @@ interface ArchiveResult {
   readonly documents?: number | undefined;
 }
 
-export function archiveReport(result: ArchiveResult): AskedArchive {
+export function archiveReport(result: ArchiveResult): ArchiveReport {
   const { nodeId, status, tookMs = 0, returned = 0, used = 0, documents } = result;
   return {
     node_id: nodeId,
@@ -145,12 +147,12 @@ const COVERAGE_STEPS = 1_000;
  * count once, if all archives sent samples of their documents.
  */
 export function documentsCovered(
-  archives: readonly AskedArchive[],
+  archives: readonly ArchiveReport[],
   sampleOf: (nodeId: string) => string | undefined,
 ): number {
   const withCounts = archives.filter(({ documents }) => documents !== undefined);
   const hasAllSamples = withCounts.every(({ node_id }) => sampleOf(node_id) !== undefined);
-  const count = (some: readonly AskedArchive[]): number =>
+  const count = (some: readonly ArchiveReport[]): number =>
     hasAllSamples
       ? countOf(joinSamples(some.map(({ node_id }) => unpackSample(sampleOf(node_id) ?? ""))))
       : some.reduce((sum, { documents = 0 }) => sum + documents, 0);
@@ -160,7 +162,7 @@ export function documentsCovered(
 }
 
 /** An archive is also covered if it was skipped because it has no matches. */
-function isCovered({ status }: AskedArchive): boolean {
+function isCovered({ status }: ArchiveReport): boolean {
   return status === "ok" || status === "partial" || status === "not_needed";
 }
 

@@ -2,32 +2,39 @@
 import { expect, test } from "vitest";
 import { createFakeClock, type FakeClock } from "../../../../test/testkit/fake-clock.ts";
 import {
-  asked,
   type FederationOptions,
+  federatedRequest,
   federationOf,
-  type PeerAnswers,
+  type PeerHandler,
 } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, failing, never, own, quick, statuses } from "../../../../test/testkit/one-page-archives.ts";
-import type { FederatedAnswer } from "../../archive/archive.ts";
+import {
+  failingPeer,
+  fastPeer,
+  localServices,
+  never,
+  onePageResponse,
+  statuses,
+} from "../../../../test/testkit/one-page-archives.ts";
+import type { FederatedResponse } from "../../archive/archive.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 
 const BUDGET_MS = 2_000;
 
 const status =
-  (code: number): PeerAnswers =>
+  (code: number): PeerHandler =>
   async () => ({ status: code, body: undefined });
 
 interface Asked {
-  readonly response: Promise<FederatedAnswer>;
+  readonly response: Promise<FederatedResponse>;
   readonly clock: FakeClock;
   /** Runs all pending callbacks. */
   readonly settle: () => Promise<void>;
 }
 
-function ask(options: FederationOptions, services = own, timeoutMs = BUDGET_MS): Asked {
+function ask(options: FederationOptions, services = localServices, timeoutMs = BUDGET_MS): Asked {
   const clock = createFakeClock();
   const federation = federationOf(services, { ...options, clock });
-  const response = federation.search(asked("word", { timeoutMs }), new AbortController().signal);
+  const response = federation.search(federatedRequest("word", { timeoutMs }), new AbortController().signal);
   response.catch(() => {});
   const settle = async () => {
     for (let turn = 0; turn < 10; turn += 1) await new Promise((resolve) => setImmediate(resolve));
@@ -36,7 +43,7 @@ function ask(options: FederationOptions, services = own, timeoutMs = BUDGET_MS):
 }
 
 test("a peer that never responds delays a search until its deadline and no longer, even if it ignores the abort", async () => {
-  const { response, clock, settle } = ask({ peers: { quick, hole: never } });
+  const { response, clock, settle } = ask({ peers: { quick: fastPeer, hole: never } });
   let isAnswered = false;
   void response.then(() => {
     isAnswered = true;
@@ -56,7 +63,7 @@ test("a peer that never responds delays a search until its deadline and no longe
 
 test("a call that is aborted at the deadline does not count as a timeout of the connection", async () => {
   let heard: AbortSignal | undefined;
-  const hole: PeerAnswers = (_message, signal) => {
+  const hole: PeerHandler = (_message, signal) => {
     heard = signal;
     return never();
   };
@@ -69,7 +76,7 @@ test("a call that is aborted at the deadline does not count as a timeout of the 
 
 test("a search does not wait for peers that are disconnected, dead or skipped", async () => {
   const known = { off: { isConnected: false }, dead: { state: "dead" }, idle: { capabilities: ["store"] } } as const;
-  const { response, clock } = ask({ peers: { quick, off: never, dead: never, idle: never }, known });
+  const { response, clock } = ask({ peers: { quick: fastPeer, off: never, dead: never, idle: never }, known });
   expect(statuses(await response)).toEqual({ quick: "ok", off: "unreachable", dead: "dead" });
   expect(clock.monotonicMs()).toBe(0);
 });
@@ -80,16 +87,16 @@ test("each kind of failure has its status", async () => {
     busy: status(429),
     lacking: status(501),
     broken: status(500),
-    closed: failing(new PeerError("UNREACHABLE", { endpoint: "https://closed.example", reason: "refused" })),
-    large: failing(new PeerError("ANSWER_TOO_LARGE", { maxBytes: 1 })),
-    garbled: failing(new PeerError("BAD_ANSWER", { reason: "no JSON" })),
-    paused: failing(new PeerError("BREAKER_OPEN", { retryAfterMs: 1, last: "" })),
-    lying: (async () => ({ status: 200, body: { results: "many" } })) satisfies PeerAnswers,
-    late: (async () => ({ status: 200, body: { ...answerWith("late"), timed_out: true } })) satisfies PeerAnswers,
+    closed: failingPeer(new PeerError("UNREACHABLE", { endpoint: "https://closed.example", reason: "refused" })),
+    large: failingPeer(new PeerError("ANSWER_TOO_LARGE", { maxBytes: 1 })),
+    garbled: failingPeer(new PeerError("BAD_ANSWER", { reason: "no JSON" })),
+    paused: failingPeer(new PeerError("BREAKER_OPEN", { retryAfterMs: 1, last: "" })),
+    lying: (async () => ({ status: 200, body: { results: "many" } })) satisfies PeerHandler,
+    late: (async () => ({ status: 200, body: { ...onePageResponse("late"), timed_out: true } })) satisfies PeerHandler,
     simple: (async () => ({
       status: 200,
-      body: { results: answerWith("simple").results.map(({ features: _features, ...result }) => result) },
-    })) satisfies PeerAnswers,
+      body: { results: onePageResponse("simple").results.map(({ features: _features, ...result }) => result) },
+    })) satisfies PeerHandler,
   };
   const found = await ask({ peers }).response;
   expect(statuses(found)).toEqual({
@@ -110,7 +117,10 @@ test("each kind of failure has its status", async () => {
 });
 
 test("the local index has the same deadline; if it is late, the hits of peers are returned", async () => {
-  const { response, clock, settle } = ask({ peers: { quick } }, { ...own, leaf: { ...own.leaf, ask: never } });
+  const { response, clock, settle } = ask(
+    { peers: { quick: fastPeer } },
+    { ...localServices, leaf: { ...localServices.leaf, ask: never } },
+  );
   await settle();
   clock.advance(BUDGET_MS);
   const found = await response;
@@ -128,7 +138,10 @@ test("the local index has the same deadline; if it is late, the hits of peers ar
 });
 
 test("when no archive responds in time, the response is empty and lists them all", async () => {
-  const { response, clock, settle } = ask({ peers: { hole: never } }, { ...own, leaf: { ...own.leaf, ask: never } });
+  const { response, clock, settle } = ask(
+    { peers: { hole: never } },
+    { ...localServices, leaf: { ...localServices.leaf, ask: never } },
+  );
   await settle();
   clock.advance(BUDGET_MS);
   const found = await response;
@@ -137,8 +150,8 @@ test("when no archive responds in time, the response is empty and lists them all
   expect(found.coverage).toMatchObject({ documents: 0, peers: { selected: 1, answered: 0, failed: 1 } });
 });
 
-const slow: typeof own = {
-  ...own,
+const slow: typeof localServices = {
+  ...localServices,
   search: {
     search: (_request, signal) =>
       new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason as Error))),
@@ -160,7 +173,7 @@ test("a timeout of the local index without peers is a status with scope=federati
   });
   const federation = federationOf(slow, { clock });
   const alone = federation.search(
-    asked("word", { scope: "local", timeoutMs: BUDGET_MS }),
+    federatedRequest("word", { scope: "local", timeoutMs: BUDGET_MS }),
     new AbortController().signal,
   );
   clock.advance(BUDGET_MS);
@@ -169,11 +182,11 @@ test("a timeout of the local index without peers is a status with scope=federati
 
 test("a spelling is suggested only within the remaining time", async () => {
   const clock = createFakeClock();
-  const none: typeof own.leaf = {
-    ...own.leaf,
+  const none: typeof localServices.leaf = {
+    ...localServices.leaf,
     ask: async () => {
       clock.advance(BUDGET_MS / 2);
-      return { ...answerWith("own"), results: [], levels: [], total: { value: 0, relation: "eq" } };
+      return { ...onePageResponse("own"), results: [], levels: [], total: { value: 0, relation: "eq" } };
     },
   };
   const given: unknown[] = [];
@@ -184,8 +197,8 @@ test("a spelling is suggested only within the remaining time", async () => {
     },
   };
   const profiles = { idle: () => ({ documents: 1, sample: "", years: [] }) };
-  const federation = federationOf({ leaf: none, search }, { peers: { idle: quick }, profiles, clock });
-  const ask = () => federation.search(asked("word", { timeoutMs: undefined }), new AbortController().signal);
+  const federation = federationOf({ leaf: none, search }, { peers: { idle: fastPeer }, profiles, clock });
+  const ask = () => federation.search(federatedRequest("word", { timeoutMs: undefined }), new AbortController().signal);
   // With the first query, the archive learns that its peer has nothing.
   expect(statuses(await ask())).toEqual({ idle: "ok" });
   const response = ask();
@@ -201,13 +214,16 @@ test("a spelling is suggested only within the remaining time", async () => {
 test("archives that do not respond count with their last statistics for the same audience and collections", async () => {
   const clock = createFakeClock();
   let isWell = true;
-  const moody: PeerAnswers = async () =>
-    isWell ? { status: 200, body: answerWith("moody", 6) } : { status: 500, body: undefined };
-  const untrustedPeer: PeerAnswers = async () => ({ status: 500, body: undefined });
-  const federation = federationOf(own, { peers: { quick, moody, untrusted: untrustedPeer }, clock });
-  const search = (more: Parameters<typeof asked>[1] = {}) =>
-    federation.search(asked("word", { timeoutMs: BUDGET_MS, ...more }), new AbortController().signal);
-  const documents = ({ coverage, peers }: FederatedAnswer) => ({
+  const moody: PeerHandler = async () =>
+    isWell ? { status: 200, body: onePageResponse("moody", 6) } : { status: 500, body: undefined };
+  const untrustedPeer: PeerHandler = async () => ({ status: 500, body: undefined });
+  const federation = federationOf(localServices, {
+    peers: { quick: fastPeer, moody, untrusted: untrustedPeer },
+    clock,
+  });
+  const search = (more: Parameters<typeof federatedRequest>[1] = {}) =>
+    federation.search(federatedRequest("word", { timeoutMs: BUDGET_MS, ...more }), new AbortController().signal);
+  const documents = ({ coverage, peers }: FederatedResponse) => ({
     covered: coverage.documents,
     ...Object.fromEntries([coverage.local, ...peers].map((one) => [one.node_id, one.documents])),
   });
@@ -223,26 +239,26 @@ test("archives that do not respond count with their last statistics for the same
 
 test("peers are sent the remaining time and the audience", async () => {
   const seen: unknown[] = [];
-  const peer: PeerAnswers = async (message) => {
+  const peer: PeerHandler = async (message) => {
     seen.push(message);
-    return { status: 200, body: answerWith("peer") };
+    return { status: 200, body: onePageResponse("peer") };
   };
   await ask({ peers: { peer }, known: { peer: { rttMs: 140 } } }).response;
   expect(seen).toMatchObject([{ query: "word", timeout_ms: 1_850, hops: 0, size: 14, audience: "public" }]);
 });
 
 test("anonymous users over the rate limit get local results with a notice", async () => {
-  const federation = federationOf(own, { peers: { quick }, mayAskAnonymously: () => false });
+  const federation = federationOf(localServices, { peers: { quick: fastPeer }, mayAskAnonymously: () => false });
   const signal = new AbortController().signal;
-  const alone = await federation.search(asked("word"), signal);
+  const alone = await federation.search(federatedRequest("word"), signal);
   expect([alone.peers, alone.notice]).toEqual([[], expect.stringContaining("only this archive was searched")]);
-  const member = await federation.search(asked("word", { audience: "member" }), signal);
+  const member = await federation.search(federatedRequest("word", { audience: "member" }), signal);
   expect([statuses(member), member.notice]).toEqual([{ quick: "ok" }, undefined]);
 });
 
 test("an invalid query is rejected before any archive is queried", async () => {
-  const federation = federationOf(own, { peers: { never } });
+  const federation = federationOf(localServices, { peers: { never } });
   const signal = new AbortController().signal;
-  await expect(federation.search(asked('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });
-  await expect(federation.search(asked("word", { offset: 95 }), signal)).rejects.toThrow("scope=local");
+  await expect(federation.search(federatedRequest('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });
+  await expect(federation.search(federatedRequest("word", { offset: 95 }), signal)).rejects.toThrow("scope=local");
 });

@@ -3,21 +3,21 @@
  * them (`fan-out.ts`) or without them (`local-only-search.ts`). Peers search only their own index and do not forward
  * the query.
  */
-import type { FederatedAnswer, FederatedRequest, FederatedSearchService } from "../../archive/archive.ts";
+import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { badQuery, SearchError } from "../../search/errors.ts";
-import { parseQuestion } from "../../search/query-parser.ts";
+import { parseQuery } from "../../search/query-parser.ts";
 import type { PeerDirectory } from "../peers/peer-calls.ts";
-import type { AnswerCache } from "./answer-cache.ts";
 import { type FanOutDeps, fanOut, requestMessage, type SearchPlan } from "./fan-out.ts";
 import { archiveReport, collapseSimilar, NOTICES } from "./federated-response.ts";
 import { type LocalOnlyDeps, searchLocalOnly } from "./local-only-search.ts";
-import { mayMatch, type Wanted, wantedBy } from "./may-match.ts";
+import { type AnalyzedQuery, analyzeQuery, mayMatch } from "./may-match.ts";
 import type { FederatedMetrics } from "./metrics.ts";
 import type { PeerProfiles } from "./peer-profiles.ts";
 import { expectedGain, type Selection, selectPeers, withoutSummaryChecks } from "./peer-selection.ts";
+import type { SearchCache } from "./search-cache.ts";
 
 /** The settings in the federation document. */
 export interface FederatedSettings {
@@ -34,7 +34,7 @@ export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps {
   readonly settings: () => FederatedSettings;
   /** Whether another anonymous query may be sent to peers now. */
   readonly mayAskAnonymously: () => boolean;
-  readonly cache: AnswerCache;
+  readonly cache: SearchCache;
   readonly metrics: FederatedMetrics;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
@@ -77,7 +77,7 @@ async function searchCached(
   deps: FederatedSearchDeps,
   request: FederatedRequest,
   signal: AbortSignal,
-): Promise<FederatedAnswer> {
+): Promise<FederatedResponse> {
   const { settings, cache, metrics, clock } = deps;
   const { cacheMs = 0 } = settings();
   if (cacheMs === 0 || request.scope === "local") return collapse(deps, request, await search(deps, request, signal));
@@ -96,12 +96,12 @@ async function search(
   deps: FederatedSearchDeps,
   request: FederatedRequest,
   signal: AbortSignal,
-): Promise<FederatedAnswer> {
+): Promise<FederatedResponse> {
   if (request.scope === "local") return searchLocalOnly(deps, request, { signal });
   const { statistics, profiles, settings } = deps;
   // This throws for an invalid query, before any peer is contacted.
-  const query = parseQuestion(request.q, request);
-  const analyzed = wantedBy(query, statistics.languagesFor(request));
+  const query = parseQuery(request.q, request);
+  const analyzed = analyzeQuery(query, statistics.languagesFor(request));
   profiles.want(request.audience);
 
   const selected = select(deps, request, analyzed);
@@ -126,7 +126,7 @@ async function search(
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
 }
 
-function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analyzed: Wanted): Selection {
+function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analyzed: AnalyzedQuery): Selection {
   const { self, directory, health, statistics, profiles, settings, random } = deps;
   const peers = directory.known();
   const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
@@ -167,8 +167,8 @@ function whyLocalOnly(
 async function withSuggestion(
   deps: FederatedSearchDeps,
   { request, query, skipped, budgetMs, signal }: SearchPlan,
-  empty: FederatedAnswer,
-): Promise<FederatedAnswer> {
+  empty: FederatedResponse,
+): Promise<FederatedResponse> {
   const leftMs = budgetMs - empty.tookMs;
   if (empty.coverage.local.status !== "ok" || leftMs < MIN_SUGGESTION_MS) return empty;
   const local = await searchLocalOnly(deps, { ...request, timeoutMs: leftMs }, { query, skipped, signal });
@@ -178,8 +178,8 @@ async function withSuggestion(
 function collapse(
   { directory }: FederatedSearchDeps,
   request: FederatedRequest,
-  response: FederatedAnswer,
-): FederatedAnswer {
+  response: FederatedResponse,
+): FederatedResponse {
   if (request.collapse !== "similar") return response;
   const untrusted = directory.known().filter(({ isTrusted }) => !isTrusted);
   return { ...response, hits: collapseSimilar(response.hits, new Set(untrusted.map(({ nodeId }) => nodeId))) };
@@ -188,7 +188,7 @@ function collapse(
 /** The statuses of peers that do not make a search count as partial. */
 const HEALTHY_STATUSES: ReadonlySet<string> = new Set(["ok", "not_selected", "not_needed"]);
 
-function outcomeOf({ coverage, peers }: FederatedAnswer): "ok" | "partial" | "local" {
+function outcomeOf({ coverage, peers }: FederatedResponse): "ok" | "partial" | "local" {
   if (coverage.local.status !== "ok") return "partial";
   if (coverage.peers.selected === 0) return "local";
   return peers.every(({ status }) => HEALTHY_STATUSES.has(status)) ? "ok" : "partial";

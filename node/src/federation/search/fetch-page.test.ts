@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { surt } from "../../archive/captures/surt.ts";
 import { scorePage } from "../../search/query/score-page.ts";
-import { parseQuestion } from "../../search/query-parser.ts";
+import { parseQuery } from "../../search/query-parser.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import { fetchPage } from "./fetch-page.ts";
 
@@ -27,7 +27,7 @@ test(
     const peer = peerWith(`urn:text:${URL_OF_PAGE}`, "text/plain", "The seahorse swims");
     const fetched = await fetchPage(peer as unknown as Pick<PeerCalls, "stream">, "a", HIT, signal);
     expect(fetched).toMatchObject({ isShownText: true });
-    const query = { ...parseQuestion("seahorse"), languages: ["en"] };
+    const query = { ...parseQuery("seahorse"), languages: ["en"] };
     const page = {
       url: URL_OF_PAGE,
       urlkey: surt(URL_OF_PAGE),

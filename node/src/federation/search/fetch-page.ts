@@ -6,7 +6,7 @@ import { decodeContent } from "../../archive/warc/payload.ts";
 import { replayPath } from "../../contract/replay-path.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
-import type { LeafPresentation } from "./leaf-answer.ts";
+import type { LeafPresentation } from "./leaf-response.ts";
 
 /** As much as the index reads of a page, and more than most documents have. */
 const MAX_BYTES = 32 * 1024 * 1024;

@@ -2,13 +2,13 @@
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { asked, federationOf } from "../../../../test/testkit/federation-in-process.ts";
-import { own } from "../../../../test/testkit/one-page-archives.ts";
+import { federatedRequest, federationOf } from "../../../../test/testkit/federation-in-process.ts";
+import { localServices } from "../../../../test/testkit/one-page-archives.ts";
 import { createLocalSearch } from "../../search/local-search.ts";
 import { createSearchMetrics } from "../../search/metrics.ts";
-import type { MatchAnswer } from "../../search/query/question.ts";
+import type { MatchResult } from "../../search/query/index-query.ts";
 
-const FOUND: MatchAnswer = {
+const FOUND: MatchResult = {
   hits: [],
   total: 7,
   totalIsLowerBound: false,
@@ -34,8 +34,9 @@ function archive(isCut: () => boolean) {
     metrics: createSearchMetrics(new Registry()),
     nowMs: () => clock.monotonicMs(),
   });
-  const federation = federationOf({ ...own, search }, { clock, settings: { cacheMs: 60_000 } });
-  const ask = (timeoutMs?: number) => federation.search(asked("word", { timeoutMs }), new AbortController().signal);
+  const federation = federationOf({ ...localServices, search }, { clock, settings: { cacheMs: 60_000 } });
+  const ask = (timeoutMs?: number) =>
+    federation.search(federatedRequest("word", { timeoutMs }), new AbortController().signal);
   return { ask, scoringMs };
 }
 

@@ -1,18 +1,18 @@
 /** Searches only this node's index, and responds in the same form as a federated search. */
 import type {
-  AskedArchive,
-  FederatedAnswer,
+  ArchiveReport,
   FederatedRequest,
+  FederatedResponse,
   FederatedSearchService,
   ParsedQuery,
-  SearchAnswer,
+  SearchResult,
   SearchService,
 } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
-import { isLate } from "../../search/errors.ts";
+import { isTimeout } from "../../search/errors.ts";
 import { archiveReport, collapseSimilar, documentsCovered, localIndexNotice, NOTICES } from "./federated-response.ts";
-import type { KnownStatistics } from "./known-statistics.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
+import type { StatisticsCache } from "./statistics-cache.ts";
 
 /** Applies when the user sets no timeout. The HTTP server ends a request sooner. */
 const DEFAULT_TIMEOUT_MS = 60_000;
@@ -22,7 +22,7 @@ export interface LocalOnlyDeps {
   readonly local: SearchService;
   /** This node's id. */
   readonly self: string;
-  readonly statistics: KnownStatistics;
+  readonly statistics: StatisticsCache;
   readonly clock: Clock;
 }
 
@@ -31,7 +31,7 @@ interface LocalOnlyOptions {
   /** The query of the request, if it is already parsed. */
   readonly query?: ParsedQuery;
   /** Peers that were not queried, each with the reason. */
-  readonly skipped?: readonly AskedArchive[];
+  readonly skipped?: readonly ArchiveReport[];
   /** Why no peer was queried. */
   readonly notice?: string | undefined;
 }
@@ -40,7 +40,7 @@ export async function searchLocalOnly(
   { local, clock, self, statistics }: LocalOnlyDeps,
   request: FederatedRequest,
   { signal, query, skipped = [], notice: reason }: LocalOnlyOptions,
-): Promise<FederatedAnswer> {
+): Promise<FederatedResponse> {
   const startedMs = clock.monotonicMs();
   using deadline = new Deadline(clock, request.timeoutMs ?? DEFAULT_TIMEOUT_MS, signal);
   const result = await local
@@ -48,7 +48,7 @@ export async function searchLocalOnly(
     .catch((error: unknown) => {
       // With `scope=local` the user gets the error. With `scope=federation` the response contains whatever is
       // available.
-      if (request.scope === "local" || !isLate(error)) throw error;
+      if (request.scope === "local" || !isTimeout(error)) throw error;
       return undefined;
     });
   const status = statusOf(result);
@@ -85,7 +85,7 @@ export async function searchLocalOnly(
 }
 
 /** @param result - `undefined` if the deadline passed without one */
-function statusOf(result: Pick<SearchAnswer, "isCut"> | undefined): PeerSearchStatus {
+function statusOf(result: Pick<SearchResult, "isCut"> | undefined): PeerSearchStatus {
   if (result === undefined) return "timeout";
   return result.isCut === true ? "partial" : "ok";
 }

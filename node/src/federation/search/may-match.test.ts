@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { hostFilterOf } from "../../protocol/host-filter.ts";
 import { NameFilterWriter } from "../../protocol/name-filter.ts";
 import { type ProfileMessage, readProfile } from "../../protocol/profile.ts";
-import { parseQuestion } from "../../search/query-parser.ts";
+import { parseQuery } from "../../search/query-parser.ts";
 import { ANALYZER, analyse } from "../../search/text/analyzer.ts";
-import { mayMatch, wantedBy } from "./may-match.ts";
+import { analyzeQuery, mayMatch } from "./may-match.ts";
 
 function termsOf(text: string) {
   const writer = new NameFilterWriter();
@@ -25,7 +25,7 @@ const MOUNTAINS: ProfileMessage = {
 function share(q: string, change: Partial<ProfileMessage> = {}): number {
   const profile = readProfile({ ...MOUNTAINS, ...change }, ANALYZER);
   if (profile === undefined) throw new Error("the profile does not fit its schema");
-  return mayMatch(profile, wantedBy(parseQuestion(q), []));
+  return mayMatch(profile, analyzeQuery(parseQuery(q), []));
 }
 
 test.each([

@@ -15,7 +15,7 @@ type Word = (language: string | undefined) => string | undefined;
 
 const ALL_LANGUAGES: ReadonlySet<string> = new Set(STEMMERS.keys());
 
-export interface Wanted extends Pick<ParsedQuery, "groups" | "filters" | "from" | "to"> {
+export interface AnalyzedQuery extends Pick<ParsedQuery, "groups" | "filters" | "from" | "to"> {
   readonly words: ReadonlyMap<Clause, readonly Word[]>;
   readonly languages: ReadonlySet<string>;
 }
@@ -25,7 +25,7 @@ export interface Wanted extends Pick<ParsedQuery, "groups" | "filters" | "from" 
  *
  * @param languages - languages whose word forms every archive searches for, in addition to its own
  */
-export function wantedBy({ groups, filters, from, to }: ParsedQuery, languages: readonly string[]): Wanted {
+export function analyzeQuery({ groups, filters, from, to }: ParsedQuery, languages: readonly string[]): AnalyzedQuery {
   const words = new Map(groups.flat().map((clause) => [clause, wordsOfClause(clause)]));
   return { groups, filters, from, to, words, languages: new Set(languages) };
 }
@@ -47,7 +47,7 @@ function wordsOfClause({ kind, text }: Clause): readonly Word[] {
 }
 
 /** The share of the query's words that the archive may have, up to 1; 0 when it certainly has no hit. */
-export function mayMatch(profile: Profile, query: Wanted): number {
+export function mayMatch(profile: Profile, query: AnalyzedQuery): number {
   if (!mayHoldPage(profile, query) || !mayHoldLanguage(profile, query) || !mayHoldTime(profile, query)) return 0;
   const { groups, words } = query;
   // A clause without a word that an index could have matches nothing.
@@ -68,12 +68,12 @@ export function wordsOf(groups: ParsedQuery["groups"]): readonly string[] {
 }
 
 /** Whether the archive may have each word of the query, in the order of `wordsOf`. */
-export function wordsThere(profile: Profile, query: Wanted): readonly boolean[] {
+export function wordsInProfile(profile: Profile, query: AnalyzedQuery): readonly boolean[] {
   const { groups, words } = query;
   return groups.flat().flatMap((clause) => (words.get(clause) ?? []).map((word) => mayHave(profile, word, query)));
 }
 
-function mayHave({ terms, languages = ALL_LANGUAGES }: Profile, word: Word, query: Wanted): boolean {
+function mayHave({ terms, languages = ALL_LANGUAGES }: Profile, word: Word, query: AnalyzedQuery): boolean {
   const plain = word(undefined);
   if (terms === undefined || plain === undefined || terms.has(plain)) return true;
   const searched = [...new Set([...languages, ...query.languages])].filter((language) => STEMMERS.has(language));
@@ -85,7 +85,7 @@ function isPlain(group: readonly Clause[]): boolean {
   return group.every(({ kind, field, exact }) => kind === "words" && field === "any" && !exact);
 }
 
-function mayHoldPage({ hosts, pages: pageFilter }: Profile, { filters }: Wanted): boolean {
+function mayHoldPage({ hosts, pages: pageFilter }: Profile, { filters }: AnalyzedQuery): boolean {
   const keys = filters.filter(({ field }) => field === "urlkey").map(({ value }) => value);
   if (pageFilter !== undefined && keys.length > 0 && !keys.some((key) => pageFilter.has(key))) return false;
   if (hosts === undefined) return true;
@@ -104,7 +104,7 @@ function hostOfKey(urlkey: string): string | undefined {
   return host?.split(",").reverse().join(".");
 }
 
-function mayHoldLanguage({ languages }: Profile, { filters }: Wanted): boolean {
+function mayHoldLanguage({ languages }: Profile, { filters }: AnalyzedQuery): boolean {
   const requested = filters.filter(({ field }) => field === "language");
   return languages === undefined || requested.length === 0 || requested.some(({ value }) => languages.has(value));
 }
@@ -112,6 +112,6 @@ function mayHoldLanguage({ languages }: Profile, { filters }: Wanted): boolean {
 /** The year of a 14-digit timestamp. */
 const yearOf = (time: number): number => Math.floor(time / 10_000_000_000);
 
-function mayHoldTime({ years }: Profile, { from = 0, to = Number.POSITIVE_INFINITY }: Wanted): boolean {
+function mayHoldTime({ years }: Profile, { from = 0, to = Number.POSITIVE_INFINITY }: AnalyzedQuery): boolean {
   return years === undefined || [...years].some((year) => year >= yearOf(from) && year <= yearOf(to));
 }

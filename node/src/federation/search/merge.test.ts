@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SCORER } from "../../search/query/ranking.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
-import type { Leaf, LeafHit } from "./leaf-answer.ts";
+import type { Leaf, LeafHit } from "./leaf-response.ts";
 import { joinCaptures, mergeLeaves } from "./merge.ts";
 
 interface Page {

@@ -6,21 +6,21 @@
 
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import type { FeaturesMessage, LevelMessage, StatsMessage } from "../../protocol/search-messages.ts";
-import { tieOf } from "../../search/index/tie.ts";
+import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import { type Diverse, diversify } from "../../search/query/diversify.ts";
-import type { Level } from "../../search/query/question.ts";
+import type { Level } from "../../search/query/index-query.ts";
 import {
-  CLOSE_LOOKS,
   compareKeys,
-  MOST_RAISED,
+  MAX_BOOST,
+  RESCORED_HITS,
   rankHits,
   roughScore,
   type Statistics,
   weightsOf,
 } from "../../search/query/ranking.ts";
-import { ENOUGH_MATCHES } from "../../search/query/relaxation.ts";
+import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
-import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-answer.ts";
+import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-response.ts";
 
 export interface MergedHit extends LeafPresentation {
   readonly urlkey: string;
@@ -92,7 +92,7 @@ export function mergeLeaves(
   const pages = onePerPage(rank(matching, statistics));
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
   const ordered = withSources([...diversify(pages), ...unranked]);
-  const shared = shareOut(ordered, untrusted, SHOWN_HITS);
+  const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
   return {
     hits: shared.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
       shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
@@ -145,7 +145,7 @@ function copiesOf(leaves: readonly Leaf[], untrusted: ReadonlySet<string>): read
       if (hit.features === undefined) continue;
       const key = keyOf(hit);
       const known = copies.get(key);
-      const copy: Copy = { ...hit, features: hit.features, sources: [nodeId], tie: tieOf(hit) };
+      const copy: Copy = { ...hit, features: hit.features, sources: [nodeId], tie: tieBreakerOf(hit) };
       copies.set(key, known === undefined ? copy : joined(known, copy, untrusted));
     }
   }
@@ -199,7 +199,7 @@ export function joinCaptures(a: LeafCaptures, b: LeafCaptures): LeafCaptures {
 /** The strictest level at which all indexes together have enough matches. */
 function chooseLevel(copies: readonly Copy[]): Level {
   const enough = (level: Level): boolean =>
-    copies.filter(({ features }) => features.level <= level).length >= ENOUGH_MATCHES;
+    copies.filter(({ features }) => features.level <= level).length >= MIN_MATCHES;
   return ([0, 1] as const).find(enough) ?? 2;
 }
 
@@ -318,7 +318,11 @@ interface Sourced {
  *
  * @param shown - number of hits on the first page
  */
-export function shareOut<H extends Sourced>(hits: readonly H[], untrusted: ReadonlySet<string>, shown: number): H[] {
+export function limitUntrustedShare<H extends Sourced>(
+  hits: readonly H[],
+  untrusted: ReadonlySet<string>,
+  shown: number,
+): H[] {
   const max = Math.max(1, Math.floor(UNTRUSTED_SHARE * shown));
   const perArchive = new Map<string, number>();
   const first: H[] = [];
@@ -437,11 +441,11 @@ function maxUnknownScore({ leaves, hits, level, statistics }: MergedRanking): nu
   const weights = weightsOf(statistics);
   const rough = hits.map((hit) => ({ hit, score: roughScore(hit.features?.impacts ?? [], weights) }));
   // In the order in which archives examine their hits, because many have the same score.
-  const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, CLOSE_LOOKS);
+  const best = rough.toSorted((a, b) => b.score - a.score || compareKeys(a.hit, b.hit)).slice(0, RESCORED_HITS);
   const notRescored = best.filter(({ hit: { features } }) => features?.title === undefined).map(({ score }) => score);
   const left = Math.max(0, ...leaves.map((leaf) => maxOmittedScore(leaf, level, weights)));
-  const mayBeRescored = best.length < CLOSE_LOOKS || (best.at(-1)?.score ?? 0) <= left;
-  return Math.max(mayBeRescored ? left * MOST_RAISED : left, ...notRescored.map((score) => score * MOST_RAISED));
+  const mayBeRescored = best.length < RESCORED_HITS || (best.at(-1)?.score ?? 0) <= left;
+  return Math.max(mayBeRescored ? left * MAX_BOOST : left, ...notRescored.map((score) => score * MAX_BOOST));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Metrics of searches that also query peers. */
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import type { FederatedAnswer } from "../../archive/archive.ts";
+import type { FederatedResponse } from "../../archive/archive.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
 
 /** `local` means that no peer was queried. */
@@ -22,7 +22,7 @@ export type CacheResult = (typeof CACHE_RESULTS)[number];
 /** `withheld`: the peer did not show the page. `failed`: there was no response, or no time. */
 const CHECK_RESULTS = ["true", "false", "withheld", "failed"] as const;
 export type CheckResult = (typeof CHECK_RESULTS)[number];
-const RANKINGS = ["exact", "approximate"] as const satisfies readonly FederatedAnswer["ranking"][];
+const RANKINGS = ["exact", "approximate"] as const satisfies readonly FederatedResponse["ranking"][];
 
 export interface FederatedMetrics {
   observe(outcome: FederatedOutcome, seconds: number): void;
@@ -33,7 +33,7 @@ export interface FederatedMetrics {
   /** Records the result of a spot check. */
   checked(result: CheckResult): void;
   /** Records the quality of a response. */
-  answered(response: Pick<FederatedAnswer, "ranking" | "coverage">): void;
+  answered(response: Pick<FederatedResponse, "ranking" | "coverage">): void;
 }
 
 /** @param openBreakers - number of peers that are not queried because they failed */

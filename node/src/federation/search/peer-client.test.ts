@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import { nothingWithheld } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, never } from "../../../../test/testkit/one-page-archives.ts";
+import { never, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { KnownPeer, PeerCalls } from "../peers/peer-calls.ts";
 import { PeerClient } from "./peer-client.ts";
@@ -25,7 +25,7 @@ type Json = PeerCalls["json"];
 
 const responding =
   (status: number, load = 0): Json =>
-  async () => ({ status, headers: { "asfp-load": String(load) }, body: answerWith("page") });
+  async () => ({ status, headers: { "asfp-load": String(load) }, body: onePageResponse("page") });
 
 /** Responds after a hedged request would have completed. */
 const slowly =

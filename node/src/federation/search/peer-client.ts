@@ -2,14 +2,14 @@
  * Sends a query to one peer and classifies the outcome; a failure is a status, not an exception. Slow requests are
  * hedged, and peers that failed before get trial queries.
  */
-import type { Withheld } from "../../archive/withheld.ts";
+import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError, type PeerErrorCode } from "../../platform/outgoing/errors.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
-import { isLate, SearchError } from "../../search/errors.ts";
+import { isTimeout, SearchError } from "../../search/errors.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
-import { type CheckedAnswer, checkAnswer, type Leaf, withoutWithheld } from "./leaf-answer.ts";
+import { type Leaf, type ValidatedResponse, validateResponse, withoutWithheld } from "./leaf-response.ts";
 import type { FederatedMetrics } from "./metrics.ts";
 import { OVERLOAD_STATUSES, type PeerHealth } from "./peer-health.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
@@ -98,7 +98,7 @@ export class PeerClient {
         };
       }
       const expected = { nodeId: peer.nodeId, size: message.size ?? SEARCH_LIMITS.size, units };
-      const validated = checkAnswer(response.body, expected);
+      const validated = validateResponse(response.body, expected);
       if (validated === undefined) return { status: "incompatible", tookMs: tookMs() };
       const status = statusOfResponse(validated);
       if (status === "timeout") return { status, tookMs: tookMs(), isExcused: true };
@@ -166,7 +166,7 @@ export class PeerClient {
    */
   async #sendHedged(nodeId: string, call: PeerCall, signal: AbortSignal): Promise<PeerResponse> {
     const { calls, alternates, health, clock } = this.#deps;
-    const maxBytes = SEARCH_LIMITS.answerBytes;
+    const maxBytes = SEARCH_LIMITS.responseBytes;
     this.#hedgeTokens = Math.min(HEDGE_BURST, this.#hedgeTokens + HEDGE_RATE);
     const delayMs = health.p95LatencyMs(nodeId);
     if (delayMs === undefined || !alternates.isReady(nodeId)) return calls.json(nodeId, call, { maxBytes, signal });
@@ -190,7 +190,7 @@ export class PeerClient {
 }
 
 /** The status of an archive that responded. */
-export function statusOfResponse({ leaf, dropped, timedOut }: CheckedAnswer): PeerSearchStatus {
+export function statusOfResponse({ leaf, dropped, timedOut }: ValidatedResponse): PeerSearchStatus {
   if (leaf.stats === undefined) return "incompatible";
   if (timedOut && leaf.hits.length === 0 && leaf.stats.docs === 0) return "timeout";
   const isPartial = timedOut || dropped > 0 || (leaf.leftOut ?? []).length > 0;
@@ -239,7 +239,7 @@ const STATUS_BY_CODE: Readonly<Record<PeerErrorCode, PeerSearchStatus>> = {
 /** The status of an archive whose search threw an error. */
 export function statusOfError(error: unknown): PeerSearchStatus {
   if (error instanceof PeerError) return STATUS_BY_CODE[error.code];
-  if (isLate(error)) return "timeout";
+  if (isTimeout(error)) return "timeout";
   return error instanceof SearchError ? "refused" : "unreachable";
 }
 

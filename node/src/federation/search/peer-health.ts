@@ -4,7 +4,7 @@
  */
 import { LOAD_HEADER } from "../../protocol/search-messages.ts";
 import { Breaker } from "../peers/breaker.ts";
-import type { PeerAnswer } from "../peers/peer-calls.ts";
+import type { PeerResponse } from "../peers/peer-calls.ts";
 
 /** HTTP statuses that signal overload. */
 export const OVERLOAD_STATUSES: ReadonlySet<number> = new Set([429, 503]);
@@ -92,7 +92,7 @@ export class PeerHealth {
 
   /** Whether a failed peer's pause is over, so that one trial query may be sent. */
   isTrialDue(nodeId: string): boolean {
-    return this.isBreakerOpen(nodeId) && !this.#read(nodeId).breaker.isShut(this.#monotonicMs());
+    return this.isBreakerOpen(nodeId) && !this.#read(nodeId).breaker.refusesCalls(this.#monotonicMs());
   }
 
   /** Number of recent consecutive queries to which a peer did not respond. */
@@ -160,7 +160,7 @@ export class PeerHealth {
    *
    * @param response - `undefined` if there was none
    */
-  requestEnded(nodeId: string, response: PeerAnswer | undefined): void {
+  requestEnded(nodeId: string, response: PeerResponse | undefined): void {
     const peer = this.#write(nodeId);
     peer.inFlight -= 1;
     if (response === undefined) return;

@@ -2,12 +2,12 @@
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import {
-  asked,
   type FederationOptions,
+  federatedRequest,
   federationOf,
-  type PeerAnswers,
+  type PeerHandler,
 } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, own, quick, statuses } from "../../../../test/testkit/one-page-archives.ts";
+import { fastPeer, localServices, onePageResponse, statuses } from "../../../../test/testkit/one-page-archives.ts";
 import { packSample } from "../../protocol/document-samples.ts";
 import { hostFilterOf } from "../../protocol/host-filter.ts";
 import type { ProfileMessage } from "../../protocol/profile.ts";
@@ -27,20 +27,20 @@ const settled = () => new Promise((resolve) => setImmediate(resolve));
 function crowdOf(profiles: Readonly<Record<string, ProfileMessage>>, options: Partial<FederationOptions> = {}) {
   const calls: string[] = [];
   const peerOf =
-    (name: string): PeerAnswers =>
+    (name: string): PeerHandler =>
     async () => {
       calls.push(name);
-      return { status: 200, body: answerWith(name) };
+      return { status: 200, body: onePageResponse(name) };
     };
   const names = Object.keys(profiles);
-  const federation = federationOf(own, {
+  const federation = federationOf(localServices, {
     peers: Object.fromEntries(names.map((name) => [name, peerOf(name)])),
     profiles: Object.fromEntries(names.map((name) => [name, () => profiles[name] ?? profileWith(name)])),
     ...options,
   });
   const ask = async (q: string) => {
     calls.length = 0;
-    const response = await federation.search(asked(q), new AbortController().signal);
+    const response = await federation.search(federatedRequest(q), new AbortController().signal);
     await settled();
     return response;
   };
@@ -111,13 +111,13 @@ test("a wrong summary is also detected from a response that arrives after the de
   const clock = createFakeClock();
   let chance = 0;
   let answered = Promise.resolve();
-  const far: PeerAnswers = async () => {
+  const far: PeerHandler = async () => {
     await answered;
-    return { status: 200, body: answerWith("far") };
+    return { status: 200, body: onePageResponse("far") };
   };
   const profiles = { far: () => profileWith("www.far.example") };
-  const federation = federationOf(own, { peers: { far }, profiles, clock, random: () => chance });
-  const ask = () => federation.search(asked("word host:elsewhere.example"), new AbortController().signal);
+  const federation = federationOf(localServices, { peers: { far }, profiles, clock, random: () => chance });
+  const ask = () => federation.search(federatedRequest("word host:elsewhere.example"), new AbortController().signal);
   expect(statuses(await ask())).toEqual({ far: "ok" });
   await settled();
   chance = 0.999;
@@ -133,9 +133,9 @@ test("a wrong summary is also detected from a response that arrives after the de
 
 test("deep pages of local hits are always available, even when a summary is being checked", async () => {
   const profiles = { other: () => profileWith("www.other.example") };
-  const federation = federationOf(own, { peers: { other: quick }, profiles, random: () => 0.999 });
+  const federation = federationOf(localServices, { peers: { other: fastPeer }, profiles, random: () => 0.999 });
   const ask = (offset: number) =>
-    federation.search(asked("word host:elsewhere.example", { offset }), new AbortController().signal);
+    federation.search(federatedRequest("word host:elsewhere.example", { offset }), new AbortController().signal);
   await ask(0);
   await settled();
   expect(statuses(await ask(100))).toEqual({ other: "not_needed" });
@@ -193,9 +193,12 @@ test("a summary that was in flight when the archive was proved wrong is discarde
 
 test("more than sixteen archives are queried if they are trusted and responsive", async () => {
   const names = Array.from({ length: 40 }, (_none, n) => `archive-${n}`);
-  const peers = Object.fromEntries(names.map((name) => [name, quick]));
+  const peers = Object.fromEntries(names.map((name) => [name, fastPeer]));
   const selected = async (options: Partial<FederationOptions>) => {
-    const found = await federationOf(own, { peers, ...options }).search(asked("word"), new AbortController().signal);
+    const found = await federationOf(localServices, { peers, ...options }).search(
+      federatedRequest("word"),
+      new AbortController().signal,
+    );
     return found.coverage.peers.selected;
   };
   const untrusted = Object.fromEntries(names.map((name) => [name, { isTrusted: false }]));

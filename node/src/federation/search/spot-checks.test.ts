@@ -4,20 +4,20 @@ import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
-  asked,
   type FederationOptions,
+  federatedRequest,
   federationOf,
   leafPeer,
-  type PeerAnswers,
+  type PeerHandler,
 } from "../../../../test/testkit/federation-in-process.ts";
+import { NOTHING_INDEXED } from "../../../../test/testkit/idle-thread.ts";
 import { type IndexInProcess, openIndexInProcess } from "../../../../test/testkit/index-in-process.ts";
 import { statuses } from "../../../../test/testkit/one-page-archives.ts";
-import { NOTHING_INDEXED } from "../../../../test/testkit/quiet-thread.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { SYSTEM_CLOCK } from "../../platform/lifecycle/deadline.ts";
-import type { SearchAnswerMessage } from "../../protocol/search-messages.ts";
+import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
 import { toEntry } from "../../search/index/index-batch.ts";
 import { FETCH_MS } from "./spot-checks.ts";
 
@@ -66,10 +66,10 @@ async function shown(_nodeId: string, path: string) {
 
 /** The same responses with changed hits. */
 const saying =
-  (change: (result: SearchAnswerMessage["results"][number]) => object): PeerAnswers =>
+  (change: (result: SearchResponseMessage["results"][number]) => object): PeerHandler =>
   async (message, signal) => {
     const response = await leafPeer(peer.leaf)(message, signal);
-    const body = response.body as SearchAnswerMessage;
+    const body = response.body as SearchResponseMessage;
     return {
       ...response,
       body: { ...body, results: body.results.map((result) => ({ ...result, ...change(result) })) },
@@ -78,7 +78,7 @@ const saying =
 
 /** Searches, and returns the result of the spot check that follows and which peer the next query went to. */
 async function checked(
-  responses: PeerAnswers,
+  responses: PeerHandler,
   captures: NonNullable<FederationOptions["captures"]> = shown,
   { isTrusted = true, fetchMs = FETCH_MS } = {},
 ) {
@@ -98,7 +98,7 @@ async function checked(
     maxPeers: 1,
     random: () => 0.99,
   });
-  const ask = async () => statuses(await federation.search(asked("boat harbour"), SIGNAL));
+  const ask = async () => statuses(await federation.search(federatedRequest("boat harbour"), SIGNAL));
   expect(await ask()).toEqual({ a: "ok", b: "not_selected" });
   const results = registry.getSingleMetric("archivestream_search_checked_hits_total");
   const counted = async () => (await results?.get())?.values.find(({ value }) => value > 0)?.labels["result"];

@@ -7,12 +7,12 @@ import type { ParsedQuery } from "../../archive/archive.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { isDocument } from "../../search/documents/document-types.ts";
-import type { Question } from "../../search/query/question.ts";
+import type { IndexQuery } from "../../search/query/index-query.ts";
 import type { RecordedPage, ScoredPage } from "../../search/query/score-page.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../peers/peer-calls.ts";
-import { isTrue } from "./claims.ts";
+import { claimHolds } from "./claims.ts";
 import { type FetchedPage, fetchPage } from "./fetch-page.ts";
-import type { Leaf, LeafHit, LeafPresentation } from "./leaf-answer.ts";
+import type { Leaf, LeafHit, LeafPresentation } from "./leaf-response.ts";
 import { wordsOf } from "./may-match.ts";
 import type { CheckResult, FederatedMetrics } from "./metrics.ts";
 import { isConnectionError, noLongerNeeded } from "./peer-client.ts";
@@ -31,7 +31,7 @@ export interface SpotChecksDeps {
   readonly directory: PeerDirectory;
   readonly scorePage: (
     page: RecordedPage,
-    query: Omit<Question, "scopes">,
+    query: Omit<IndexQuery, "scopes">,
     signal: AbortSignal,
   ) => Promise<ScoredPage | undefined>;
   readonly clock: Clock;
@@ -42,7 +42,7 @@ export interface SpotChecksDeps {
 }
 
 /** A hit that the user saw, and the peer that sent it. */
-export interface Shown {
+export interface ShownHit {
   readonly leaf: Pick<Leaf, "nodeId" | "stats">;
   readonly hit: LeafHit;
 }
@@ -69,7 +69,7 @@ export class SpotChecks {
     });
 
   /** Occasionally checks one of these hits in the background. */
-  offer(query: ParsedQuery, languages: readonly string[], hits: readonly Shown[]): void {
+  offer(query: ParsedQuery, languages: readonly string[], hits: readonly ShownHit[]): void {
     const { clock, random } = this.#deps;
     const nowMs = clock.monotonicMs();
     if (hits.length === 0 || nowMs < this.#nextMs || random() < 1 - CHECK_RATE) return;
@@ -83,7 +83,7 @@ export class SpotChecks {
   }
 
   /** Never throws. */
-  async #check(query: CheckedQuery, { leaf: { nodeId, stats }, hit }: Shown): Promise<void> {
+  async #check(query: CheckedQuery, { leaf: { nodeId, stats }, hit }: ShownHit): Promise<void> {
     const { clock, metrics, logger } = this.#deps;
     const languages = [...new Set([...query.languages, ...(stats?.languages ?? [])])];
     const result = await this.#resultOf({ ...query, languages }, nodeId, hit).catch((): CheckResult => "failed");
@@ -111,7 +111,7 @@ export class SpotChecks {
     const page = { url, urlkey, timestamp, mime, title, ...fetched };
     const found = await scorePage(page, query, deadline.signal);
     const searched = { words: wordsOf(query.groups), languages: query.languages };
-    return isTrue({ url, title, features }, searched, found) ? "true" : "false";
+    return claimHolds({ url, title, features }, searched, found) ? "true" : "false";
   }
 
   /**

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shareOut } from "./merge.ts";
+import { limitUntrustedShare } from "./merge.ts";
 
 const hit = (name: string, ...sources: string[]) => ({ name, sources });
 const flood = Array.from({ length: 20 }, (_none, n) => hit(`flood ${n}`, "untrusted"));
@@ -7,7 +7,7 @@ const others = Array.from({ length: 8 }, (_none, n) => hit(`page ${n}`, "known")
 const untrusted = new Set(["untrusted", "other"]);
 
 test("an untrusted archive takes at most two fifths of the first page while others have hits", () => {
-  const shared = shareOut([...flood, ...others], untrusted, 10);
+  const shared = limitUntrustedShare([...flood, ...others], untrusted, 10);
   expect(shared.slice(0, 10).map(({ sources }) => sources[0])).toEqual([
     ...Array<string>(4).fill("untrusted"),
     ...Array<string>(6).fill("known"),
@@ -17,8 +17,8 @@ test("an untrusted archive takes at most two fifths of the first page while othe
 });
 
 test("the order is unchanged for trusted archives, for pages with a second source, and when there are no other hits", () => {
-  expect(shareOut([...flood, ...others], new Set(), 10)).toEqual([...flood, ...others]);
+  expect(limitUntrustedShare([...flood, ...others], new Set(), 10)).toEqual([...flood, ...others]);
   const confirmed = flood.map(({ name }) => hit(name, "other", "untrusted"));
-  expect(shareOut([...confirmed, ...others], untrusted, 10)).toEqual([...confirmed, ...others]);
-  expect(shareOut(flood, untrusted, 10)).toEqual(flood);
+  expect(limitUntrustedShare([...confirmed, ...others], untrusted, 10)).toEqual([...confirmed, ...others]);
+  expect(limitUntrustedShare(flood, untrusted, 10)).toEqual(flood);
 });

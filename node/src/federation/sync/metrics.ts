@@ -3,28 +3,28 @@ import { Counter, Gauge, type Registry } from "prom-client";
 import { MISSING_REASONS, type MissingReason } from "../../contract/federation-reports.ts";
 import { FAULTS, type Fault } from "./pieces/verdict.ts";
 import type { AuditOutcome } from "./replication/audit-peer.ts";
-import type { ListLayer } from "./target/read-list.ts";
+import type { DiscoveryMethod } from "./target/read-list.ts";
 
 /** The result of one sync run. `failed` means that the peer's list could not be read. */
 export type RunResult = "synced" | "incomplete" | "failed";
 const RESULTS: readonly RunResult[] = ["synced", "incomplete", "failed"];
 const DIRECTIONS = ["sent", "received"];
-const LAYERS: readonly ListLayer[] = ["changes", "comparison", "whole-list", "offers"];
+const LAYERS: readonly DiscoveryMethod[] = ["changes", "comparison", "whole-list", "offers"];
 const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
 
 const AUDIT_OUTCOMES: readonly AuditOutcome[] = ["passed", "wrong", "late", "offline", "absent", "unclear"];
 
 /** Counters for one transfer direction. */
-export interface MovedFiles {
+export interface TransferCounters {
   readonly blob: () => void;
   readonly bytes: (count: number) => void;
 }
 
 export interface SyncMetrics {
-  readonly sent: MovedFiles;
-  readonly received: MovedFiles;
+  readonly sent: TransferCounters;
+  readonly received: TransferCounters;
   readonly ran: (result: RunResult) => void;
-  readonly discovered: (method: ListLayer) => void;
+  readonly discovered: (method: DiscoveryMethod) => void;
   /** Called with the number of files announced to a peer. */
   readonly announced: (files: number) => void;
   /** Called when a peer is proven to have sent bad data for a file. */
@@ -75,7 +75,7 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
     "fault",
     FAULTS,
   );
-  const moved = (direction: "sent" | "received"): MovedFiles => ({
+  const moved = (direction: "sent" | "received"): TransferCounters => ({
     blob: () => blobs.inc({ direction }),
     bytes: (more) => bytes.inc({ direction }, more),
   });

@@ -11,7 +11,7 @@ import type {
   StoredFiles,
   WithdrawalService,
 } from "../../archive/archive.ts";
-import type { EditService } from "../../archive/edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { AdminPolicies, MissingReason } from "../../contract/federation-reports.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -32,7 +32,7 @@ import { Announcements } from "./policies/announcements.ts";
 import { DryRuns } from "./policies/dry-runs.ts";
 import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
 import { Puller } from "./policies/puller.ts";
-import { Inventories, type Place } from "./reconcile/inventories.ts";
+import { type FeedPosition, Inventories } from "./reconcile/inventories.ts";
 import { DamagedFiles } from "./repair/damaged-files.ts";
 import { SCRUB_PACE, type ScrubDeps, type ScrubPace, scrub } from "./repair/scrub.ts";
 import { AUDIT_PACE, type AuditPace } from "./replication/audits.ts";
@@ -88,7 +88,7 @@ export interface Sync extends Component {
     signal: AbortSignal,
   ) => Promise<{
     readonly answer: { readonly message: Uint8Array; readonly cpuMs: number } | undefined;
-    readonly place: Place;
+    readonly place: FeedPosition;
   }>;
   /** Returns the signed piece list of a stored file. */
   readonly pieceList: OwnLists["signed"];

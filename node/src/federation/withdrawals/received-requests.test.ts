@@ -1,7 +1,7 @@
 /** Limits on what a peer's withdrawal requests can make an archive store. */
 import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
-import { Edits } from "../../archive/edits.ts";
+import { Edits } from "../../archive/edits/edits.ts";
 import { signWithdrawalRequest, type WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
 import { ReceivedRequests } from "./received-requests.ts";
 
@@ -24,7 +24,7 @@ function received(isHeld = true): ReceivedRequests {
     self: () => SELF,
     serviceKeyOf: () => publicKey,
     isHeld: async () => isHeld,
-    carryOut: async () => undefined,
+    execute: async () => undefined,
   });
 }
 

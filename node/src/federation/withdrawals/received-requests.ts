@@ -2,19 +2,19 @@
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { Compile } from "typebox/compile";
-import type { EditService, KeptEdits } from "../../archive/edits.ts";
+import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
 import {
   isSignedRequest,
   type SignedWithdrawalRequest,
   SignedWithdrawalRequestSchema,
-  type WithdrawalAnswer,
-  WithdrawalAnswerSchema,
   type WithdrawalRequest,
+  type WithdrawalResponse,
+  WithdrawalResponseSchema,
 } from "../../protocol/withdrawal-request.ts";
 
 const StoredSchema = Type.Object({
   ...SignedWithdrawalRequestSchema.properties,
-  ...WithdrawalAnswerSchema.properties,
+  ...WithdrawalResponseSchema.properties,
 });
 
 export interface ReceivedRequest extends Static<typeof StoredSchema> {
@@ -29,7 +29,7 @@ export interface ReceivedRequestsParts {
   /** Whether this archive has the requested content, among what the peer may read. */
   readonly isHeld: (peer: string, request: WithdrawalRequest, signal: AbortSignal) => Promise<boolean>;
   /** Withdraws it from all collections that have it. */
-  readonly carryOut: (request: WithdrawalRequest, author: string, signal: AbortSignal) => Promise<void>;
+  readonly execute: (request: WithdrawalRequest, author: string, signal: AbortSignal) => Promise<void>;
 }
 
 const KIND = "withdrawal-request";
@@ -41,7 +41,7 @@ export type Refusal = "not-for-us" | "bad-signature" | "too-many";
 
 export class ReceivedRequests {
   readonly #parts: ReceivedRequestsParts;
-  readonly #kept: KeptEdits;
+  readonly #kept: CachedEdits;
 
   /** @param parts - `edits` of an archive that has not started */
   constructor(parts: ReceivedRequestsParts) {
@@ -63,7 +63,7 @@ export class ReceivedRequests {
     peer: string,
     signed: SignedWithdrawalRequest,
     signal: AbortSignal,
-  ): Promise<WithdrawalAnswer | Refusal> {
+  ): Promise<WithdrawalResponse | Refusal> {
     const { request } = signed;
     if (request.from !== peer || request.to !== this.#parts.self()) return "not-for-us";
     if ((request.file === undefined) === (request.address === undefined)) return "not-for-us";
@@ -93,12 +93,12 @@ export class ReceivedRequests {
     if (found?.state !== "received") return undefined;
     const { request, sig } = found;
     // Withdraw first: otherwise a failure would leave the request marked as accepted but not carried out.
-    if (isAccepted) await this.#parts.carryOut(request, author, signal);
-    const answer: WithdrawalAnswer = {
+    if (isAccepted) await this.#parts.execute(request, author, signal);
+    const response: WithdrawalResponse = {
       state: isAccepted ? "accepted" : "rejected",
       ...(note === "" ? {} : { note }),
     };
-    await this.#parts.edits.write({ kind: KIND, key: keyOf(request), value: { request, sig, ...answer }, author });
+    await this.#parts.edits.write({ kind: KIND, key: keyOf(request), value: { request, sig, ...response }, author });
     return request;
   }
 
@@ -112,6 +112,6 @@ function keyOf({ from, id }: Pick<WithdrawalRequest, "from" | "id">): string {
   return `${from}/${id}`;
 }
 
-function answerOf({ state, note }: ReceivedRequest): WithdrawalAnswer {
+function answerOf({ state, note }: ReceivedRequest): WithdrawalResponse {
   return { state, ...(note === undefined ? {} : { note }) };
 }

@@ -3,33 +3,33 @@ import { type KeyObject, randomBytes } from "node:crypto";
 import Type, { type Static } from "typebox";
 import { Compile } from "typebox/compile";
 import Value from "typebox/value";
-import type { EditService, KeptEdits } from "../../archive/edits.ts";
+import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import {
   SignedWithdrawalRequestSchema,
   signWithdrawalRequest,
   WITHDRAWAL_REQUESTS,
-  type WithdrawalAnswer,
-  WithdrawalAnswerSchema,
   type WithdrawalRequest,
+  type WithdrawalResponse,
+  WithdrawalResponseSchema,
 } from "../../protocol/withdrawal-request.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 
 const StoredSchema = Type.Object({
   request: SignedWithdrawalRequestSchema.properties.request,
   /** Absent until the peer has answered. */
-  answer: Type.Optional(WithdrawalAnswerSchema),
+  answer: Type.Optional(WithdrawalResponseSchema),
 });
 
 export interface SentRequest extends Static<typeof StoredSchema> {
   readonly author: string;
   /** Why the last attempt failed. */
-  readonly trouble: string | undefined;
+  readonly lastError: string | undefined;
 }
 
 /** What to withdraw, and why. */
-export type AskedWithdrawal = Pick<WithdrawalRequest, "file" | "address" | "since" | "until" | "reason">;
+export type RequestedWithdrawal = Pick<WithdrawalRequest, "file" | "address" | "since" | "until" | "reason">;
 
 export interface SentRequestsParts {
   readonly edits: Pick<EditService, "write" | "kept">;
@@ -53,7 +53,7 @@ const stored = Compile(StoredSchema);
 export class SentRequests implements Component {
   readonly name = "withdrawal requests";
   readonly #parts: SentRequestsParts;
-  readonly #kept: KeptEdits;
+  readonly #kept: CachedEdits;
   readonly #errors = new Map<string, string>();
   readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
@@ -66,9 +66,9 @@ export class SentRequests implements Component {
   }
 
   async start(): Promise<void> {
-    this.#timer = setInterval(() => this.askAll(), POLL_MS);
+    this.#timer = setInterval(() => this.sendAll(), POLL_MS);
     this.#timer.unref();
-    this.askAll();
+    this.sendAll();
   }
 
   async stop(): Promise<void> {
@@ -82,25 +82,25 @@ export class SentRequests implements Component {
     return this.#kept
       .all()
       .flatMap(({ value, author }) =>
-        stored.Check(value) ? [{ ...value, author, trouble: this.#errors.get(value.request.id) }] : [],
+        stored.Check(value) ? [{ ...value, author, lastError: this.#errors.get(value.request.id) }] : [],
       )
       .toSorted((one, other) => other.request.at - one.request.at);
   }
 
   /** Durable when it resolves; the peers are asked afterwards. @returns how many are asked */
-  async send(withdrawal: AskedWithdrawal, author: string): Promise<number> {
+  async send(withdrawal: RequestedWithdrawal, author: string): Promise<number> {
     const { edits, peers, signer, nowMs } = this.#parts;
     const requests = peers().map((to) => {
       const request = { id: randomBytes(16).toString("hex"), from: signer().nodeId, to, at: nowMs(), ...withdrawal };
       return { kind: KIND, key: request.id, value: { request }, author };
     });
     if (requests.length > 0) await edits.write(...requests);
-    this.askAll();
+    this.sendAll();
     return requests.length;
   }
 
   /** Polls all open requests sequentially. */
-  askAll(): void {
+  sendAll(): void {
     this.#round = this.#round.then(async () => {
       for (const sent of this.all()) {
         if (this.#stopped.signal.aborted) return;
@@ -118,8 +118,8 @@ export class SentRequests implements Component {
     const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(CALL_MS)]);
     try {
       const call = { method: "POST", path: WITHDRAWAL_REQUESTS.path, body } as const;
-      const answered = await calls.json(to, call, { maxBytes: WITHDRAWAL_REQUESTS.answerBytes, signal });
-      const answer = answerIn(answered);
+      const answered = await calls.json(to, call, { maxBytes: WITHDRAWAL_REQUESTS.responseBytes, signal });
+      const answer = responseIn(answered);
       this.#errors.delete(id);
       if (JSON.stringify(answer) === JSON.stringify(before)) return;
       await edits.write({ kind: KIND, key: id, value: { request, answer }, author });
@@ -136,8 +136,8 @@ function isOpen({ request, answer }: SentRequest, nowMs: number): boolean {
 }
 
 /** @throws {Error} that explains why the response is unusable */
-function answerIn({ status, body }: { readonly status: number; readonly body: unknown }): WithdrawalAnswer {
+function responseIn({ status, body }: { readonly status: number; readonly body: unknown }): WithdrawalResponse {
   if (UNSUPPORTED.has(status)) throw new Error("its version does not support withdrawal requests");
-  if (status !== 200 || !Value.Check(WithdrawalAnswerSchema, body)) throw new Error(`it answers ${status}`);
+  if (status !== 200 || !Value.Check(WithdrawalResponseSchema, body)) throw new Error(`it answers ${status}`);
   return { state: body.state, ...(body.note === undefined ? {} : { note: body.note }) };
 }

@@ -8,7 +8,6 @@ import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import Value from "typebox/value";
-import { collectionTrouble } from "../../contract/collection-trouble.ts";
 import {
   type CrawlConfig,
   DEFAULT_CRAWL_LIMITS,
@@ -19,13 +18,14 @@ import {
   RESERVED_COLLECTION_NAMES,
 } from "../../contract/config-schema.ts";
 import { exclusionTrouble } from "../../contract/exclusions.ts";
-import { crawlTrouble } from "./crawl-trouble.ts";
+import { collectionTrouble } from "../../contract/source-and-crawl-checks.ts";
+import { crawlProblem } from "./crawl-problem.ts";
 import { dataFiles } from "./data-files.ts";
 import { memberName } from "./env.ts";
 import { StartError } from "./errors.ts";
 import { type FederationOptions, federationOptions, type OfferedFederationOptions } from "./federation-options.ts";
 import { type Member, memberOf } from "./member.ts";
-import { allowedValuesAt, coerceToSchema, parseHandwritten } from "./read-handwritten.ts";
+import { allowedValuesAt, coerceToSchema, parseConfigText } from "./read-handwritten.ts";
 
 /** Command line options, which override the file. */
 export interface ServeOptions extends OfferedFederationOptions {
@@ -45,10 +45,10 @@ export interface ServeOptions extends OfferedFederationOptions {
 }
 
 /** The configuration with the folders of watched files filled in. */
-export type SettledConfig = NodeConfig & { readonly files: NonNullable<NodeConfig["files"]> };
+export type ResolvedConfig = NodeConfig & { readonly files: NonNullable<NodeConfig["files"]> };
 
 export interface LoadedConfig {
-  readonly config: SettledConfig;
+  readonly config: ResolvedConfig;
   /**
    * `sha256:<hex>` of the file's bytes, so that its author can check which version is loaded; without a file, of the
    * embedded defaults.
@@ -68,7 +68,7 @@ export interface LoadedConfig {
 
 const DEFAULT_LISTEN = "127.0.0.1:8443";
 
-export function embeddedConfig(dataDir: string): SettledConfig {
+export function embeddedConfig(dataDir: string): ResolvedConfig {
   return {
     schemaVersion: 1,
     name: hostname() || "archive-node",
@@ -83,7 +83,7 @@ export function embeddedConfig(dataDir: string): SettledConfig {
   };
 }
 
-function embeddedFiles(dataDir: string): SettledConfig["files"] {
+function embeddedFiles(dataDir: string): ResolvedConfig["files"] {
   return { keys: dataFiles(dataDir).keys, access: dataDir, trust: dataDir, federation: dataDir };
 }
 
@@ -100,7 +100,7 @@ export async function loadConfig(options: ServeOptions): Promise<LoadedConfig> {
   const file = options.config === undefined ? undefined : await readConfigFile(options.config);
   const base = file?.config ?? embeddedConfig(resolve(options.data ?? "."));
   const dataDir = options.data === undefined ? base.dataDir : resolve(options.data);
-  const config: SettledConfig = {
+  const config: ResolvedConfig = {
     ...base,
     dataDir,
     files: base.files ?? embeddedFiles(dataDir),
@@ -163,7 +163,7 @@ function crawling(base: NodeConfig, seeds: readonly string[]): Pick<NodeConfig, 
 async function readConfigFile(file: string) {
   const bad = (reason: string, cause?: unknown) => new StartError("BAD_CONFIG", { file, reason }, { cause });
   const bytes = await readFile(file).catch((error: unknown) => Promise.reject(bad("cannot be read", error)));
-  const written = await parseHandwritten(bytes).catch((error: unknown) => {
+  const written = await parseConfigText(bytes).catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     return Promise.reject(bad(`neither JSON nor YAML: ${reason}`, error));
   });
@@ -202,7 +202,7 @@ function checkSemantics(config: NodeConfig, bad: (reason: string) => StartError)
   if (reserved !== undefined) throw bad(`/collections: the name "${reserved}" is reserved for a path of the node`);
   const repeated = names.find((name, index) => names.indexOf(name) !== index);
   if (repeated !== undefined) throw bad(`/collections: "${repeated}" is listed twice`);
-  const unusable = exclusionTrouble(config) ?? collectionTrouble(config) ?? crawlTrouble(config);
+  const unusable = exclusionTrouble(config) ?? collectionTrouble(config) ?? crawlProblem(config);
   if (unusable !== undefined) throw bad(`${unusable.path}: ${unusable.problem}`);
   if (config.primary !== undefined && config.files === undefined) {
     throw bad("/files: needed because /primary is set: all members of an archive have the same keys and token");

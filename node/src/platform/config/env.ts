@@ -12,7 +12,7 @@ export function podAddress(): string | undefined {
 }
 
 /** Where to find the programs that the node starts. */
-export function programPlaces(): { readonly chromium: string | undefined; readonly folders: readonly string[] } {
+export function programLocations(): { readonly chromium: string | undefined; readonly folders: readonly string[] } {
   const { ARCHIVE_NODE_CHROMIUM: chromium, PATH: path = "" } = process.env;
   return { chromium, folders: path.split(delimiter).filter((folder) => folder !== "") };
 }

@@ -9,7 +9,7 @@ import { decodeText } from "./decode-text.ts";
 const STRING_OR_COMMENT = /"(?:\\.|[^"\\])*"|\/\/[^\n]*|\/\*.*?\*\//gs;
 
 /** @throws a syntax error with the line number */
-export async function parseHandwritten(bytes: Uint8Array): Promise<unknown> {
+export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
   const text = decodeText(bytes);
   try {
     return JSON.parse(text) as unknown;

@@ -14,7 +14,7 @@ export function nextTimeMs(schedule: string, afterMs: number): number | undefine
  * Describes what is wrong with a schedule. An invalid one must not keep the node from serving its archive, so it is
  * reported rather than rejected.
  */
-export function scheduleTrouble(schedule: string | undefined): string | undefined {
+export function scheduleProblem(schedule: string | undefined): string | undefined {
   if (schedule === undefined) return undefined;
   try {
     nextTimeMs(schedule, 0);

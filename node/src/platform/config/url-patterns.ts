@@ -13,7 +13,7 @@ export function compilePattern(pattern: string): RE2JS {
 }
 
 /** @returns what is wrong with a pattern; `undefined` when it can be used */
-export function patternTrouble(pattern: string): string | undefined {
+export function patternProblem(pattern: string): string | undefined {
   try {
     compilePattern(pattern);
     return undefined;

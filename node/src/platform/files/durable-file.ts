@@ -9,7 +9,7 @@ import { syncFolder } from "./folder-sync.ts";
 const PRIVATE_MODE = 0o600;
 
 /** @returns `undefined` when there is no such file */
-export async function readIfThere(file: string): Promise<string | undefined> {
+export async function readIfExists(file: string): Promise<string | undefined> {
   try {
     return await readFile(file, "utf8");
   } catch (error) {

@@ -3,13 +3,13 @@ import { NodeState } from "./node-state.ts";
 
 test("is degraded while any problem lasts, and reports each; a note does not degrade it", () => {
   const state = new NodeState();
-  const volume = state.trouble();
-  const index = state.trouble();
+  const volume = state.problem();
+  const index = state.problem();
   const note = state.note();
   note("look at this");
   volume("full");
   expect([state.phase, state.message]).toEqual(["Starting", "look at this"]);
-  state.become("Serving");
+  state.setPhase("Serving");
   index("damaged");
   expect([state.phase, state.message]).toEqual(["Degraded", "full; damaged; look at this"]);
   volume(undefined);
@@ -21,7 +21,7 @@ test("is degraded while any problem lasts, and reports each; a note does not deg
 
 test("draining is final", () => {
   const state = new NodeState();
-  state.become("Draining");
-  state.become("Serving");
+  state.setPhase("Draining");
+  state.setPhase("Serving");
   expect(state.phase).toBe("Draining");
 });

@@ -45,13 +45,13 @@ export class NodeState {
   }
 
   /** `Draining` is final. */
-  become(phase: "Serving" | "Draining"): void {
+  setPhase(phase: "Serving" | "Draining"): void {
     if (this.#phase !== "Draining") this.#phase = phase;
     if (phase === "Draining") this.#draining.abort(new DOMException("the node is stopping", "AbortError"));
   }
 
   /** Registers a problem source. The node keeps serving reads, but is `Degraded` while there is a message. */
-  trouble(): Report {
+  problem(): Report {
     return this.#register(true);
   }
 

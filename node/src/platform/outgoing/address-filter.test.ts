@@ -1,6 +1,6 @@
 import { Socket } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { HOSTILE_ANSWERS, HOSTILE_ENDPOINTS } from "../../../../test/testkit/hostile-endpoints.ts";
+import { HOSTILE_DNS_RESULTS, HOSTILE_ENDPOINTS } from "../../../../test/testkit/hostile-endpoints.ts";
 import { type AddressRule, forbidden } from "./address-filter.ts";
 import { PeerError } from "./errors.ts";
 import { dial, type Lookup } from "./tls-dialler.ts";
@@ -33,8 +33,8 @@ test(`none of ${HOSTILE_ENDPOINTS.length} hostile endpoints is dialled`, async (
   expect(connects).not.toHaveBeenCalled();
 });
 
-test(`a name is not dialled that has one of ${HOSTILE_ANSWERS.length} addresses, wherever it stands among public ones`, async () => {
-  for (const { address, why } of HOSTILE_ANSWERS) {
+test(`a name is not dialled that has one of ${HOSTILE_DNS_RESULTS.length} addresses, wherever it stands among public ones`, async () => {
+  for (const { address, why } of HOSTILE_DNS_RESULTS) {
     for (const addresses of [
       [address],
       [PUBLIC, address],

@@ -6,9 +6,9 @@ import type { TLSSocket } from "node:tls";
 import type { buildConnector, Client, Dispatcher, Pool } from "undici";
 import { ASFP_LIMITS } from "../../protocol/limits.ts";
 import { PeerError } from "./errors.ts";
-import { FileConnections } from "./file-answer.ts";
 import type { RingReader } from "./file-connection.ts";
-import { type DialTarget, dial, endpointUrl, type Secured, securedBy } from "./tls-dialler.ts";
+import { FileConnections } from "./file-response.ts";
+import { type DialTarget, dial, endpointUrl, type TlsDetails, tlsDetailsOf } from "./tls-dialler.ts";
 import { undici } from "./undici.ts";
 
 /** Maximum concurrent connections: enough for eight file transfers plus other calls. */
@@ -32,7 +32,7 @@ export interface OutgoingRequest {
   readonly isFile?: boolean | undefined;
 }
 
-export interface OutgoingAnswer {
+export interface OutgoingResponse {
   readonly status: number;
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string>>;
@@ -88,9 +88,9 @@ export class Channel {
   }
 
   /** The TLS details of the only connection; `undefined` if there is none or more than one. */
-  get onlyConnection(): Secured | undefined {
+  get onlyConnection(): TlsDetails | undefined {
     const [socket] = this.#opened;
-    return socket === undefined || this.#opened.length > 1 || socket.destroyed ? undefined : securedBy(socket);
+    return socket === undefined || this.#opened.length > 1 || socket.destroyed ? undefined : tlsDetailsOf(socket);
   }
 
   /** Sets the key check for new connections. A returned error fails the request that opened the connection. */
@@ -99,7 +99,7 @@ export class Channel {
   }
 
   /** @throws {PeerError} @throws the signal's reason */
-  async request(request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingAnswer> {
+  async request(request: OutgoingRequest, signal: AbortSignal): Promise<OutgoingResponse> {
     const { method, headers, body, isFile = false } = request;
     const outgoing = {
       method,
@@ -150,7 +150,7 @@ export class Channel {
 
   async #open(onread?: RingReader): Promise<TLSSocket> {
     const socket = await dial({ ...this.#target, onread });
-    const refused = this.#accepts(securedBy(socket).spki);
+    const refused = this.#accepts(tlsDetailsOf(socket).spki);
     if (refused !== undefined) {
       socket.destroy();
       throw refused;

@@ -6,7 +6,7 @@ import type { Readable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { buildConnector, Pool } from "undici";
 import { PeerError } from "./errors.ts";
-import { dial, securedBy } from "./tls-dialler.ts";
+import { dial, tlsDetailsOf } from "./tls-dialler.ts";
 import { undici } from "./undici.ts";
 
 const SILENCE_MS = 60_000;
@@ -22,7 +22,7 @@ export interface MemberRequest {
   readonly body?: Readable | undefined;
 }
 
-export interface MemberAnswer {
+export interface MemberResponse {
   readonly status: number;
   /** Lower-case names. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -50,7 +50,7 @@ export class MemberConnection {
   }
 
   /** @throws {PeerError} `UNREACHABLE`, `TLS_FAILED`, `PIN_MISMATCH`; the signal's reason */
-  async request({ method, path, headers, body }: MemberRequest, signal: AbortSignal): Promise<MemberAnswer> {
+  async request({ method, path, headers, body }: MemberRequest, signal: AbortSignal): Promise<MemberResponse> {
     try {
       const response = await this.#pool.request({
         method,
@@ -77,7 +77,7 @@ export class MemberConnection {
     let socket: TLSSocket;
     try {
       socket = await dial({ endpoint: this.#url, rule: { kind: "authored" } });
-      const { spki } = securedBy(socket);
+      const { spki } = tlsDetailsOf(socket);
       if (spki !== this.#ownKey()) {
         socket.destroy();
         throw new PeerError("PIN_MISMATCH", { endpoint: this.#url, actual: spki });

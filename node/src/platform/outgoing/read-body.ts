@@ -14,7 +14,7 @@ export async function readUpTo(body: AsyncIterable<Uint8Array>, maxBytes: number
 }
 
 /** `undefined` for an empty body. @throws {PeerError} `BAD_ANSWER` */
-export function parseAnswer(bytes: Buffer): unknown {
+export function parseJsonBody(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined;
   try {
     return JSON.parse(bytes.toString("utf8"));

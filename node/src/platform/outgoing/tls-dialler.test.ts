@@ -10,7 +10,7 @@ import { selfSigned } from "../../federation/identity/certificate.ts";
 import type { AddressRule } from "./address-filter.ts";
 import { Channel } from "./channel.ts";
 import { spkiDigest } from "./spki.ts";
-import { dial, type Lookup, securedBy } from "./tls-dialler.ts";
+import { dial, type Lookup, tlsDetailsOf } from "./tls-dialler.ts";
 
 const AUTHORED: AddressRule = { kind: "authored" };
 const ENOUGH_MS = 20_000;
@@ -110,7 +110,11 @@ test("the address that was checked is the one that is connected, however often t
   // The system resolver maps this name to a forbidden address.
   const endpoint = `https://localhost.localdomain:${good.port}/`;
   const socket = await dialled(endpoint, rule, lookup);
-  expect([socket.remoteAddress, securedBy(socket).spki, lookup.mock.calls.length]).toEqual(["127.0.0.1", good.spki, 1]);
+  expect([socket.remoteAddress, tlsDetailsOf(socket).spki, lookup.mock.calls.length]).toEqual([
+    "127.0.0.1",
+    good.spki,
+    1,
+  ]);
   await expect(dialled(endpoint, rule, lookup)).rejects.toMatchObject({ code: "ADDRESS_FORBIDDEN" });
   await expect(dialled(endpoint, rule, flipping(["127.0.0.1", "127.0.0.2"]))).rejects.toMatchObject({
     code: "ADDRESS_FORBIDDEN",
@@ -155,7 +159,7 @@ test("a certificate that Node.js returns only once stays available", async () =>
   const socket = await dialled(`https://127.0.0.1:${server.port}/`);
   // Control case: without it the rest of the test proves nothing.
   expect(socket.getPeerX509Certificate()).toBeUndefined();
-  expect([securedBy(socket).spki, securedBy(socket).spki]).toEqual([server.spki, server.spki]);
+  expect([tlsDetailsOf(socket).spki, tlsDetailsOf(socket).spki]).toEqual([server.spki, server.spki]);
 });
 
 test("a channel checks the key of a connection, and still knows it after the first response", async () => {
@@ -199,11 +203,11 @@ test("no session is resumed, so a server that took over the tickets is identifie
   const endpoint = `https://127.0.0.1:${first.port}/`;
   const before = await dialled(endpoint);
   await once(before, "session", { signal: AbortSignal.timeout(ENOUGH_MS) });
-  expect(securedBy(before).spki).toBe(first.spki);
+  expect(tlsDetailsOf(before).spki).toBe(first.spki);
   await first.stop();
   const second = await serve("127.0.0.1", { ticketKeys, port: first.port });
   const after = await dialled(endpoint);
-  expect([after.isSessionReused(), securedBy(after).spki]).toEqual([false, second.spki]);
+  expect([after.isSessionReused(), tlsDetailsOf(after).spki]).toEqual([false, second.spki]);
   expect(second.spki).not.toBe(first.spki);
 });
 

@@ -42,7 +42,7 @@ export interface DialTarget {
  * The TLS details of a connection, read once because Node.js returns a self-signed certificate only on the first
  * request.
  */
-export interface Secured {
+export interface TlsDetails {
   /** `sha256:<hex>` of the certificate's public key. */
   readonly spki: string;
   /** DER: the peer's certificate, followed by the intermediates that it sent. */
@@ -51,10 +51,10 @@ export interface Secured {
   readonly channel: Uint8Array;
 }
 
-const secured = new WeakMap<TLSSocket, Secured>();
+const secured = new WeakMap<TLSSocket, TlsDetails>();
 
 /** @throws {Error} when the socket was not opened here */
-export function securedBy(socket: TLSSocket): Secured {
+export function tlsDetailsOf(socket: TLSSocket): TlsDetails {
   const found = secured.get(socket);
   if (found === undefined) throw new Error("the socket was not opened by the dialler");
   return found;
@@ -166,7 +166,7 @@ function dialError(cause: unknown, endpoint: string, isConnected: boolean): Peer
 }
 
 /** A resumed TLS session presents no certificate, so its key cannot be checked and the connection is rejected. */
-function readTlsDetails(socket: TLSSocket): Secured {
+function readTlsDetails(socket: TLSSocket): TlsDetails {
   if (socket.isSessionReused()) throw new Error("the session was resumed, so no certificate was presented");
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) throw new Error("no certificate was presented");

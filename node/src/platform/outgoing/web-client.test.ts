@@ -3,12 +3,12 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { forbidden } from "./address-filter.ts";
-import { namedSites, ruleOfNamed, SiteRules, WebClient } from "./web-client.ts";
+import { configuredSites, ruleOfConfigured, SiteRules, WebClient } from "./web-client.ts";
 
 test("a configured site may be private, but never a cloud metadata address", () => {
   const networksOf = (address: string, host = "site.example") =>
     ([undefined, "private", "public"] as const).filter(
-      (networks) => forbidden(address, 8081, ruleOfNamed(host, 8081, networks)) === undefined,
+      (networks) => forbidden(address, 8081, ruleOfConfigured(host, 8081, networks)) === undefined,
     );
   expect(networksOf("8.8.8.8")).toEqual([undefined, "private", "public"]);
   for (const address of ["127.0.0.1", "10.0.0.5", "fd00::5"]) {
@@ -33,7 +33,7 @@ test("a public site cannot lead into the node's network by changing its address"
 
 test("configuring a site with http also covers https, but no other port", () => {
   const sites = ["http://wiki.example/a", "https://[::1]/", "http://wiki.example:8080/"].map((url) =>
-    namedSites(new URL(url)),
+    configuredSites(new URL(url)),
   );
   expect(sites).toEqual([["wiki.example:80", "wiki.example:443"], ["::1:80", "::1:443"], ["wiki.example:8080"]]);
 });

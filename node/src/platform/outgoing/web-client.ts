@@ -35,7 +35,7 @@ export interface WebRequest {
   readonly body?: Buffer | undefined;
 }
 
-export interface WebAnswer {
+export interface WebResponse {
   readonly status: number;
   readonly statusText: string;
   /** Alternating names and values, as received. Each character of a value is one byte. */
@@ -95,12 +95,12 @@ export class WebClient {
     url: string,
     headers: Readonly<Record<string, string>>,
     signal: AbortSignal,
-  ): Promise<WebAnswer> {
+  ): Promise<WebResponse> {
     return this.send({ method, url, headers }, signal);
   }
 
   /** The same for requests with a body. */
-  async send({ method, url, headers, body }: WebRequest, signal: AbortSignal): Promise<WebAnswer> {
+  async send({ method, url, headers, body }: WebRequest, signal: AbortSignal): Promise<WebResponse> {
     const { origin, pathname, search } = new URL(url);
     try {
       const response = await this.#agent.request({
@@ -180,7 +180,7 @@ export class SiteRules {
   ruleOf(host: string, port: number): AddressRule {
     const site = `${host}:${port}`;
     if (!this.#options.isNamed(site)) return { kind: "learnt", allowed: NONE, ports: WEB_PORTS };
-    return ruleOfNamed(host, port, this.#public.has(site) ? "public" : this.#options.networks);
+    return ruleOfConfigured(host, port, this.#public.has(site) ? "public" : this.#options.networks);
   }
 
   /** Records a site's resolved addresses. */
@@ -193,7 +193,7 @@ export class SiteRules {
 }
 
 /** The rule for a configured site. @param host - name or address */
-export function ruleOfNamed(host: string, port: number, networks: Networks | undefined): AddressRule {
+export function ruleOfConfigured(host: string, port: number, networks: Networks | undefined): AddressRule {
   if (networks === undefined && isIP(host) !== 0) return { kind: "authored" };
   return { kind: "learnt", allowed: networks === "public" ? NONE : PRIVATE, ports: [port] };
 }
@@ -203,7 +203,7 @@ export function asciiLocation(value: string): string {
   return value.replace(/[\u0080-\u00ff]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`);
 }
 
-export function headersOf({ rawHeaders }: WebAnswer): readonly (readonly [name: string, value: string])[] {
+export function headersOf({ rawHeaders }: WebResponse): readonly (readonly [name: string, value: string])[] {
   return Array.from({ length: rawHeaders.length / 2 }, (_, index) => [
     rawHeaders[2 * index] ?? "",
     rawHeaders[2 * index + 1] ?? "",
@@ -219,7 +219,7 @@ export function siteOf({ hostname, port, protocol }: URL): string {
  * The sites that a configured URL covers: its own and that of the other scheme, because most sites redirect from http
  * to https.
  */
-export function namedSites(url: URL): readonly string[] {
+export function configuredSites(url: URL): readonly string[] {
   const { hostname, port } = url;
   return port === "" ? ["http", "https"].map((scheme) => siteOf(new URL(`${scheme}://${hostname}`))) : [siteOf(url)];
 }

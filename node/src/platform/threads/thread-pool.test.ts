@@ -16,8 +16,8 @@ test(
     const file = join(dir.path, "thread.mjs");
     await writeFile(
       file,
-      `import { threadId } from "node:worker_threads"; import { answerCalls } from ${JSON.stringify(ANSWERING)};
-       answerCalls(() => ({ id: () => threadId }), { name: "asked" });`,
+      `import { threadId } from "node:worker_threads"; import { handleCalls } from ${JSON.stringify(ANSWERING)};
+       handleCalls(() => ({ id: () => threadId }), { name: "asked" });`,
     );
     const pool = new ThreadPool<{ readonly id: (input: undefined) => number }>({
       url: pathToFileURL(file),

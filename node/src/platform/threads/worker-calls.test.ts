@@ -34,9 +34,9 @@ test(
   async () => {
     await using broken = await callsOf('import { nothing } from "node:fs"; nothing();');
     await expect(broken.calls.call("ask", "", signal)).rejects.toMatchObject({ code: "WORKER_UNSTARTED" });
-    const answers = `import { answerCalls } from ${JSON.stringify(ANSWERING)};`;
+    const answers = `import { handleCalls } from ${JSON.stringify(ANSWERING)};`;
     await using ending = await callsOf(
-      `${answers} answerCalls(() => ({ ask: (word) => word === "die" ? process.exit(3) : word + "!" }), { name: "asked" });`,
+      `${answers} handleCalls(() => ({ ask: (word) => word === "die" ? process.exit(3) : word + "!" }), { name: "asked" });`,
     );
     expect(await ending.calls.call("ask", "live", signal)).toBe("live!");
     await expect(ending.calls.call("ask", "die", signal)).rejects.toMatchObject({ code: "WORKER_LOST" });

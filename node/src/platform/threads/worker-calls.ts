@@ -157,7 +157,7 @@ export class WorkerCalls<S extends Signatures> {
   }
 }
 
-export interface AnsweringOptions {
+export interface CallHandlerOptions {
   readonly name: string;
   /** Converts a foreign error, such as SQLite's, to a coded error; `undefined` if there is no equivalent. */
   readonly errorOf?: (error: unknown) => CodedError | undefined;
@@ -169,7 +169,10 @@ export interface AnsweringOptions {
  *
  * @param handlers - called for each message, so that resources can be opened lazily
  */
-export function answerCalls<S extends Signatures>(handlers: () => S, { name, errorOf, close }: AnsweringOptions): void {
+export function handleCalls<S extends Signatures>(
+  handlers: () => S,
+  { name, errorOf, close }: CallHandlerOptions,
+): void {
   const port = parentPort;
   if (port === null) throw new Error(`${name} runs as a worker thread`);
   port.postMessage({ id: 0, up: true });

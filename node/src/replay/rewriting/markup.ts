@@ -5,7 +5,7 @@
  * The page is passed as one character per byte, because markup looks the same in all ASCII-compatible character sets.
  */
 import { decodeHTMLAttribute } from "entities";
-import { type AttributePlace, visitMarkup } from "../../search/text/html-tokenizer.ts";
+import { type AttributeOffsets, visitMarkup } from "../../search/text/html-tokenizer.ts";
 import { CANDIDATE_LISTS, DROPPED, holdsAddress, purposeOf } from "./address-attributes.ts";
 import type { PageAddresses } from "./archived-addresses.ts";
 import { EditedText } from "./edited-text.ts";
@@ -51,7 +51,7 @@ class MarkupWriter {
   readonly #rules: MarkupRules;
   readonly #edited: EditedText;
   /** Attributes of the current tag. */
-  #attributes: AttributePlace[] = [];
+  #attributes: AttributeOffsets[] = [];
   /** Names of the attributes seen so far. Browsers use the first of several with the same name. */
   readonly #seenNames = new Set<string>();
   #hasFirst: boolean;
@@ -121,7 +121,7 @@ class MarkupWriter {
     return rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose));
   }
 
-  #attribute(element: string, place: AttributePlace): void {
+  #attribute(element: string, place: AttributeOffsets): void {
     const name = this.#html.slice(place.name, place.nameEnd).toLowerCase();
     const isDropped = DROPPED.has(name);
     if (!isDropped && !INSPECTED.has(name) && !CANDIDATE_LISTS.has(name) && !holdsAddress(name)) return;
@@ -181,7 +181,7 @@ class MarkupWriter {
     return place === undefined ? undefined : this.#valueAt(place);
   }
 
-  #valueAt({ value, end }: AttributePlace): string {
+  #valueAt({ value, end }: AttributeOffsets): string {
     const raw = this.#html.slice(value, end);
     const bare = /^["']/.test(raw) ? raw.slice(1, -1) : raw;
     const text = this.#rules.decode(bare);

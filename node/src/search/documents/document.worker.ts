@@ -1,5 +1,5 @@
 /** The thread that reads documents. It checks its CPU time between pages and returns what it has when time is up. */
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { DocumentCalls } from "./document-reader.ts";
 import { readDocument } from "./read-document.ts";
 
@@ -15,4 +15,4 @@ const calls: DocumentCalls = {
   },
 };
 
-answerCalls(() => calls, { name: "document reader" });
+handleCalls(() => calls, { name: "document reader" });

@@ -5,7 +5,7 @@
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
 import type { AnalysedFields } from "./impact.ts";
-import { PLACES, PostingsWriter, skipPlaces } from "./postings.ts";
+import { POSITIONS, PostingsWriter, skipPositions } from "./postings.ts";
 import { sortedTerms } from "./sorted-terms.ts";
 import type { TermPostings } from "./term-blocks.ts";
 import type { Vocabulary } from "./vocabulary.ts";
@@ -84,7 +84,7 @@ export class BatchPostings {
         doc |= ((bytes[at] ?? 0) & 0x7f) << shift;
       }
       writer.add(this.#firstDoc + doc, bytes[at + 1] ?? 0);
-      writer.positions.copy(bytes, at + 2, skipPlaces(bytes, at + 2));
+      writer.positions.copy(bytes, at + 2, skipPositions(bytes, at + 2));
     }
   }
 
@@ -122,7 +122,7 @@ export class BatchPostings {
   }
 
   #pack(positions: Uint32Array, from: number, to: number): void {
-    if (from === to) this.#records.integer(PLACES.nowhere * 2 + 1);
+    if (from === to) this.#records.integer(POSITIONS.nowhere * 2 + 1);
     let before = 0;
     for (let at = from; at < to; at += 1) {
       const position = positions[at] ?? 0;
@@ -162,8 +162,8 @@ function positionsOf(
   terms: number,
 ): { readonly positions: Uint32Array; readonly ends: Uint32Array } {
   const placed = POSITIONAL_FIELDS.map((field) => ({
-    ...PLACES[field],
-    known: words[field].slice(0, PLACES[field].words),
+    ...POSITIONS[field],
+    known: words[field].slice(0, POSITIONS[field].words),
   }));
   const ends = new Uint32Array(terms + 1);
   for (const { known } of placed) for (const term of known) ends[term + 1] = (ends[term + 1] ?? 0) + 1;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { QUIET_THREAD } from "../../../../test/testkit/quiet-thread.ts";
+import { IDLE_THREAD } from "../../../../test/testkit/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { followBlobs } from "./follow-blobs.ts";
 import { IndexWriter } from "./index-writer.ts";
@@ -34,7 +34,7 @@ test("load on the machine does not truncate the text of a page", async () => {
     return hours * 3_600_000;
   };
   const writer = new IndexWriter(database);
-  const deps = { source: SOURCE, writer, post: () => {}, ...QUIET_THREAD, nowMs };
+  const deps = { source: SOURCE, writer, post: () => {}, ...IDLE_THREAD, nowMs };
   await followBlobs(deps, new AbortController().signal);
   expect(database.prepare("SELECT length - title_words AS words FROM docs").all()).toEqual([{ words: WORDS }]);
   database.close();

@@ -5,7 +5,7 @@ import type { IndexerEvent } from "./indexer.ts";
 import type { IndexSource } from "./source.ts";
 
 /** Blobs fetched per listing. Their pages are committed at the end of the list at the latest. */
-export const BLOBS_PER_LOOK = 1_000;
+export const BLOBS_PER_LISTING = 1_000;
 /** At most this many blobs are reported one by one as set aside. */
 const MAX_REPORTED = 10_000;
 
@@ -31,7 +31,7 @@ export async function removeWithdrawn(
 ): Promise<ReadonlySet<number>> {
   const removed = new Set<number>();
   for (;;) {
-    const withdrawn = await source.withdrawnAfter(writer.withdrawn, BLOBS_PER_LOOK);
+    const withdrawn = await source.withdrawnAfter(writer.withdrawn, BLOBS_PER_LISTING);
     if (withdrawn.length === 0) return removed;
     commit({ writer, post });
     for (const one of withdrawn) {
@@ -42,12 +42,12 @@ export async function removeWithdrawn(
       removed.add(one.blob);
       post({ kind: "withdrawn", ...one });
     }
-    tellSetAside({ writer, post });
+    reportSetAside({ writer, post });
   }
 }
 
 /** Reports all blobs that are set aside. */
-export function tellSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
+export function reportSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
   post({ kind: "set-aside", blobs: writer.setAside(MAX_REPORTED) });
 }
 
@@ -62,7 +62,7 @@ const MAX_BATCH_BYTES = 32 * 1024 * 1024;
  * take less time than many small ones. But pages can only be found once they are committed: the first batch is short,
  * and each later one may take as long as all earlier ones together.
  */
-export class BatchPace {
+export class CommitSchedule {
   readonly #nowMs: () => number;
   readonly #startedMs: number;
   #sinceMs: number;

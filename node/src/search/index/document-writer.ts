@@ -4,10 +4,10 @@ import { BatchPostings } from "./batch-postings.ts";
 import type { IndexDocument } from "./document.ts";
 import { PASSAGE_IDS, packPassage } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
-import { tieOf } from "./tie.ts";
+import { tieBreakerOf } from "./tie-breaker.ts";
 
 /** Where a document belongs. */
-export interface DocumentPlace {
+export interface DocumentLocation {
   readonly page: number;
   readonly urlkey: string;
   /** Sequence number of the blob that contains it. */
@@ -37,7 +37,7 @@ export class DocumentWriter {
   }
 
   /** @returns its id, and its length in terms; it can be found once the batch is flushed and committed */
-  add(location: DocumentPlace, document: IndexDocument): { readonly doc: number; readonly length: number } {
+  add(location: DocumentLocation, document: IndexDocument): { readonly doc: number; readonly length: number } {
     const { words } = document;
     const { page, digest, timestamp, blob, rev } = location;
     const length = words.title.length + words.body.length;
@@ -56,7 +56,7 @@ export class DocumentWriter {
       timestamp,
       simhashA,
       simhashB,
-      tie: tieOf(location),
+      tie: tieBreakerOf(location),
       blob,
       rev,
     });

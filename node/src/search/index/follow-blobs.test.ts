@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { QUIET_THREAD as THREAD } from "../../../../test/testkit/quiet-thread.ts";
+import { IDLE_THREAD as THREAD } from "../../../../test/testkit/idle-thread.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { removeWithdrawn } from "./commits.ts";
@@ -175,7 +175,7 @@ test("an unavailable bucket delays neither withdrawals nor other blobs, and its 
   const writer = new IndexWriter(database);
   const [before, away, local] = [1, 2, 3].map((sequence) => ({ ...BLOB, sequence, hash: String(sequence) }));
   const blobs = [before, away, local].filter((blob) => blob !== undefined);
-  let isAway = true;
+  let isUnreachable = true;
   let nowMs = 0;
   let asked = 0;
   let isWithdrawn = false;
@@ -186,7 +186,8 @@ test("an unavailable bucket delays neither withdrawals nor other blobs, and its 
       blobsAfter: async (sequence, limit) => blobs.filter((blob) => blob.sequence > sequence).slice(0, limit),
       captures: async function* ({ sequence, hash }) {
         if (sequence === away?.sequence) asked += 1;
-        if (sequence === away?.sequence && isAway) throw new StorageError("BUCKET_FAILED", { hash, reason: "away" });
+        if (sequence === away?.sequence && isUnreachable)
+          throw new StorageError("BUCKET_FAILED", { hash, reason: "away" });
         yield listedPage(sequence);
       },
       withdrawnAfter: async (sequence) => (isWithdrawn && sequence < 4 ? [{ sequence: 4, blob: 1 }] : []),
@@ -212,7 +213,7 @@ test("an unavailable bucket delays neither withdrawals nor other blobs, and its 
   await retryFailed(deps, never);
   await retryFailed(deps, never);
   expect(asked).toBe(4);
-  isAway = false;
+  isUnreachable = false;
   nowMs += 15 * 60_000;
   await retryFailed(deps, never);
   expect(documents()).toEqual([{ blob: 2 }, { blob: 3 }]);

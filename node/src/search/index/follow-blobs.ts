@@ -4,7 +4,7 @@
  * that it does not stop the others.
  */
 import { StorageError } from "../../archive/storage/errors.ts";
-import { BatchPace, BLOBS_PER_LOOK, commit, removeWithdrawn, tellSetAside } from "./commits.ts";
+import { BLOBS_PER_LISTING, CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
 import { type BlobDeps, indexBlob, reasonOf, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -32,9 +32,9 @@ export interface FollowDeps extends BlobDeps {
 
 /** Indexes until no blob is left. Returns early when aborted; what was read until then is committed. */
 export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promise<void> {
-  const pace = new BatchPace(deps.nowMs);
+  const pace = new CommitSchedule(deps.nowMs);
   while (!signal.aborted) {
-    const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LOOK);
+    const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
     if (blobs.length === 0) return;
     // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
     await import("./index-batch.ts");
@@ -45,7 +45,7 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
 
 interface WaitingBlobs {
   readonly blobs: readonly SourceBlob[];
-  readonly pace: BatchPace;
+  readonly pace: CommitSchedule;
 }
 
 async function indexAll(deps: FollowDeps, { blobs, pace }: WaitingBlobs, signal: AbortSignal): Promise<void> {
@@ -89,16 +89,16 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
   const { cursor } = deps.writer;
   try {
     const cursors = { skip: 0, inside: () => cursor, behind: cursor };
-    await indexBlob(deps, { blob, pace: new BatchPace(deps.nowMs) }, cursors, signal);
+    await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
     commit(deps);
     deps.writer.recovered(blob.sequence);
-    tellSetAside(deps);
+    reportSetAside(deps);
   } catch (error) {
     if (isDatabaseError(error)) throw error;
     commit(deps);
     if (signal.aborted) return;
     deps.writer.recordFailure(blob.sequence, reasonOf(error), retryMarker(deps, error));
-    tellSetAside(deps);
+    reportSetAside(deps);
   }
 }
 
@@ -145,6 +145,6 @@ async function pauseAfter(error: unknown, { pause }: FollowDeps): Promise<void> 
 
 function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker = deps.program): void {
   deps.writer.fail(blob, reason, marker);
-  tellSetAside(deps);
+  reportSetAside(deps);
   deps.post({ kind: "failed", sequence: blob.sequence, hash: blob.hash, reason });
 }

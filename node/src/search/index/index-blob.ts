@@ -7,7 +7,7 @@ import { ThreadError } from "../../platform/threads/errors.ts";
 import type { DocumentReader } from "../documents/document-reader.ts";
 import type { DocumentText } from "../documents/document-text.ts";
 import { DocumentError } from "../documents/errors.ts";
-import { type BatchPace, type CommitDeps, commit, removeWithdrawn } from "./commits.ts";
+import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { BatchEntry, IndexCursor } from "./index-writer.ts";
 import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
@@ -26,10 +26,10 @@ export interface BlobDeps extends CommitDeps {
 
 export interface Work {
   readonly blob: SourceBlob;
-  readonly pace: BatchPace;
+  readonly pace: CommitSchedule;
 }
 
-export interface Place {
+export interface CursorPlan {
   /** Captures at the blob's start that are already committed. */
   readonly skip: number;
   /** The cursor to commit after `ordinal` captures, and after the whole blob. */
@@ -40,7 +40,7 @@ export interface Place {
 }
 
 /** @throws when the blob cannot be read; or the signal's reason */
-export async function indexBlob(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal): Promise<void> {
+export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal): Promise<void> {
   // Parser and language detector take 120 MB: they are loaded with the first file, not with an empty archive.
   const { beginEntry } = await import("./index-batch.ts");
   // Cancels pending documents when the blob is abandoned.
@@ -70,14 +70,14 @@ export async function indexBlob(deps: BlobDeps, work: Work, cursors: Place, sign
 class BlobRun {
   readonly #deps: BlobDeps;
   readonly #work: Work;
-  readonly #cursors: Place;
+  readonly #cursors: CursorPlan;
   readonly #signal: AbortSignal;
   readonly #extraction: BatchDeps;
   readonly #pending = new PendingEntries();
   /** Captures seen so far. */
   ordinal = 0;
 
-  constructor(deps: BlobDeps, work: Work, cursors: Place, signal: AbortSignal) {
+  constructor(deps: BlobDeps, work: Work, cursors: CursorPlan, signal: AbortSignal) {
     this.#deps = deps;
     this.#work = work;
     this.#cursors = cursors;

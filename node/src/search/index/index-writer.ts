@@ -8,7 +8,7 @@ import { BlobRemoval } from "./blob-removal.ts";
 import type { IndexDocument } from "./document.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
 import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
-import { SHOWN_TEXT } from "./schema.ts";
+import { RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
 import type { SourceBlob, WithdrawnBlob } from "./source.ts";
 
@@ -336,7 +336,7 @@ export class IndexWriter {
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
     const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
     const { doc, length } = this.#documents.add(location, document);
-    const text = entry.isShownText === true ? SHOWN_TEXT : 1;
+    const text = entry.isShownText === true ? RENDERED_TEXT : 1;
     this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
     if (this.#mayWait) this.#addWaiting({ collection: blob.collection, urlkey, digest }, page, doc);
     return length;

@@ -48,7 +48,7 @@ export type ExportState = Pick<AdminOpenSearch, "phase" | "fault"> & {
 
 /** What a thread is started with. */
 export interface IndexerThreadData extends IndexerOptions {
-  /** One 32-bit number that the thread's loop changes every {@link beatMs}. */
+  /** One 32-bit number that the thread's loop changes every {@link heartbeatMs}. */
   readonly beat: SharedArrayBuffer;
   /** Why the previous thread of this process exited, unless it was stopped on purpose. */
   readonly lastEnd: string | undefined;
@@ -60,7 +60,7 @@ export interface IndexerThreadData extends IndexerOptions {
 const MAX_HEARTBEAT_MS = 10_000;
 
 /** Heartbeat interval for a thread that may be blocked for `stallMs`. */
-export function beatMs(stallMs: number): number {
+export function heartbeatMs(stallMs: number): number {
   return Math.min(MAX_HEARTBEAT_MS, stallMs / 4);
 }
 
@@ -213,7 +213,7 @@ export class Indexer {
       if (performance.now() - sinceMs < limitMs) return;
       onHang(new FullTextError("WORKER_LOST", { reason: `unresponsive for ${Math.round(limitMs / 1_000)} s` }));
       void worker.terminate();
-    }, beatMs(stallMs));
+    }, heartbeatMs(stallMs));
     timer.unref();
     return timer;
   }

@@ -5,11 +5,11 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
-import { removeWithdrawn, tellSetAside } from "./commits.ts";
+import { removeWithdrawn, reportSetAside } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
 import { type FollowDeps, followBlobs, retryFailed } from "./follow-blobs.ts";
 import { openEmbeddedTarget } from "./index-target.ts";
-import { beatMs, type IndexerCommand, type IndexerEvent, type IndexerThreadData } from "./indexer.ts";
+import { heartbeatMs, type IndexerCommand, type IndexerEvent, type IndexerThreadData } from "./indexer.ts";
 import { renewDocuments } from "./renew-documents.ts";
 import { inodeOf, isDamage, setAside } from "./schema.ts";
 import type { OpenIndexSource } from "./source.ts";
@@ -21,7 +21,7 @@ if (port === null) throw new Error("indexer.worker.ts runs as a worker thread");
 const beat = new Int32Array(options.beat);
 // The first heartbeat signals that the code has loaded.
 Atomics.add(beat, 0, 1);
-const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), beatMs(options.stallMs));
+const heartbeatTimer = setInterval(() => Atomics.add(beat, 0, 1), heartbeatMs(options.stallMs));
 releaseMemoryWhenIdle();
 const post = (event: IndexerEvent): void => port.postMessage(event);
 const stop = new AbortController();
@@ -84,7 +84,7 @@ try {
   };
   // Readers must not see withdrawn text, and a power cut may have undone the last removals.
   await removeWithdrawn(deps, stop.signal);
-  tellSetAside(deps);
+  reportSetAside(deps);
   target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
   while (!stop.signal.aborted) {
     await removeWithdrawn(deps, stop.signal);

@@ -9,7 +9,7 @@ import { prepared } from "../../archive/storage/database.ts";
 import type { IndexDocument } from "./document.ts";
 import type { TextStore } from "./document-writer.ts";
 import { IndexWriter } from "./index-writer.ts";
-import { openReader, openWriter, removeDatabase, SHOWN_TEXT } from "./schema.ts";
+import { openReader, openWriter, RENDERED_TEXT, removeDatabase } from "./schema.ts";
 
 /** Revisions are reduced by this for the checksum, so that their sum stays exact in a double. */
 export const CHECKSUM_MODULUS = 65_521;
@@ -181,7 +181,7 @@ export class Ledger implements Disposable {
       sightings: sightings.map((sighting) => ({
         timestamp: Number(sighting["timestamp"]),
         file: String(sighting["hash"]),
-        isCapture: sighting["text"] !== SHOWN_TEXT,
+        isCapture: sighting["text"] !== RENDERED_TEXT,
       })),
     };
   }

@@ -9,7 +9,7 @@ import { ByteWriter } from "./byte-writer.ts";
  * Positions count words. Each field has its own range followed by a gap, so that no phrase spans two fields. Headings
  * are part of the body.
  */
-export const PLACES = {
+export const POSITIONS = {
   title: { from: 0, words: 126 },
   /** The position of terms that occur only beyond the stored words of each field. */
   nowhere: 127,
@@ -22,7 +22,7 @@ export interface PostingLists {
   readonly docs: Uint8Array;
   /** The packed positions, or the list of chunks that hold them. */
   readonly positions: Uint8Array;
-  /** Whether `positions` is a list of chunks (`apart-places.ts`). */
+  /** Whether `positions` is a list of chunks (`position-chunks.ts`). */
   readonly isApart: boolean;
 }
 
@@ -75,7 +75,7 @@ function countDocs(packed: Uint8Array): number {
  *
  * @param documents - how many to skip
  */
-export function skipPlaces(positions: Uint8Array, start: number, documents = 1): number {
+export function skipPositions(positions: Uint8Array, start: number, documents = 1): number {
   let at = start;
   for (let left = documents; left > 0 && at < positions.length; at += 1) {
     let byte = positions[at] ?? 0;
@@ -91,7 +91,7 @@ export function skipPlaces(positions: Uint8Array, start: number, documents = 1):
 /**
  * Positions of a term in one document, ascending. The object is reused, because a phrase reads thousands of documents.
  */
-export class FoundPlaces {
+export class PositionBuffer {
   /** The first `count` entries are valid. */
   all = new Uint32Array(256);
   count = 0;
@@ -117,7 +117,7 @@ export class FoundPlaces {
  *
  * @returns the offset after what was read
  */
-export function readPlaces(packed: Uint8Array, start: number, into: FoundPlaces, most: number): number {
+export function readPositions(packed: Uint8Array, start: number, into: PositionBuffer, most: number): number {
   let all = into.all;
   let count = 0;
   let position = 0;
@@ -141,9 +141,9 @@ export function readPlaces(packed: Uint8Array, start: number, into: FoundPlaces,
 }
 
 /** Offsets at which the positions of every `stride`-th document begin. */
-export function placeStarts(positions: Uint8Array, documents: number, stride: number): Uint32Array {
+export function positionOffsets(positions: Uint8Array, documents: number, stride: number): Uint32Array {
   const starts = new Uint32Array(Math.ceil(documents / stride));
-  for (let at = 1; at < starts.length; at += 1) starts[at] = skipPlaces(positions, starts[at - 1] ?? 0, stride);
+  for (let at = 1; at < starts.length; at += 1) starts[at] = skipPositions(positions, starts[at - 1] ?? 0, stride);
   return starts;
 }
 
@@ -214,7 +214,7 @@ export class PostingsWriter {
     let kept = 0;
     let start = 0;
     read.docs.forEach((doc, index) => {
-      const end = skipPlaces(positions, start);
+      const end = skipPositions(positions, start);
       if (!removed.has(doc)) {
         this.add(doc, read.impacts[index] ?? 0);
         this.#positions.append(positions.subarray(start, end));

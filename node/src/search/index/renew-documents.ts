@@ -3,7 +3,7 @@
  * they take priority. The index stays searchable throughout.
  */
 import { setImmediate } from "node:timers/promises";
-import { BatchPace, commit, removeWithdrawn } from "./commits.ts";
+import { CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import { type FollowDeps, followBlobs } from "./follow-blobs.ts";
 import { indexBlob } from "./index-blob.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -34,7 +34,7 @@ async function renewBlob(deps: FollowDeps, sequence: number, signal: AbortSignal
   const { cursor } = writer;
   const cursors = { skip: 0, inside: () => cursor, behind: cursor, isRenewed: true };
   try {
-    if (blob?.sequence === sequence) await indexBlob(deps, { blob, pace: new BatchPace(nowMs) }, cursors, signal);
+    if (blob?.sequence === sequence) await indexBlob(deps, { blob, pace: new CommitSchedule(nowMs) }, cursors, signal);
   } catch (error) {
     if (isDatabaseError(error)) throw error;
     // If a file cannot be read now, its documents stay unchanged.

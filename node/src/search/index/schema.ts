@@ -58,7 +58,7 @@ CREATE TABLE failures(sequence INTEGER PRIMARY KEY, hash TEXT NOT NULL, reason T
 `;
 
 /** Value of the column `text` in `sightings`. */
-export const SHOWN_TEXT = 2;
+export const RENDERED_TEXT = 2;
 
 const FILE_SUFFIXES = ["", "-wal", "-shm"] as const;
 const DAMAGED = ".damaged";

@@ -4,9 +4,9 @@
  * ids.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { APART_BYTES, chunksOf, readChunks, writeChunk } from "./apart-places.ts";
 import type { BatchPostings } from "./batch-postings.ts";
 import { ByteWriter } from "./byte-writer.ts";
+import { chunksOf, MAX_INLINE_POSITION_BYTES, readChunks, writeChunk } from "./position-chunks.ts";
 import { PostingsWriter } from "./postings.ts";
 import { compareTerms, packBlocks, readBlock, type TermPostings } from "./term-blocks.ts";
 
@@ -140,7 +140,7 @@ export class SegmentWriter {
   /** Entries with long position lists stored separately. */
   *#shortened(entries: Iterable<TermPostings>): Generator<TermPostings> {
     for (const entry of entries) {
-      const isLong = !entry.isApart && entry.positions.length > APART_BYTES;
+      const isLong = !entry.isApart && entry.positions.length > MAX_INLINE_POSITION_BYTES;
       yield isLong ? { ...entry, positions: this.#storePositions(entry.positions), isApart: true } : entry;
     }
   }

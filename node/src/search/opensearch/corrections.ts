@@ -1,13 +1,13 @@
 /** Suggests a spelling for words that no visible page has. Suggestions are words of pages that the query may show. */
-import type { Correction, Question } from "../query/question.ts";
-import { LEAST_STEM, LONGEST_ENDING, mostEdits, nearestWord } from "../query/spelling.ts";
+import type { Correction, IndexQuery } from "../query/index-query.ts";
+import { MAX_ENDING_CHARS, MIN_STEM_CHARS, maxEdits, nearestWord } from "../query/spelling.ts";
 import { queryForms } from "../text/analyzer.ts";
 import { foldWord, visitWords } from "../text/tokens.ts";
 import { type StoredDocument, tokenOf } from "./documents.ts";
 import { permittedDocuments } from "./filters.ts";
 import type { Hit, SearchSession } from "./requests.ts";
 
-const MOST_WORDS = 3;
+const MAX_WORDS = 3;
 const READ_DOCUMENTS = 10;
 
 interface KnownWords {
@@ -17,19 +17,19 @@ interface KnownWords {
 
 export async function correctionsOf(
   session: SearchSession,
-  question: Question,
+  query: IndexQuery,
   known: KnownWords,
 ): Promise<Correction[]> {
   const isUnknown = (text: string): boolean =>
     !queryForms(text, known.languages).some(
       ([term = "", ...others]) => others.length > 0 || known.terms.has(tokenOf(term)),
     );
-  const words = question.groups
+  const words = query.groups
     .flat()
-    .filter(({ kind, text }) => kind === "words" && mostEdits(text.length) > 0 && isUnknown(text))
-    .slice(0, MOST_WORDS)
+    .filter(({ kind, text }) => kind === "words" && maxEdits(text.length) > 0 && isUnknown(text))
+    .slice(0, MAX_WORDS)
     .map(({ text }) => text);
-  const filter = permittedDocuments(question);
+  const filter = permittedDocuments(query);
   const responses = await session.searchEach<Hit<Pick<StoredDocument, "title" | "passages">>>(
     words.map((word) => ({
       query: { bool: { filter, must: { dis_max: { queries: similarTerms(word) } } } },
@@ -54,12 +54,12 @@ export async function correctionsOf(
 /** Terms are stems, so they are compared with prefixes of the word. A longer prefix scores higher. */
 function similarTerms(word: string): readonly object[] {
   const letters = Array.from(tokenOf(foldWord(word.toLowerCase())));
-  const shortest = Math.min(letters.length, Math.max(LEAST_STEM, letters.length - LONGEST_ENDING));
+  const shortest = Math.min(letters.length, Math.max(MIN_STEM_CHARS, letters.length - MAX_ENDING_CHARS));
   return Array.from({ length: letters.length - shortest + 1 }, (_none, more) => {
     const length = shortest + more;
     const text = {
       value: letters.slice(0, length).join(""),
-      fuzziness: mostEdits(length),
+      fuzziness: maxEdits(length),
       prefix_length: 1,
       max_expansions: 10,
     };

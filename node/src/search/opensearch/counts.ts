@@ -1,9 +1,9 @@
 /** Counts the matching pages and their facets, with aggregations. Pure. */
 import { yearOf } from "../query/doc-columns.ts";
 import { commonest } from "../query/facets.ts";
-import type { FacetCount, MatchCounts } from "../query/question.ts";
+import type { FacetCount, MatchCounts } from "../query/index-query.ts";
 import { type Bounds, dependsOnTime, visibleDocuments, visibleTimes } from "./filters.ts";
-import { all, type Buckets, type Hit, MOST_LISTED, type SearchResponse } from "./requests.ts";
+import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./requests.ts";
 
 /** Up to this number of pages, OpenSearch counts distinct values almost exactly; above, within one percent. */
 const PRECISE_PAGES = 40_000;
@@ -48,7 +48,7 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
   const isTimed = dependsOnTime(bounds);
   const current = isTimed ? visibleDocuments(bounds, "last") : { match_all: {} };
   const listed = {
-    top_hits: { size: MOST_LISTED, _source: false, docvalue_fields: ["page", "collection", "keys", "times"] },
+    top_hits: { size: MAX_LISTED, _source: false, docvalue_fields: ["page", "collection", "keys", "times"] },
   };
   return {
     ...Object.fromEntries(Object.entries(FIELDS).map(([name, field]) => [name, facet(field)])),

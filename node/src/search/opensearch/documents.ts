@@ -5,7 +5,7 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument } from "../index/ledger.ts";
-import { PLACES } from "../index/postings.ts";
+import { POSITIONS } from "../index/postings.ts";
 import { yearOf } from "../query/doc-columns.ts";
 import { typeNames } from "../query/doc-filter.ts";
 import { ANALYZER } from "../text/analyzer.ts";
@@ -98,7 +98,7 @@ export function textJson(document: IndexDocument): string {
   const tokens = terms.map((term) => tokenOf(vocabulary.termOf(term)));
   const isPlaced = new Uint8Array(tokens.length);
   const [title, url, body] = (["title", "url", "body"] as const).map((field) => {
-    const placed = words[field].slice(0, PLACES[field].words);
+    const placed = words[field].slice(0, POSITIONS[field].words);
     for (const term of placed) isPlaced[term] = 1;
     return placed.map((term) => tokens[term]).join(" ");
   });

@@ -1,10 +1,10 @@
 /** Turns access rules and the filters of a query into queries of OpenSearch, and applies the same rules to capture times. Pure. */
 import { domainOf } from "../query/doc-filter.ts";
-import type { CollectionScope, FacetFilter, HiddenRange, Question } from "../query/question.ts";
+import type { CollectionScope, FacetFilter, HiddenRange, IndexQuery } from "../query/index-query.ts";
 import { FORM_MARK, KEY_CHARS, keyOf, keywordOf } from "./documents.ts";
 import { all, any, type Query } from "./requests.ts";
 
-export type Bounds = Pick<Question, "scopes" | "from" | "to">;
+export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to">;
 /** Inclusive, 14 digits as numbers. */
 type Span = readonly [from: number, to: number];
 type KeyRange = Pick<HiddenRange, "keyFrom" | "keyTo">;
@@ -35,16 +35,16 @@ export function visibleDocuments(bounds: Bounds, field: "times" | "last" = "time
 
 function visibleIn(scopes: readonly CollectionScope[], bounds: Bounds, field: string): Query {
   const { cutoff, exclude = [], withdrawn = [], withdrawnFiles = [] } = scopes[0] ?? {};
-  const asked: Span = [bounds.from ?? 0, Math.min(bounds.to ?? LAST_TIME, cutoff ?? LAST_TIME)];
+  const requested: Span = [bounds.from ?? 0, Math.min(bounds.to ?? LAST_TIME, cutoff ?? LAST_TIME)];
   const during = ([gte, lte]: Span): Query => ({ range: { [field]: { gte, lte } } });
   const excluded = exclude.map((prefix) => ({ keyFrom: prefix, keyTo: `${prefix}${LAST_CHARACTER}` }));
   const partly = disjoint(withdrawn.filter((range) => !isAlways(range))).map(({ keys, hidden }) =>
-    all([any(keyQueries(keys))], without(asked, hidden).map(during)),
+    all([any(keyQueries(keys))], without(requested, hidden).map(during)),
   );
   return all(
     [
       { terms: { collection: scopes.map(({ name }) => name) } },
-      ...(asked[0] === 0 && asked[1] === LAST_TIME ? [] : [during(asked)]),
+      ...(requested[0] === 0 && requested[1] === LAST_TIME ? [] : [during(requested)]),
     ],
     [
       ...keyQueries([...excluded, ...withdrawn.filter(isAlways)]),
@@ -117,11 +117,11 @@ const FILTERS: Readonly<Record<FacetFilter["field"], (values: readonly string[])
 };
 
 /** Documents that a query may find, regardless of its words. */
-export function permittedDocuments(question: Question): Query {
+export function permittedDocuments(query: IndexQuery): Query {
   const byField = (filters: readonly FacetFilter[]): Query[] =>
     [...Map.groupBy(filters, ({ field }) => field)].map(([field, same]) =>
       FILTERS[field](same.map(({ value }) => value)),
     );
-  const upTo = question.upTo === undefined ? [] : [{ range: { doc: { lte: question.upTo } } }];
-  return all([visibleDocuments(question), ...byField(question.filters), ...upTo], byField(question.excludedFilters));
+  const upTo = query.upTo === undefined ? [] : [{ range: { doc: { lte: query.upTo } } }];
+  return all([visibleDocuments(query), ...byField(query.filters), ...upTo], byField(query.excludedFilters));
 }

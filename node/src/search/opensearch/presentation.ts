@@ -1,9 +1,9 @@
 /** Reads the best hits from OpenSearch: the positions of their words for ranking, and titles, snippets and capture times for display. */
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import { PLACES } from "../index/postings.ts";
-import { bodyMarks, closeLook, MOST_PLACES, type PlacedUnit } from "../query/features.ts";
-import type { Candidate, PresentedDocument, Question } from "../query/question.ts";
-import type { CloseLook } from "../query/ranking.ts";
+import { POSITIONS } from "../index/postings.ts";
+import { bodyMarks, MAX_POSITIONS, type Occurrence, positionFeatures } from "../query/features.ts";
+import type { Candidate, IndexQuery, PresentedDocument } from "../query/index-query.ts";
+import type { PositionFeatures } from "../query/ranking.ts";
 import { firstShownWord, makeSnippet } from "../query/snippet.ts";
 import type { TimeFields } from "./counts.ts";
 import type { StoredDocument } from "./documents.ts";
@@ -15,7 +15,7 @@ import { type DocumentRef, readDocuments } from "./stored-documents.ts";
 const TEXTS_PER_REQUEST = 5_000;
 
 interface Positions {
-  readonly placed: readonly PlacedUnit[];
+  readonly placed: readonly Occurrence[];
   readonly titleWords: number;
 }
 
@@ -33,7 +33,7 @@ interface Matches {
 
 export class HitReader {
   readonly #session: SearchSession;
-  readonly #question: Question;
+  readonly #question: IndexQuery;
   /** Each request applies the access rules again, because the alias may have moved to another index. */
   readonly #visible: Query;
   readonly #units: number;
@@ -42,12 +42,12 @@ export class HitReader {
   readonly #hasRepeats: boolean;
   readonly #documents = new Map<number, ReadDocument>();
 
-  constructor(session: SearchSession, question: Question, { units, matches, hasRepeats }: Matches) {
+  constructor(session: SearchSession, query: IndexQuery, { units, matches, hasRepeats }: Matches) {
     this.#matches = matches;
     this.#hasRepeats = hasRepeats;
     this.#session = session;
-    this.#question = question;
-    this.#visible = visibleDocuments({ scopes: question.scopes, from: undefined, to: undefined });
+    this.#question = query;
+    this.#visible = visibleDocuments({ scopes: query.scopes, from: undefined, to: undefined });
     this.#units = units.length;
     // If two words share a term, it counts for the first.
     for (const [unit, terms] of [...units.entries()].reverse())
@@ -66,9 +66,9 @@ export class HitReader {
   }
 
   /** `undefined` when the document was not read, or the query has no words. */
-  look(doc: number): CloseLook | undefined {
+  look(doc: number): PositionFeatures | undefined {
     const document = this.#units === 0 ? undefined : this.#documents.get(doc);
-    return document && closeLook(document.placed, this.#units, document.titleWords);
+    return document && positionFeatures(document.placed, this.#units, document.titleWords);
   }
 
   /** In the given order. Documents that were removed meanwhile are left out. */
@@ -124,19 +124,19 @@ export class HitReader {
   }
 
   #positionsIn([title, url, body]: StoredDocument["text"]): Positions {
-    const placed: PlacedUnit[] = [];
+    const placed: Occurrence[] = [];
     const met = new Map<string, number>();
     for (const [text, { from }] of [
-      [title, PLACES.title],
-      [url, PLACES.url],
-      [body, PLACES.body],
+      [title, POSITIONS.title],
+      [url, POSITIONS.url],
+      [body, POSITIONS.body],
     ] as const) {
       for (const [at, term] of text.split(" ").entries()) {
         const unit = this.#unitOfTerm.get(term);
         if (unit === undefined) continue;
         const count = (met.get(term) ?? 0) + 1;
         met.set(term, count);
-        if (count <= MOST_PLACES) placed.push({ place: from + at, unit });
+        if (count <= MAX_POSITIONS) placed.push({ position: from + at, unit });
       }
     }
     return { placed, titleWords: title === "" ? 0 : title.split(" ").length };
@@ -162,7 +162,7 @@ function capturesOf(
   };
 }
 
-function snippetOf(passages: StoredDocument["passages"], marks: readonly PlacedUnit[]): string {
+function snippetOf(passages: StoredDocument["passages"], marks: readonly Occurrence[]): string {
   const wanted = firstShownWord(marks);
   const passage = passages.findLast(({ word }) => word <= wanted);
   return passage === undefined ? "" : makeSnippet({ ...passage, isLast: passage === passages.at(-1) }, marks);

@@ -8,7 +8,7 @@ import type { Totals } from "../index/ledger.ts";
 import type { OpenSearchClient, OpenSearchRequest } from "./client.ts";
 import { PROPERTIES } from "./documents.ts";
 import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
-import { type IndexMapping, MOST_LISTED, markOf, ownerOf, type Shards, searchAlias, shardError } from "./requests.ts";
+import { type IndexMapping, MAX_LISTED, markOf, ownerOf, type Shards, searchAlias, shardError } from "./requests.ts";
 
 const REQUEST_MS = 120_000;
 /** How long a write waits for an unavailable shard. */
@@ -80,7 +80,7 @@ export class RemoteIndex {
       auto_expand_replicas: "0-1",
       // The primary refreshes when it has finished a file.
       refresh_interval: "30s",
-      max_inner_result_window: MOST_LISTED,
+      max_inner_result_window: MAX_LISTED,
       max_terms_count: 1_000_000,
     };
     const mappings = { dynamic: false, _meta: { archive: owner }, properties: PROPERTIES };

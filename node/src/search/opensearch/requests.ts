@@ -7,7 +7,7 @@ import { type ErrorBody, OpenSearchError, responseError } from "./errors.ts";
 export type Query = Readonly<Record<string, unknown>>;
 
 /** Maximum number of documents that an aggregation lists individually. */
-export const MOST_LISTED = 1_000;
+export const MAX_LISTED = 1_000;
 
 export const searchAlias = ({ index }: Pick<OpenSearchConfig, "index">): string => `${index}.search`;
 
@@ -89,7 +89,7 @@ export class SearchSession {
 
   /** The request field that lets shards stop at the deadline. */
   get timeout(): { readonly timeout: string } {
-    return { timeout: `${Math.max(LEAST_TIMEOUT_MS, Math.round(this.#softEndMs - performance.now()))}ms` };
+    return { timeout: `${Math.max(MIN_TIMEOUT_MS, Math.round(this.#softEndMs - performance.now()))}ms` };
   }
 
   async search<H = never, A = never>(
@@ -130,4 +130,4 @@ export class SearchSession {
 }
 
 /** Shards get this long even when earlier requests have used up the time. */
-const LEAST_TIMEOUT_MS = 200;
+const MIN_TIMEOUT_MS = 200;

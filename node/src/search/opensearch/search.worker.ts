@@ -3,7 +3,7 @@
  * node's main thread.
  */
 import { workerData } from "node:worker_threads";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ReaderCalls } from "../query/reader-pool.ts";
 import { OpenSearchClient } from "./client.ts";
 import { SearchSession, searchAlias } from "./requests.ts";
@@ -16,12 +16,12 @@ const searcher = new Searcher();
 const session = (softMs = hardMs): SearchSession => new SearchSession(client, searchAlias(config), { softMs, hardMs });
 
 const calls = {
-  match: ({ question, range, softMs }) => searcher.match(session(softMs), question, range),
-  candidates: ({ question, range, softMs }) => searcher.candidates(session(softMs), question, range),
+  match: ({ query: question, range, softMs }) => searcher.match(session(softMs), question, range),
+  candidates: ({ query: question, range, softMs }) => searcher.candidates(session(softMs), question, range),
   profile: ({ scopes, known }) => searcher.profile(session(), scopes, known),
   titles: (input) => searcher.titles(session(), input),
 } satisfies {
   [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => Promise<ReturnType<ReaderCalls[Name]>>;
 };
 
-answerCalls(() => calls, { name: "OpenSearch reader", close: () => void client[Symbol.asyncDispose]() });
+handleCalls(() => calls, { name: "OpenSearch reader", close: () => void client[Symbol.asyncDispose]() });

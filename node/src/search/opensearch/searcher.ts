@@ -5,23 +5,23 @@
 import { createHash } from "node:crypto";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import { IMPACT_MAX } from "../index/impact.ts";
-import { chooseShown, isSeenMatch } from "../query/choose-shown.ts";
+import { chooseShown, matchesVisibleText } from "../query/choose-shown.ts";
 import { diversify, WINDOW } from "../query/diversify.ts";
-import { ADDED_VALUES, SHOWN_VALUES } from "../query/facets.ts";
-import type { ProfileAnswer } from "../query/index-profile.ts";
+import { MERGED_FACET_VALUES, SHOWN_VALUES } from "../query/facets.ts";
+import type { ProfileResult } from "../query/index-profile.ts";
 import type {
   Candidate,
-  CandidateAnswer,
   CandidateRange,
+  CandidateResult,
   CollectionScope,
+  IndexQuery,
   Level,
-  MatchAnswer,
   MatchCounts,
+  MatchResult,
   PageRange,
-  Question,
-} from "../query/question.ts";
-import { CLOSE_LOOKS, rankHits, type Statistics, weightsOf } from "../query/ranking.ts";
-import { ENOUGH_MATCHES, levelsOf } from "../query/relaxation.ts";
+} from "../query/index-query.ts";
+import { RESCORED_HITS, rankHits, type Statistics, weightsOf } from "../query/ranking.ts";
+import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
 import { keyOf } from "./documents.ts";
@@ -51,11 +51,11 @@ interface LevelResult {
   /** The best text of each of the best pages. */
   readonly matches: readonly Match[];
   readonly documents: number;
-  /** As in {@link CandidateAnswer}. */
+  /** As in {@link CandidateResult}. */
   readonly rest: number | undefined;
 }
 
-interface Evaluated extends Pick<CandidateAnswer, "candidates" | "levels" | "statistics" | "rest"> {
+interface Evaluated extends Pick<CandidateResult, "candidates" | "levels" | "statistics" | "rest"> {
   readonly reader: HitReader;
   readonly languages: readonly string[];
 }
@@ -63,20 +63,20 @@ interface Evaluated extends Pick<CandidateAnswer, "candidates" | "levels" | "sta
 export class Searcher {
   readonly #overviews = new Overviews();
 
-  async match(session: SearchSession, question: Question, { offset, limit }: PageRange): Promise<MatchAnswer> {
-    const overview = await this.#overviews.of(session, countedDocuments(question.scopes));
-    const upTo = question.upTo ?? (await lastDocumentOf(session, overview));
+  async match(session: SearchSession, query: IndexQuery, { offset, limit }: PageRange): Promise<MatchResult> {
+    const overview = await this.#overviews.of(session, countedDocuments(query.scopes));
+    const upTo = query.upTo ?? (await lastDocumentOf(session, overview));
     const size = Math.max(WINDOW, offset + limit);
     const { candidates, levels, statistics, reader, languages } = await evaluate(
       session,
-      { ...question, upTo },
+      { ...query, upTo },
       { overview, size, values: SHOWN_VALUES },
     );
     const shown = diversify(candidates, offset + limit).slice(offset, offset + limit);
     const terms = new Set(statistics.units.flat().map(({ term }) => term));
     const [presented, corrections] = await Promise.all([
       reader.present(shown),
-      session.isLate ? [] : correctionsOf(session, question, { languages, terms }),
+      session.isLate ? [] : correctionsOf(session, query, { languages, terms }),
     ]);
     const ranks = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
     const { level: _level, ...counts } = levels.at(-1) ?? NO_MATCHES;
@@ -94,14 +94,14 @@ export class Searcher {
     };
   }
 
-  async candidates(session: SearchSession, question: Question, range: CandidateRange): Promise<CandidateAnswer> {
-    const overview = await this.#overviews.of(session, countedDocuments(question.scopes));
-    const { reader, levels, statistics, rest, ...found } = await evaluate(session, question, {
+  async candidates(session: SearchSession, query: IndexQuery, range: CandidateRange): Promise<CandidateResult> {
+    const overview = await this.#overviews.of(session, countedDocuments(query.scopes));
+    const { reader, levels, statistics, rest, ...found } = await evaluate(session, query, {
       overview,
       size: range.limit,
-      values: ADDED_VALUES,
+      values: MERGED_FACET_VALUES,
     });
-    const candidates = found.candidates.filter(isSeenMatch);
+    const candidates = found.candidates.filter(matchesVisibleText);
     const shown = await reader.present(chooseShown({ candidates, levels }, range));
     return { candidates, shown, levels, statistics, rest, isCut: session.isCut, leftOut: [] };
   }
@@ -111,7 +111,7 @@ export class Searcher {
     session: SearchSession,
     scopes: readonly CollectionScope[],
     known: string | undefined,
-  ): Promise<ProfileAnswer> {
+  ): Promise<ProfileResult> {
     const visible = visibleDocuments({ scopes, from: undefined, to: undefined });
     const { documents, sample, languages } = await this.#overviews.of(session, visible);
     const profile = { documents, sample: packSample(sample), languages: [...languages] };
@@ -153,30 +153,30 @@ interface Evaluation {
 
 async function evaluate(
   session: SearchSession,
-  question: Question,
+  query: IndexQuery,
   { overview, size, values }: Evaluation,
 ): Promise<Evaluated> {
-  const counted = countedDocuments(question.scopes);
-  const languages = [...new Set([...overview.allLanguages, ...(question.languages ?? [])])];
-  const visible = visibleDocuments({ scopes: question.scopes, from: undefined, to: undefined });
-  const words = await resolveWords(question, { session, languages, visible });
+  const counted = countedDocuments(query.scopes);
+  const languages = [...new Set([...overview.allLanguages, ...(query.languages ?? [])])];
+  const visible = visibleDocuments({ scopes: query.scopes, from: undefined, to: undefined });
+  const words = await resolveWords(query, { session, languages, visible });
   const statistics = await frequenciesOf(session, words, { counted, overview });
   const ranking = {
     documents: countOf(statistics.samples.documents),
     frequencies: statistics.samples.units.map(countOf),
   };
-  const counting = { bounds: question, values, hasRepeats: overview.hasRepeats };
-  const search = { words, ranking, size, counting, permitted: permittedDocuments(question) };
+  const counting = { bounds: query, values, hasRepeats: overview.hasRepeats };
+  const search = { words, ranking, size, counting, permitted: permittedDocuments(query) };
   const tried: LevelResult[] = [];
   for (const level of levelsOf(words)) {
     const result = await searchLevel(session, level, search);
     // A looser level has all matches of a stricter one, unless its time ran out.
     if (result.documents < (tried.at(-1)?.documents ?? 0)) break;
     tried.push(result);
-    if (result.documents >= ENOUGH_MATCHES) break;
+    if (result.documents >= MIN_MATCHES) break;
   }
   const matches = onePerPage(tried);
-  const reader = new HitReader(session, question, { units: words.units, matches, hasRepeats: overview.hasRepeats });
+  const reader = new HitReader(session, query, { units: words.units, matches, hasRepeats: overview.hasRepeats });
   const candidates = await rank(matches, ranking, reader);
   const { isCut } = session;
   const levels = tried.map(({ level, counts }) => ({
@@ -272,7 +272,7 @@ async function rank(
       look: ({ doc }) => reader.look(doc),
     });
   // The first pass has no positions yet, so it orders by rough scores.
-  const rescored = statistics.frequencies.length === 0 ? [] : ranked().slice(0, CLOSE_LOOKS);
+  const rescored = statistics.frequencies.length === 0 ? [] : ranked().slice(0, RESCORED_HITS);
   await reader.read(rescored.map(({ hit }) => hit.doc));
   return ranked().map(({ hit: { tie: _tie, sizeBytes: _size, ...match }, score }) => ({
     ...match,

@@ -4,7 +4,7 @@
  */
 import { DOCUMENT_SAMPLE } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import type { CollectionScope, UnitFrequencies } from "../query/question.ts";
+import type { CollectionScope, UnitFrequencies } from "../query/index-query.ts";
 import { wholeDay } from "../query/visible-statistics.ts";
 import { visibleDocuments } from "./filters.ts";
 import { all, type Buckets, type Query, type SearchSession } from "./requests.ts";

@@ -1,7 +1,7 @@
 /** Sends each search to OpenSearch or to the embedded index, and to the embedded index when OpenSearch fails. */
 import { badQuery } from "../errors.ts";
 import { FullTextError } from "../index/errors.ts";
-import type { CollectionScope } from "../query/question.ts";
+import type { CollectionScope } from "../query/index-query.ts";
 import type { FullTextIndex } from "../query/reader-pool.ts";
 import { faultOf, OpenSearchError } from "./errors.ts";
 import type { OpenSearchMetrics } from "./metrics.ts";
@@ -40,11 +40,11 @@ export function switchingIndex(parts: SwitchingParts): FullTextIndex {
     }
   }
   return {
-    match: (question, range, signal) =>
-      route(question.scopes, (index, scopes) => index.match({ ...question, scopes }, range, signal)),
-    candidates: (question, range, signal) =>
-      route(question.scopes, (index, scopes) => index.candidates({ ...question, scopes }, range, signal)),
-    profile: (asked, known, signal) => route(asked, (index, scopes) => index.profile(scopes, known, signal)),
+    match: (query, range, signal) =>
+      route(query.scopes, (index, scopes) => index.match({ ...query, scopes }, range, signal)),
+    candidates: (query, range, signal) =>
+      route(query.scopes, (index, scopes) => index.candidates({ ...query, scopes }, range, signal)),
+    profile: (requested, known, signal) => route(requested, (index, scopes) => index.profile(scopes, known, signal)),
     titles: (collection, urlkeys, signal) =>
       route([{ name: collection, cutoff: undefined, exclude: [] }], (index, [scope]) =>
         index === remote

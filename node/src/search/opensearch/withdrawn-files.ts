@@ -6,7 +6,7 @@ import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 
 const PER_READ = 1_000;
 /** A write that was under way during the withdrawal may still add the text. */
-const LEAST_AGE_MS = 5 * 60_000;
+const MIN_AGE_MS = 5 * 60_000;
 
 interface WithdrawnFile {
   readonly noticedMs: number;
@@ -76,7 +76,7 @@ export class WithdrawnFiles {
   async forgetRemoved(
     collectionsOf: (hashes: readonly string[]) => Promise<ReadonlyMap<string, readonly string[]>>,
   ): Promise<void> {
-    const old = [...this.#files].filter(([, { noticedMs }]) => this.#nowMs() - noticedMs >= LEAST_AGE_MS);
+    const old = [...this.#files].filter(([, { noticedMs }]) => this.#nowMs() - noticedMs >= MIN_AGE_MS);
     for (let from = 0; from < old.length; from += PER_READ) {
       const files = old.slice(from, from + PER_READ);
       const found = await collectionsOf(files.map(([hash]) => hash));

@@ -1,5 +1,5 @@
 /** Turns the words of a query into terms, with the analyser of the embedded index, and these into queries of OpenSearch. */
-import type { Clause, Level, Question } from "../query/question.ts";
+import type { Clause, IndexQuery, Level } from "../query/index-query.ts";
 import { plainGroupsAt } from "../query/relaxation.ts";
 import { PREFIX_TERMS } from "../query/term-lists.ts";
 import { analyse, queryForms } from "../text/analyzer.ts";
@@ -33,7 +33,7 @@ interface Lookup {
   readonly visible: Query;
 }
 
-export async function resolveWords({ groups, excluded }: Question, lookup: Lookup): Promise<ResolvedWords> {
+export async function resolveWords({ groups, excluded }: IndexQuery, lookup: Lookup): Promise<ResolvedWords> {
   const resolved = await Promise.all(
     groups.map(async (clauses) => joined(await Promise.all(clauses.map((clause) => resolveClause(clause, lookup))))),
   );

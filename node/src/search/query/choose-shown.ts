@@ -1,10 +1,10 @@
 /** Chooses the candidates of a response to other archives. Pure. */
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { diversify } from "./diversify.ts";
-import type { Candidate, CandidateAnswer, CandidateRange } from "./question.ts";
+import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
 
 /** Whether any query word is in the document's visible text. Other archives reject hits without one. */
-export function isSeenMatch({ impacts }: Pick<Candidate, "impacts">): boolean {
+export function matchesVisibleText({ impacts }: Pick<Candidate, "impacts">): boolean {
   return impacts.length === 0 || impacts.some((impact) => impact > 0);
 }
 
@@ -14,7 +14,7 @@ export function isSeenMatch({ impacts }: Pick<Candidate, "impacts">): boolean {
  * ones.
  */
 export function chooseShown(
-  { candidates, levels }: Pick<CandidateAnswer, "candidates" | "levels">,
+  { candidates, levels }: Pick<CandidateResult, "candidates" | "levels">,
   { shown, isRankedAgain }: Pick<CandidateRange, "shown" | "isRankedAgain">,
 ): readonly Candidate[] {
   const pages = new Set<number>();

@@ -15,7 +15,7 @@ const COPY_BITS = 3;
 const isEmpty = ([a, b]: Diverse["simhash"]): boolean => a === 0 && b === 0;
 
 /** Whether two texts are near-duplicates. */
-export function isCopy(a: Diverse["simhash"], b: Diverse["simhash"]): boolean {
+export function isNearDuplicate(a: Diverse["simhash"], b: Diverse["simhash"]): boolean {
   return !isEmpty(a) && !isEmpty(b) && simhashDistance(a, b) <= COPY_BITS;
 }
 /** Number of top hits that are reordered; lower ones are rarely viewed. */

@@ -3,7 +3,7 @@
  * not once for each document that has it.
  */
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
-import type { FacetFilter, Question } from "./question.ts";
+import type { FacetFilter, IndexQuery } from "./index-query.ts";
 
 /** Whether a document passes. */
 export type DocFilter = (doc: number) => boolean;
@@ -47,7 +47,7 @@ function byAttribute(ids: Uint32Array, dictionary: Dictionary, isWanted: (value:
  * @param pagesOf - ids of the pages with a key
  */
 export function docFilters(
-  query: Question,
+  query: IndexQuery,
   columns: DocColumns,
   pagesOf: (urlkey: string) => readonly number[],
 ): readonly DocFilter[] {

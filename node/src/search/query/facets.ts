@@ -1,11 +1,11 @@
 /** Counts the distinct pages and the facets of a list of matches. Pure over the columns. */
 import { type Dictionary, type DocColumns, yearOf } from "./doc-columns.ts";
-import type { FacetCount, MatchAnswer } from "./question.ts";
+import type { FacetCount, MatchResult } from "./index-query.ts";
 
 /** Facet values shown to the user. */
 export const SHOWN_VALUES = 10;
 /** Values of each facet that are given to a caller who adds up the facets of several indexes. */
-export const ADDED_VALUES = 50;
+export const MERGED_FACET_VALUES = 50;
 const YEARS = 10_000;
 
 /** Some documents, newest first. */
@@ -77,7 +77,7 @@ export function countFacets(
   found: FoundDocs,
   columns: DocColumns,
   values = SHOWN_VALUES,
-): { total: number; facets: MatchAnswer["facets"] } {
+): { total: number; facets: MatchResult["facets"] } {
   const { docs, newest } = columns.isOneEach ? found : newestOfPages(found, columns);
   const topOf = (ids: Uint32Array, names: Dictionary): FacetCount[] =>
     top(countBy(docs, ids, names.size), (id) => names.value(id), values);

@@ -3,14 +3,14 @@
  * them are in its title. Nothing here depends on other documents. Pure except for reading positions when they are
  * needed.
  */
-import { PLACES } from "../index/postings.ts";
-import type { CloseLook, TitleFeature } from "./ranking.ts";
+import { POSITIONS } from "../index/postings.ts";
+import type { PositionFeatures, TitleFeature } from "./ranking.ts";
 import type { Unit } from "./resolve.ts";
 import { indexIn, type TermList, type TermLists } from "./term-lists.ts";
 
 /** An occurrence of a query word in a document. */
-export interface PlacedUnit {
-  readonly place: number;
+export interface Occurrence {
+  readonly position: number;
   readonly unit: number;
 }
 
@@ -19,7 +19,7 @@ const PROXIMITY_SPAN = 12;
 /** Maximum number of body words examined. */
 const BODY_WORDS = 20_000;
 /** Maximum positions examined per term and document. More repetitions do not make a page more relevant. */
-export const MOST_PLACES = 2_000;
+export const MAX_POSITIONS = 2_000;
 /** Maximum number of title words examined; no real title is longer. */
 const TITLE_WORDS = 100;
 
@@ -29,14 +29,14 @@ const TITLE_WORDS = 100;
  * @param occurrences - in the order of the text
  * @param units - number of units in the query
  */
-function proximity(occurrences: readonly PlacedUnit[], units: number): number {
+function proximity(occurrences: readonly Occurrence[], units: number): number {
   if (units < 2) return 0;
   const lastAt = new Float64Array(units).fill(Number.NEGATIVE_INFINITY);
   const nearest = new Float64Array(units - 1).fill(PROXIMITY_SPAN);
   const recordDistance = (pair: number, distance: number): void => {
     if (distance < (nearest[pair] ?? 0)) nearest[pair] = distance;
   };
-  for (const { place: position, unit } of occurrences) {
+  for (const { position, unit } of occurrences) {
     lastAt[unit] = position;
     recordDistance(unit - 1, position - (lastAt[unit - 1] ?? 0));
     // Out of order counts half a step more.
@@ -46,33 +46,37 @@ function proximity(occurrences: readonly PlacedUnit[], units: number): number {
 }
 
 /** @param length - words of the title */
-function titleFeature(occurrences: readonly PlacedUnit[], length: number): TitleFeature {
-  const units = occurrences.filter(({ place: position }) => position < TITLE_WORDS).map(({ unit }) => unit);
+function titleFeature(occurrences: readonly Occurrence[], length: number): TitleFeature {
+  const units = occurrences.filter(({ position }) => position < TITLE_WORDS).map(({ unit }) => unit);
   return { units, length: Math.min(TITLE_WORDS, length) };
 }
 
 /** @param occurrences - in position order */
-export function closeLook(occurrences: readonly PlacedUnit[], units: number, titleWords: number): CloseLook {
-  const { from } = PLACES.body;
-  const inBody = occurrences.filter(({ place: position }) => position >= from && position < from + BODY_WORDS);
+export function positionFeatures(
+  occurrences: readonly Occurrence[],
+  units: number,
+  titleWords: number,
+): PositionFeatures {
+  const { from } = POSITIONS.body;
+  const inBody = occurrences.filter(({ position }) => position >= from && position < from + BODY_WORDS);
   return { proximity: proximity(inBody, units), title: titleFeature(occurrences, titleWords) };
 }
 
 /** The occurrences in the body, with positions relative to its start. */
-export function bodyMarks(occurrences: readonly PlacedUnit[]): readonly PlacedUnit[] {
-  const { from } = PLACES.body;
+export function bodyMarks(occurrences: readonly Occurrence[]): readonly Occurrence[] {
+  const { from } = POSITIONS.body;
   return occurrences
-    .filter(({ place: position }) => position >= from)
-    .map(({ place: position, unit }): PlacedUnit => ({ place: position - from, unit }));
+    .filter(({ position }) => position >= from)
+    .map(({ position, unit }): Occurrence => ({ position: position - from, unit }));
 }
 
 /** Computes the position features of documents for one query. */
-export class CloseLooker {
+export class PositionFeatureReader {
   readonly #lists: TermLists;
   readonly #units: number;
   readonly #terms: readonly { readonly list: TermList; readonly unit: number }[];
   /** Cached by document: the best hits are examined for their score and again for their snippet. */
-  readonly #known = new Map<number, readonly PlacedUnit[]>();
+  readonly #known = new Map<number, readonly Occurrence[]>();
 
   constructor(units: readonly Unit[], lists: TermLists) {
     this.#lists = lists;
@@ -84,26 +88,26 @@ export class CloseLooker {
     );
   }
 
-  look(doc: number, titleWords: number): CloseLook {
-    return closeLook(this.#occurrences(doc), this.#units, titleWords);
+  look(doc: number, titleWords: number): PositionFeatures {
+    return positionFeatures(this.#occurrences(doc), this.#units, titleWords);
   }
 
   /** The query words in a document's body, in text order, with positions relative to its start. */
-  marks(doc: number): readonly PlacedUnit[] {
+  marks(doc: number): readonly Occurrence[] {
     return bodyMarks(this.#occurrences(doc));
   }
 
-  #occurrences(doc: number): readonly PlacedUnit[] {
+  #occurrences(doc: number): readonly Occurrence[] {
     const known = this.#known.get(doc);
     if (known !== undefined) return known;
-    const occurrences: PlacedUnit[] = [];
+    const occurrences: Occurrence[] = [];
     for (const { list, unit } of this.#terms) {
       const index = indexIn(list.docs, doc);
       if (index < 0) continue;
-      const { all, count } = this.#lists.positions(list).at(index, MOST_PLACES);
-      for (let at = 0; at < count; at += 1) occurrences.push({ place: all[at] ?? 0, unit });
+      const { all, count } = this.#lists.positions(list).at(index, MAX_POSITIONS);
+      for (let at = 0; at < count; at += 1) occurrences.push({ position: all[at] ?? 0, unit });
     }
     this.#known.set(doc, occurrences);
-    return occurrences.sort((a, b) => a.place - b.place);
+    return occurrences.sort((a, b) => a.position - b.position);
   }
 }

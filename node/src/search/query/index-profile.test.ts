@@ -6,7 +6,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { mayHold } from "../../protocol/host-filter.ts";
 import { readProfile } from "../../protocol/profile.ts";
 import { ANALYZER } from "../text/analyzer.ts";
-import type { CollectionScope } from "./question.ts";
+import type { CollectionScope } from "./index-query.ts";
 
 const profileOf = async (index: IndexInProcess, ...collections: string[]) => {
   const { text } = await index.leaf.profile(collections, new AbortController().signal);

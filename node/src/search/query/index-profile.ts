@@ -11,9 +11,9 @@ import { readBlock, type TermPostings } from "../index/term-blocks.ts";
 import { ANALYZER } from "../text/analyzer.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { Visibility } from "./visibility.ts";
-import type { SeenDocuments } from "./visible-statistics.ts";
+import type { VisibleSet } from "./visible-statistics.ts";
 
-export interface ProfileAnswer {
+export interface ProfileResult {
   /** Changes whenever the profile may. */
   readonly epoch: string;
   /** Absent if the caller's profile is still current. */
@@ -24,7 +24,7 @@ type Row = Readonly<Record<string, unknown>>;
 
 export interface ProfileSource {
   readonly columns: DocColumns;
-  readonly seen: SeenDocuments;
+  readonly seen: VisibleSet;
   /** The visibility for a query without time bounds. */
   readonly visibility: Pick<Visibility, "newest" | "undecided">;
   /** A row for every page, with `id` and `urlkey`. */

@@ -4,14 +4,14 @@
  * the document matches at that level.
  */
 
-import { FoundPlaces, PLACES } from "../index/postings.ts";
+import { POSITIONS, PositionBuffer } from "../index/postings.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { DocFilter } from "./doc-filter.ts";
-import type { Level } from "./question.ts";
-import { ENOUGH_MATCHES, levelsOf, plainGroupsAt } from "./relaxation.ts";
-import type { ResolvedClause, ResolvedGroup, ResolvedQuestion } from "./resolve.ts";
+import type { Level } from "./index-query.ts";
+import { levelsOf, MIN_MATCHES, plainGroupsAt } from "./relaxation.ts";
+import type { ResolvedClause, ResolvedGroup, ResolvedQuery } from "./resolve.ts";
 import { withScratchBytes } from "./scratch-bytes.ts";
-import type { PlaceReader, TermList, TermLists } from "./term-lists.ts";
+import type { PositionReader, TermList, TermLists } from "./term-lists.ts";
 import type { Visibility } from "./visibility.ts";
 
 /**
@@ -101,7 +101,7 @@ const sizeOf = (docs: readonly Uint32Array[]): number => docs.reduce((sum, list)
  * Finds the documents of each group. After the deadline, all remaining groups but the first are dropped. Exclusions are
  * read first, so that no excluded page is shown.
  */
-function groupDocs({ groups, excluded }: ResolvedQuestion, { lists, isLate }: Pick<MatchingParts, "lists" | "isLate">) {
+function groupDocs({ groups, excluded }: ResolvedQuery, { lists, isLate }: Pick<MatchingParts, "lists" | "isLate">) {
   const docsOf = (group: ResolvedGroup) => group.clauses.flatMap((clause) => clauseMatches(clause, lists, isLate));
   const unwanted = excluded.flatMap((group, at) => (at > 0 && isLate() ? [] : docsOf(group)));
   const wanted: GroupDocs[] = [];
@@ -113,11 +113,11 @@ function groupDocs({ groups, excluded }: ResolvedQuestion, { lists, isLate }: Pi
 }
 
 /** Tries the levels, strictest first, until there are enough matches. The last one tried is used. */
-export function matchLevels(resolved: ResolvedQuestion, parts: MatchingParts): readonly Matches[] {
+export function matchLevels(resolved: ResolvedQuery, parts: MatchingParts): readonly Matches[] {
   return withScratchBytes(parts.columns.maxDoc + 1, (lend) => tryLevels(resolved, parts, lend));
 }
 
-function tryLevels(resolved: ResolvedQuestion, parts: MatchingParts, lend: () => Uint8Array): readonly Matches[] {
+function tryLevels(resolved: ResolvedQuery, parts: MatchingParts, lend: () => Uint8Array): readonly Matches[] {
   const { columns, isLate } = parts;
   const { wanted: groups, unwanted } = groupDocs(resolved, parts);
   const counts = new GroupCounts(lend);
@@ -134,7 +134,7 @@ function tryLevels(resolved: ResolvedQuestion, parts: MatchingParts, lend: () =>
     // used.
     if (found.docs.length < (tried.at(-1)?.docs.length ?? 0)) break;
     tried.push(found);
-    if (found.docs.length >= ENOUGH_MATCHES) break;
+    if (found.docs.length >= MIN_MATCHES) break;
   }
   return tried;
 }
@@ -267,7 +267,7 @@ function passesAll(filters: readonly DocFilter[], doc: number): boolean {
 
 // Clauses
 
-const TITLE_END = PLACES.title.from + PLACES.title.words;
+const TITLE_END = POSITIONS.title.from + POSITIONS.title.words;
 
 /** Documents between deadline checks. */
 const DEADLINE_CHECK_INTERVAL = 1_024;
@@ -293,7 +293,7 @@ function clauseMatches(
 /** A word of a sequence. */
 interface Step {
   readonly docs: Uint32Array;
-  readonly positions: PlaceReader;
+  readonly positions: PositionReader;
   /** Number of words before it in the sequence. */
   readonly offset: number;
   /** Index of the current document in the list, or of the next one. */
@@ -313,7 +313,7 @@ function sequenceMatches(
   if (rarest === undefined) return new Uint32Array();
   const found = new Uint32Array(rarest.docs.length);
   let count = 0;
-  const starts = new FoundPlaces();
+  const starts = new PositionBuffer();
   const end = isInTitle ? TITLE_END - form.length + 1 : Number.POSITIVE_INFINITY;
   for (; rarest.index < rarest.docs.length; rarest.index += 1) {
     if (rarest.index % DEADLINE_CHECK_INTERVAL === DEADLINE_CHECK_INTERVAL - 1 && isLate()) break;
@@ -347,13 +347,13 @@ function advanceTo(step: Step, doc: number): boolean {
  * @param end - the sequence must start before this position
  * @param starts - receives the possible start positions
  */
-function isSequence([first, ...others]: readonly Step[], end: number, starts: FoundPlaces): boolean {
+function isSequence([first, ...others]: readonly Step[], end: number, starts: PositionBuffer): boolean {
   starts.count = 0;
   if (first === undefined) return false;
   const found = first.positions.at(first.index);
   for (let at = 0; at < found.count; at += 1) {
     const start = (found.all[at] ?? 0) - first.offset;
-    if (start >= 0 && start < end && start !== PLACES.nowhere) starts.add(start);
+    if (start >= 0 && start < end && start !== POSITIONS.nowhere) starts.add(start);
   }
   for (const { positions, index, offset } of others) {
     if (starts.count === 0) return false;
@@ -363,7 +363,7 @@ function isSequence([first, ...others]: readonly Step[], end: number, starts: Fo
 }
 
 /** Keeps the starts that are followed by one of the ascending positions at the given distance. */
-function keepFollowed(starts: FoundPlaces, { all: positions, count }: FoundPlaces, distance: number): void {
+function keepFollowed(starts: PositionBuffer, { all: positions, count }: PositionBuffer, distance: number): void {
   const before = starts.count;
   starts.count = 0;
   let at = 0;

@@ -5,8 +5,8 @@ import { makeDocument } from "../index/document.ts";
 import { IndexWriter } from "../index/index-writer.ts";
 import { openReader, openWriter } from "../index/schema.ts";
 import type { SourceCapture } from "../index/source.ts";
+import type { IndexQuery } from "./index-query.ts";
 import { Matcher } from "./matcher.ts";
-import type { Question } from "./question.ts";
 
 const BLOB = { sequence: 1, hash: "", collection: "web" };
 /** More than are ranked. */
@@ -30,10 +30,10 @@ function entry(number: number, title: string, body: string) {
   return { urlkey: url, timestamp: capture.timestamp, digest: url, bringsText: true, document };
 }
 
-const words = (...texts: string[]): Question["groups"] =>
+const words = (...texts: string[]): IndexQuery["groups"] =>
   texts.map((text) => [{ kind: "words", field: "any", text, exact: false }]);
 
-const query = (asked: Partial<Question>): Question => ({
+const query = (asked: Partial<IndexQuery>): IndexQuery => ({
   groups: [],
   excluded: [],
   filters: [],

@@ -4,33 +4,40 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
-import { PLACES } from "../index/postings.ts";
+import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { chooseShown, isSeenMatch } from "./choose-shown.ts";
+import { chooseShown, matchesVisibleText } from "./choose-shown.ts";
 import { diversify, WINDOW } from "./diversify.ts";
 import { DocColumns } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
-import { ADDED_VALUES, countFacets, SHOWN_VALUES } from "./facets.ts";
-import { CloseLooker } from "./features.ts";
-import { type ProfileAnswer, profileOf } from "./index-profile.ts";
-import { type Matches, matchLevels } from "./level-matches.ts";
-import { Presenter } from "./presenter.ts";
+import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES } from "./facets.ts";
+import { PositionFeatureReader } from "./features.ts";
+import { type ProfileResult, profileOf } from "./index-profile.ts";
 import type {
   Candidate,
-  CandidateAnswer,
   CandidateRange,
+  CandidateResult,
   CollectionScope,
   Correction,
+  IndexQuery,
   Level,
-  MatchAnswer,
   MatchCounts,
+  MatchResult,
   PageRange,
-  Question,
   RankedDocument,
   UnitFrequencies,
-} from "./question.ts";
-import { type CloseLook, type HitKey, type RankedHit, type RankingSource, rankHits, weightsOf } from "./ranking.ts";
-import { QUESTION_BYTES, type ReadQuestion, readQuestion } from "./resolve.ts";
+} from "./index-query.ts";
+import { type Matches, matchLevels } from "./level-matches.ts";
+import { Presenter } from "./presenter.ts";
+import {
+  type HitKey,
+  type PositionFeatures,
+  type RankedHit,
+  type RankingSource,
+  rankHits,
+  weightsOf,
+} from "./ranking.ts";
+import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES } from "./resolve.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
@@ -48,13 +55,13 @@ const QUERY_LANGUAGES = 256;
 interface Evaluated {
   /** Matches of each level that was tried. Those of the last level are used. */
   readonly tried: readonly Matches[];
-  readonly features: CloseLooker;
+  readonly features: PositionFeatureReader;
   readonly last: Matches;
   readonly visibility: Visibility;
   readonly statistics: UnitFrequencies;
   readonly ranked: readonly RankedHit<ScoredDocument>[];
   readonly reader: CandidateReader;
-  /** As in {@link CandidateAnswer}. */
+  /** As in {@link CandidateResult}. */
   readonly rest: number | undefined;
   /** Whether a document passes the query's access rules and filters. */
   readonly isSeen: (doc: number) => boolean;
@@ -85,7 +92,7 @@ export class Matcher {
   #dataVersion = -1;
 
   /** @param budgetBytes - memory limit for the lists of one query */
-  constructor(database: DatabaseSync, nowMs: () => number, budgetBytes = QUESTION_BYTES) {
+  constructor(database: DatabaseSync, nowMs: () => number, budgetBytes = QUERY_MEMORY_BYTES) {
     this.#database = database;
     this.#nowMs = nowMs;
     this.#budgetBytes = budgetBytes;
@@ -97,7 +104,7 @@ export class Matcher {
   }
 
   /** A page of hits, one for each page of the archive, with total and facets. */
-  match(query: Question, { offset, limit }: PageRange, deadlineMs: number): MatchAnswer {
+  match(query: IndexQuery, { offset, limit }: PageRange, deadlineMs: number): MatchResult {
     return this.#inTransaction(() => {
       // When pages have several texts, it is not known beforehand how many documents make up the wanted pages.
       const wanted = this.columns.isOneEach ? Math.max(WINDOW, offset + limit) : MAX_RANKED;
@@ -124,18 +131,18 @@ export class Matcher {
    * The best documents with their features and the statistics of this index, so that they can be ranked among the
    * documents of other indexes.
    */
-  candidates(query: Question, range: CandidateRange, deadlineMs: number): CandidateAnswer {
+  candidates(query: IndexQuery, range: CandidateRange, deadlineMs: number): CandidateResult {
     return this.#inTransaction(() => {
       const evaluated = this.#evaluate(query, range.limit, deadlineMs);
       const { tried, statistics, ranked, reader, features, rest, isCut, leftOut } = evaluated;
       const levelOf = levelsByDocument(tried);
       const last = tried.at(-1)?.level ?? 0;
       const candidates = ranked
-        .filter(({ hit }) => isSeenMatch(hit))
+        .filter(({ hit }) => matchesVisibleText(hit))
         .map((hit): Candidate => reader.candidate(hit, levelOf.get(hit.hit.doc) ?? last));
       const levels = tried.map((matches) => ({
         level: matches.level,
-        ...this.#counts(matches, evaluated, ADDED_VALUES),
+        ...this.#counts(matches, evaluated, MERGED_FACET_VALUES),
       }));
       const chosen = chooseShown({ candidates, levels }, range).map(({ doc }) => doc);
       const shown = this.#presenter.present(query, features, chosen);
@@ -149,7 +156,7 @@ export class Matcher {
    * @param known - `epoch` of the profile that the caller has; if it is current, no new one is built
    * @param deadlineMs - after this, words are left out of the profile
    */
-  profile(scopes: readonly CollectionScope[], known: string | undefined, deadlineMs: number): ProfileAnswer {
+  profile(scopes: readonly CollectionScope[], known: string | undefined, deadlineMs: number): ProfileResult {
     return this.#inTransaction(() => {
       const { columns } = this;
       const epoch = JSON.stringify([columns.rev, columns.count, scopes]);
@@ -186,10 +193,10 @@ export class Matcher {
     }
   }
 
-  #read(query: Question, isLate: () => boolean): ReadQuestion {
+  #read(query: IndexQuery, isLate: () => boolean): LoadedQuery {
     // Lists stay in memory for the next queries, until the index changes or they use too much memory.
     if (this.#lists.bytes > LIST_CACHE_BYTES) this.#lists = new TermLists(this.#sql);
-    return readQuestion(query, this.#lists, {
+    return loadQuery(query, this.#lists, {
       languages: [...new Set([...this.columns.commonLanguages(QUERY_LANGUAGES), ...(query.languages ?? [])])],
       documents: this.columns.maxDoc,
       isLate,
@@ -197,7 +204,7 @@ export class Matcher {
     });
   }
 
-  #evaluate(query: Question, limit: number, deadlineMs: number): Evaluated {
+  #evaluate(query: IndexQuery, limit: number, deadlineMs: number): Evaluated {
     const { columns } = this;
     const visibility = new Visibility(this.#database, columns, query, this.#excluded.of(query.scopes));
     // `isLate` is called only where a true result omits something, so `isCut` shows whether matches may be missing.
@@ -223,7 +230,7 @@ export class Matcher {
     const strict = tried.slice(0, -1).flatMap(({ docs }) => [...docs]);
     const weights = weightsOf(ranking);
     const chosen = bestMatches(last.docs, units, { weights, limit, columns, always: strict, isLate });
-    const features = new CloseLooker(units, lists);
+    const features = new PositionFeatureReader(units, lists);
     const isOver = (): boolean => {
       const isTooLate = this.#nowMs() > deadlineMs + RESCORING_MS;
       isCut ||= isTooLate;
@@ -236,7 +243,7 @@ export class Matcher {
   }
 
   /** Suggests only words of pages that the query may show, so that nothing about hidden pages is revealed. */
-  #corrections(query: Question, { isSeen, statistics }: Evaluated, deadlineMs: number): Correction[] {
+  #corrections(query: IndexQuery, { isSeen, statistics }: Evaluated, deadlineMs: number): Correction[] {
     if (statistics.units.every((terms) => terms.length > 0)) return [];
     const lists = this.#lists;
     const known = new Set(statistics.units.flat().map(({ term }) => term));
@@ -257,7 +264,7 @@ export class Matcher {
       return seen.flatMap((at) => {
         const { all } = positions.at(at);
         const doc = list.docs[at] ?? 0;
-        const first = all[0] ?? PLACES.nowhere;
+        const first = all[0] ?? POSITIONS.nowhere;
         const last = all.at(-1) ?? first;
         return [...new Set([first, last])].map((position) => this.#presenter.wordAt(doc, position) ?? term);
       });
@@ -316,15 +323,15 @@ const keyStatement = (database: DatabaseSync) => {
 class CandidateReader implements RankingSource<ScoredDocument> {
   readonly #key: ReturnType<typeof keyStatement>;
   readonly #columns: DocColumns;
-  readonly #features: CloseLooker;
+  readonly #features: PositionFeatureReader;
   readonly #isLate: () => boolean;
-  readonly #cache = new Map<number, CloseLook>();
+  readonly #cache = new Map<number, PositionFeatures>();
 
   /** @param isLate - whether the deadline has passed; position features are then no longer computed */
   constructor(
     key: ReturnType<typeof keyStatement>,
     columns: DocColumns,
-    { features, isLate }: { readonly features: CloseLooker; readonly isLate: () => boolean },
+    { features, isLate }: { readonly features: PositionFeatureReader; readonly isLate: () => boolean },
   ) {
     this.#key = key;
     this.#columns = columns;
@@ -350,7 +357,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
     return { urlkey, digest };
   }
 
-  look({ doc }: ScoredDocument): CloseLook | undefined {
+  look({ doc }: ScoredDocument): PositionFeatures | undefined {
     if (this.#isLate()) return undefined;
     const look = this.#features.look(doc, this.#columns.titleWords[doc] ?? 0);
     this.#cache.set(doc, look);

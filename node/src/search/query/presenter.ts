@@ -5,11 +5,11 @@
 import type { DatabaseSync } from "node:sqlite";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { PASSAGE_IDS, unpackPassages } from "../index/passages.ts";
-import { PLACES } from "../index/postings.ts";
+import { POSITIONS } from "../index/postings.ts";
 import { visitWords } from "../text/tokens.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import type { CloseLooker, PlacedUnit } from "./features.ts";
-import type { CollectionScope, PresentedDocument, Question } from "./question.ts";
+import type { Occurrence, PositionFeatureReader } from "./features.ts";
+import type { CollectionScope, IndexQuery, PresentedDocument } from "./index-query.ts";
 import { firstShownWord, makeSnippet } from "./snippet.ts";
 import type { ExcludedPages, HiddenPages } from "./visibility.ts";
 
@@ -72,7 +72,7 @@ export class Presenter {
    *
    * @param features - finds the words of the query, which the snippet marks
    */
-  present(query: Question, features: CloseLooker, docs: readonly number[]): PresentedDocument[] {
+  present(query: IndexQuery, features: PositionFeatureReader, docs: readonly number[]): PresentedDocument[] {
     const hidden = this.#excluded.of(query.scopes);
     const shown = docs.flatMap((doc) => {
       const times = this.#times(query, doc, hidden);
@@ -89,9 +89,9 @@ export class Presenter {
 
   /** The word at a position of a document, as written; `undefined` where no text is stored. */
   wordAt(doc: number, position: number): string | undefined {
-    const isInTitle = position < PLACES.nowhere;
-    if (!isInTitle && position < PLACES.body.from) return undefined;
-    const wanted = position - (isInTitle ? PLACES.title.from : PLACES.body.from);
+    const isInTitle = position < POSITIONS.nowhere;
+    if (!isInTitle && position < POSITIONS.body.from) return undefined;
+    const wanted = position - (isInTitle ? POSITIONS.title.from : POSITIONS.body.from);
     const passage = isInTitle ? undefined : this.#passage(doc, wanted);
     const [text = ""] = isInTitle
       ? [this.#attributes(doc).title]
@@ -127,7 +127,7 @@ export class Presenter {
   }
 
   #times(
-    { scopes, from = 0, to = LAST_TIME }: Question,
+    { scopes, from = 0, to = LAST_TIME }: IndexQuery,
     doc: number,
     hiddenPages: HiddenPages | undefined,
   ): Times | undefined {
@@ -157,7 +157,7 @@ export class Presenter {
     return { timestamp: Number(timeline["matching"]), captures };
   }
 
-  #snippets(shown: readonly { readonly doc: number; readonly marks: readonly PlacedUnit[] }[]): readonly string[] {
+  #snippets(shown: readonly { readonly doc: number; readonly marks: readonly Occurrence[] }[]): readonly string[] {
     const passages = shown.map(({ doc, marks }) => this.#passage(doc, firstShownWord(marks)));
     const texts = unpackPassages(passages.flatMap((passage) => passage ?? []));
     let read = 0;

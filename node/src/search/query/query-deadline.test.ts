@@ -3,10 +3,10 @@
  * thread, so that load on the machine does not matter.
  */
 import { expect, test } from "vitest";
-import { commonWords, fillCrowdedIndex } from "../../../../test/testkit/crowded-index.ts";
+import { commonWords, fillDenseIndex } from "../../../../test/testkit/dense-index.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { openReader, openWriter } from "../index/schema.ts";
-import { parseQuestion } from "../query-parser.ts";
+import { parseQuery } from "../query-parser.ts";
 import { Matcher } from "./matcher.ts";
 
 const PAGES = process.env["ARCHIVE_TEST_FULL"] === "1" ? 100_000 : 40_000;
@@ -36,14 +36,14 @@ test("a query ends soon after its deadline, with a partial result", { timeout: T
   await using dir = await tempDir("query-deadline");
   const file = `${dir.path}/fulltext.db`;
   using writer = openWriter(file);
-  fillCrowdedIndex(writer, { pages: PAGES, segments: 4, alike: 50_000 });
+  fillDenseIndex(writer, { pages: PAGES, segments: 4, alike: 50_000 });
   using reader = openReader(file);
   const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
   const ask = (q: string, budgetMs: number) => {
     // A new matcher has no cached lists from other queries.
     const matcher = new Matcher(reader, processorMs);
     matcher.refresh();
-    const query = parseQuestion(q, {}, scopes);
+    const query = parseQuery(q, {}, scopes);
     const startedMs = processorMs();
     const found = matcher.match(query, { offset: 0, limit: 20 }, startedMs + budgetMs);
     return { tookMs: processorMs() - startedMs, ...found };

@@ -4,13 +4,13 @@
  * for its own hits and for those of its peers, so that they form one order. Pure.
  */
 import { IMPACT_MAX, inverseFrequency } from "../index/impact.ts";
-import { tieOf } from "../index/tie.ts";
+import { tieBreakerOf } from "../index/tie-breaker.ts";
 
 /** Name of these rules. Change it whenever a change here or in features.ts changes any score. */
 export const SCORER = "archivestream-2";
 
 /** Number of best hits by rough score that are rescored with position features (word order, title). */
-export const CLOSE_LOOKS = 60;
+export const RESCORED_HITS = 60;
 
 export interface TitleFeature {
   /** Units of the title's words, in its order; words that are not in the query are left out. */
@@ -20,7 +20,7 @@ export interface TitleFeature {
 }
 
 /** Features for which the positions of the words in the document have to be read. */
-export interface CloseLook {
+export interface PositionFeatures {
   /** 1 = the words are adjacent and in order, 0 = never near. */
   readonly proximity: number;
   readonly title: TitleFeature;
@@ -42,7 +42,7 @@ export interface RankingSource<H> {
   readonly tie: (hit: H) => number;
   readonly key: (hit: H) => HitKey;
   /** `undefined`: the hit keeps its rough score. */
-  readonly look: (hit: H) => CloseLook | undefined;
+  readonly look: (hit: H) => PositionFeatures | undefined;
 }
 
 /** Breaks ties between equal scores, the same way in every index. */
@@ -62,7 +62,7 @@ function compareText(a: string, b: string): number {
 }
 
 export function compareKeys(a: HitKey, b: HitKey): number {
-  return tieOf(a) - tieOf(b) || compareText(a.urlkey, b.urlkey) || compareText(a.digest, b.digest);
+  return tieBreakerOf(a) - tieBreakerOf(b) || compareText(a.urlkey, b.urlkey) || compareText(a.digest, b.digest);
 }
 
 /** What the impact of a unit, 0 to 255, adds to the score of a document. */
@@ -99,13 +99,13 @@ export function weightsOf({ documents, frequencies }: Statistics): Float64Array 
 const WEIGHTS = { proximity: 0.35, title: 0.3, titleFocus: 0.25, depth: 0.01 } as const;
 const MAX_DEPTH = 8;
 /** The largest factor by which position features can raise a score. */
-export const MOST_RAISED = 1 + WEIGHTS.proximity + WEIGHTS.title + WEIGHTS.titleFocus;
+export const MAX_BOOST = 1 + WEIGHTS.proximity + WEIGHTS.title + WEIGHTS.titleFocus;
 
 /**
  * The factor by which position features change a score. It grows with the proximity of the words, with the part of the
  * query that is in the title, and with the part of the title that is in the query. It falls with the depth of the URL.
  */
-function boost({ proximity, title }: CloseLook, depth: number, weights: Float64Array): number {
+function boost({ proximity, title }: PositionFeatures, depth: number, weights: Float64Array): number {
   const inTitle = new Set(title.units);
   const all = weights.reduce((sum, weight) => sum + weight, 0);
   const covered = weights.reduce((sum, weight, unit) => sum + (inTitle.has(unit) ? weight : 0), 0);
@@ -132,7 +132,7 @@ export function rankHits<H>(
   const byRoughScore = hits.map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) })).toSorted(better);
   return byRoughScore
     .map(({ hit, score }, rank) => {
-      const look = rank < CLOSE_LOOKS && weights.length > 0 ? source.look(hit) : undefined;
+      const look = rank < RESCORED_HITS && weights.length > 0 ? source.look(hit) : undefined;
       return { hit, score: look === undefined ? score : score * boost(look, source.depth(hit), weights) };
     })
     .toSorted(better);

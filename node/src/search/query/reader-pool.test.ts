@@ -2,13 +2,13 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { openWriter } from "../index/schema.ts";
-import type { Question } from "./question.ts";
+import type { IndexQuery } from "./index-query.ts";
 import { openFullTextIndex } from "./reader-pool.ts";
 
 const SIGNAL = AbortSignal.timeout(60_000);
 const FIRST = { offset: 0, limit: 20 };
 
-function query(text: string): Question {
+function query(text: string): IndexQuery {
   return {
     groups: [[{ kind: "words", field: "any", text, exact: false }]],
     excluded: [],

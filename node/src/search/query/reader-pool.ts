@@ -2,26 +2,33 @@
 import { ThreadError } from "../../platform/threads/errors.ts";
 import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { FullTextError } from "../index/errors.ts";
-import type { ProfileAnswer } from "./index-profile.ts";
-import type { CandidateAnswer, CandidateRange, CollectionScope, MatchAnswer, PageRange, Question } from "./question.ts";
+import type { ProfileResult } from "./index-profile.ts";
+import type {
+  CandidateRange,
+  CandidateResult,
+  CollectionScope,
+  IndexQuery,
+  MatchResult,
+  PageRange,
+} from "./index-query.ts";
 
 /** Scoring stops after `softMs` and returns partial results. */
 export type ReaderCalls = {
   readonly match: (input: {
-    readonly question: Question;
+    readonly query: IndexQuery;
     readonly range: PageRange;
     readonly softMs: number;
-  }) => MatchAnswer;
+  }) => MatchResult;
   readonly candidates: (input: {
-    readonly question: Question;
+    readonly query: IndexQuery;
     readonly range: CandidateRange;
     readonly softMs: number;
-  }) => CandidateAnswer;
+  }) => CandidateResult;
   readonly profile: (input: {
     readonly scopes: readonly CollectionScope[];
     readonly known: string | undefined;
     readonly softMs: number;
-  }) => ProfileAnswer;
+  }) => ProfileResult;
   readonly titles: (input: {
     readonly collection: string;
     readonly urlkeys: readonly string[];
@@ -45,16 +52,16 @@ export interface ReaderPoolOptions {
 export interface FullTextIndex {
   /** A page of hits. `softMs` can only shorten the scoring. */
   readonly match: (
-    query: Question,
+    query: IndexQuery,
     range: PageRange & { readonly softMs?: number },
     signal: AbortSignal,
-  ) => Promise<MatchAnswer>;
+  ) => Promise<MatchResult>;
   /** The best documents, for callers that rank them among those of other indexes. `softMs` can only shorten the scoring. */
   readonly candidates: (
-    query: Question,
+    query: IndexQuery,
     range: CandidateRange & { readonly softMs: number },
     signal: AbortSignal,
-  ) => Promise<CandidateAnswer>;
+  ) => Promise<CandidateResult>;
   /**
    * A summary of the index for peers.
    *
@@ -64,7 +71,7 @@ export interface FullTextIndex {
     scopes: readonly CollectionScope[],
     known: string | undefined,
     signal: AbortSignal,
-  ) => Promise<ProfileAnswer>;
+  ) => Promise<ProfileResult>;
   /** Page titles at their first capture, by key. Pages that are not indexed are left out. */
   readonly titles: (
     collection: string,
@@ -103,16 +110,10 @@ export function pooledIndex(
   return {
     match: (query, { offset, limit, softMs: leftMs = softMs }, signal) =>
       withSearchErrors(
-        pool.run(
-          "match",
-          { question: query, range: { offset, limit }, softMs: Math.min(leftMs, softMs) },
-          limits(signal),
-        ),
+        pool.run("match", { query, range: { offset, limit }, softMs: Math.min(leftMs, softMs) }, limits(signal)),
       ),
     candidates: (query, { softMs: leftMs, ...range }, signal) =>
-      withSearchErrors(
-        pool.run("candidates", { question: query, range, softMs: Math.min(leftMs, softMs) }, limits(signal)),
-      ),
+      withSearchErrors(pool.run("candidates", { query, range, softMs: Math.min(leftMs, softMs) }, limits(signal))),
     profile: (scopes, known, signal) =>
       withSearchErrors(pool.run("profile", { scopes, known, softMs }, limits(signal))),
     titles: (collection, urlkeys, signal) =>

@@ -6,7 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { prepared } from "../../archive/storage/database.ts";
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
 import { inodeOf, isDamage, openReader } from "../index/schema.ts";
 import { Matcher } from "./matcher.ts";
@@ -76,11 +76,11 @@ function current(): OpenIndex {
 }
 
 const calls = {
-  match: ({ question: query, range, softMs }) => {
+  match: ({ query, range, softMs }) => {
     const { matcher } = current();
     return matcher.match(query, range, performance.now() + softMs);
   },
-  candidates: ({ question: query, range, softMs }) => {
+  candidates: ({ query, range, softMs }) => {
     const { matcher } = current();
     return matcher.candidates(query, range, performance.now() + softMs);
   },
@@ -91,7 +91,7 @@ const calls = {
   titles: ({ collection, urlkeys }) => pageTitles(current().database, collection, urlkeys),
 } satisfies { [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => unknown };
 
-answerCalls(() => calls, {
+handleCalls(() => calls, {
   name: "full-text reader",
   errorOf: (error) =>
     isDamage(error) ? new FullTextError("INDEX_DAMAGED", { file, inode: index?.inode ?? inodeOf(file) }) : undefined,

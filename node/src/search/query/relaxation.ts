@@ -3,10 +3,10 @@
  * levels mean the same in every index: an index that does not know a word only has no matches at the strictest level.
  * Pure.
  */
-import type { Level } from "./question.ts";
+import type { Level } from "./index-query.ts";
 
 /** With fewer matches, a looser level is tried. */
-export const ENOUGH_MATCHES = 10;
+export const MIN_MATCHES = 10;
 /** Queries with this many plain words are tried with "all but one" before "any". */
 const ALL_BUT_ONE = { least: 3, most: 8 } as const;
 

@@ -4,7 +4,7 @@ import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { makeDocument } from "../index/document.ts";
 import { IndexWriter } from "../index/index-writer.ts";
 import { openReader, openWriter } from "../index/schema.ts";
-import { parseQuestion } from "../query-parser.ts";
+import { parseQuery } from "../query-parser.ts";
 import { Matcher } from "./matcher.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 
@@ -38,7 +38,7 @@ test("the commonest words of a query that is too large are dropped and reported"
   using reader = openReader(file);
   const ask = (q: string, budgetBytes = BUDGET_BYTES) => {
     const scopes = [{ name: "web", cutoff: undefined, exclude: [] }];
-    const query = parseQuestion(q, {}, scopes);
+    const query = parseQuery(q, {}, scopes);
     const matcher = new Matcher(reader, () => 0, budgetBytes);
     return matcher.match(query, { offset: 0, limit: 10 }, Number.MAX_SAFE_INTEGER);
   };

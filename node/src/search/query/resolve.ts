@@ -6,7 +6,7 @@
 import { FullTextError } from "../index/errors.ts";
 import { analyse, queryForms } from "../text/analyzer.ts";
 import { foldWord } from "../text/tokens.ts";
-import type { Clause, Question } from "./question.ts";
+import type { Clause, IndexQuery } from "./index-query.ts";
 import { PREFIX_TERMS, type TermList, type TermLists } from "./term-lists.ts";
 
 /** What resolving needs from the index. */
@@ -42,7 +42,7 @@ export interface ResolvedGroup {
   readonly isUnread: boolean;
 }
 
-export interface ResolvedQuestion {
+export interface ResolvedQuery {
   readonly groups: readonly ResolvedGroup[];
   readonly excluded: readonly ResolvedGroup[];
 }
@@ -108,7 +108,7 @@ function unreadPart({ kind, text, field, exact }: Clause): ResolvedPart {
 }
 
 /** Units of a query, the same in every index with this analyser. */
-export function countUnits(groups: Question["groups"]): number {
+export function countUnits(groups: IndexQuery["groups"]): number {
   return groups
     .flat()
     .reduce((sum, { kind, text }) => sum + (kind === "prefix" ? 1 : analyse(text, undefined).length), 0);
@@ -119,7 +119,7 @@ export function countUnits(groups: Question["groups"]): number {
  *
  * @param unread - dropped clauses; those for which there was no time are added
  */
-export function resolveQuestion(query: Question, lookup: TermLookup, unread: Set<Clause>): ResolvedQuestion {
+export function resolveQuery(query: IndexQuery, lookup: TermLookup, unread: Set<Clause>): ResolvedQuery {
   return {
     groups: query.groups.map((clauses) => resolveGroup(clauses, lookup, unread)),
     excluded: query.excluded.map((clause) => resolveGroup([clause], lookup, unread)),
@@ -132,14 +132,14 @@ export function resolveQuestion(query: Question, lookup: TermLookup, unread: Set
  * Memory for the lists of one query; each reader runs one at a time. In an index of a million pages of 500 words, the
  * list of the commonest word takes about 20 MB, and the lists of the hundred commonest words take 400 MB.
  */
-export const QUESTION_BYTES = 128 * 1024 * 1024;
+export const QUERY_MEMORY_BYTES = 128 * 1024 * 1024;
 /** Lists take this much more in memory than in the index, where document ids are packed. */
 const UNPACKED_FACTOR = 1.5;
 /** Lists that are read even after the deadline: enough for a word's forms in several languages. */
 const ALWAYS_READ = 4;
 
-export interface ReadQuestion {
-  readonly resolved: ResolvedQuestion;
+export interface LoadedQuery {
+  readonly resolved: ResolvedQuery;
   /** Clauses dropped because they are too common or time ran out. */
   readonly leftOut: readonly string[];
 }
@@ -158,11 +158,11 @@ interface ReadingOptions {
  *
  * @throws {FullTextError} `TOO_COMMON`
  */
-export function readQuestion(
-  query: Question,
+export function loadQuery(
+  query: IndexQuery,
   lists: TermLists,
   { languages, documents, isLate, budgetBytes }: ReadingOptions,
-): ReadQuestion {
+): LoadedQuery {
   const costs: ReadingCosts = {
     // When time is up, only a few lists are read, regardless of their size.
     bytesOf: (term) => (isLate() ? 0 : UNPACKED_FACTOR * lists.lengthOf(term)),
@@ -194,12 +194,12 @@ export function readQuestion(
     isOver: () => isOver,
     expand: (prefix) => (isTimeUp() ? [] : expand(prefix).flatMap((term) => find(term) ?? [])),
   };
-  const resolved = resolveQuestion(query, lookup, unread);
+  const resolved = resolveQuery(query, lookup, unread);
   return { resolved, leftOut: Array.from(unread, writtenAs) };
 }
 
 /** Upper bound for the number of terms searched. */
-function termsOf({ groups, excluded }: Question, languages: readonly string[]): number {
+function termsOf({ groups, excluded }: IndexQuery, languages: readonly string[]): number {
   const counts = [...groups.flat(), ...excluded].map(
     ({ kind, text }) => queryForms(text, languages).flat().length + (kind === "prefix" ? PREFIX_TERMS : 0),
   );
@@ -243,7 +243,7 @@ interface TermsOf {
  *
  * @throws {FullTextError} `TOO_COMMON` when all clauses would be dropped
  */
-function tooCommon(query: Question, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
+function tooCommon(query: IndexQuery, of: TermsOf, costs: ReadingCosts): ReadonlySet<Clause> {
   const requested = query.groups.flat();
   const costed = [...requested, ...query.excluded]
     .map((clause) => ({ clause, ...memoryCostOf(clause, of, costs) }))

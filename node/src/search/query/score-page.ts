@@ -4,7 +4,7 @@
  */
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { SourceCapture } from "../index/source.ts";
-import type { Candidate, Question } from "./question.ts";
+import type { Candidate, IndexQuery } from "./index-query.ts";
 
 /** A page as it was recorded. */
 export interface RecordedPage extends Pick<SourceCapture, "url" | "urlkey" | "timestamp" | "mime" | "isShownText"> {
@@ -27,7 +27,7 @@ export type ScorePageCalls = {
   /** @returns `undefined` for a page that would not be indexed */
   readonly score: (input: {
     readonly page: RecordedPage;
-    readonly query: Omit<Question, "scopes">;
+    readonly query: Omit<IndexQuery, "scopes">;
   }) => Promise<ScoredPage | undefined>;
 };
 
@@ -37,7 +37,7 @@ const HEAP_MB = 256;
 /** @throws {ThreadError} when the page exceeded the thread's limits; or the signal's reason */
 export async function scorePage(
   page: RecordedPage,
-  query: Omit<Question, "scopes">,
+  query: Omit<IndexQuery, "scopes">,
   signal: AbortSignal,
 ): Promise<ScoredPage | undefined> {
   const thread = new WorkerCalls<ScorePageCalls>({

@@ -3,7 +3,7 @@
  * exactly the same rules as local pages.
  */
 
-import { answerCalls } from "../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
 import { toEntry } from "../index/index-batch.ts";
 import { IndexWriter } from "../index/index-writer.ts";
@@ -44,4 +44,4 @@ const calls: ScorePageCalls = {
   },
 };
 
-answerCalls(() => calls, { name: "page scorer" });
+handleCalls(() => calls, { name: "page scorer" });

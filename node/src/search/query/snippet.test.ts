@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { PlacedUnit } from "./features.ts";
+import type { Occurrence } from "./features.ts";
 import { makeSnippet } from "./snippet.ts";
 
 const ASKED = ["lake", "boat"];
@@ -12,9 +12,9 @@ test("wherever the query words are in a long text, the snippet contains one and 
   fc.assert(
     fc.property(before, fc.array(stretch, { minLength: 1, maxLength: 6 }), fc.nat(5_000), (start, stretches, word) => {
       const words = [...start, ...stretches.flat(2)];
-      const marks = words.flatMap((text, at): PlacedUnit[] => {
+      const marks = words.flatMap((text, at): Occurrence[] => {
         const unit = ASKED.indexOf(text);
-        return unit < 0 ? [] : [{ place: word + at, unit }];
+        return unit < 0 ? [] : [{ position: word + at, unit }];
       });
       const snippet = makeSnippet({ text: words.join(" "), word, isLast: true }, marks);
       expect(snippet).toMatch(/<mark>(lake|boat)<\/mark>/);

@@ -3,7 +3,7 @@
  * Archived markup never gets through: every character of the text is escaped here and nowhere else.
  */
 import { visitSpans } from "../text/tokens.ts";
-import type { PlacedUnit } from "./features.ts";
+import type { Occurrence } from "./features.ts";
 
 const SNIPPET_CHARS = 240;
 /** Characters of a snippet before its first match. */
@@ -34,14 +34,14 @@ export function escapeHtml(text: string): string {
  *
  * @param marks - words of the text that match, in its order
  */
-export function firstShownWord(marks: readonly PlacedUnit[]): number {
+export function firstShownWord(marks: readonly Occurrence[]): number {
   const weighed = marks.slice(0, MAX_MATCHES);
   let best = 0;
   let bestValue = -1;
-  for (const [at, { place: start }] of weighed.entries()) {
+  for (const [at, { position: start }] of weighed.entries()) {
     const units: number[] = [];
     let next = at;
-    for (let mark = weighed[next]; mark !== undefined && mark.place < start + SHOWN_WORDS; mark = weighed[next]) {
+    for (let mark = weighed[next]; mark !== undefined && mark.position < start + SHOWN_WORDS; mark = weighed[next]) {
       if (!units.includes(mark.unit)) units.push(mark.unit);
       next += 1;
     }
@@ -72,19 +72,19 @@ interface Match {
  * Finds the offsets of a passage's matching words and of the snippet's first word. The text is scanned in pieces that
  * end between words, up to the end of the snippet.
  */
-function findMatches({ text, word: first }: ShownPassage, marks: readonly PlacedUnit[]) {
+function findMatches({ text, word: first }: ShownPassage, marks: readonly Occurrence[]) {
   const wanted = firstShownWord(marks);
   const matches: Match[] = [];
   let start = 0;
   let word = first;
-  let next = marks.findIndex(({ place: position }) => position >= first);
+  let next = marks.findIndex(({ position }) => position >= first);
   for (let from = 0; from < text.length && (word <= wanted || from < start + PIECE_CHARS); ) {
     const space = text.indexOf(" ", from + PIECE_CHARS);
     const to = space < 0 ? text.length : space;
     visitSpans(text.slice(from, to), (begin, end) => {
       if (word === wanted) start = from + begin;
-      if (marks[next]?.place === word) matches.push({ start: from + begin, end: from + end });
-      while (marks[next]?.place === word) next += 1;
+      if (marks[next]?.position === word) matches.push({ start: from + begin, end: from + end });
+      while (marks[next]?.position === word) next += 1;
       word += 1;
     });
     from = to;
@@ -119,7 +119,7 @@ function render(text: string, from: number, to: number, matches: readonly Match[
  * @param marks - words of the whole text that match, in its order, and which word of the query each stands for
  * @returns HTML in which the only markup is `<mark>`
  */
-export function makeSnippet(passage: ShownPassage, marks: readonly PlacedUnit[]): string {
+export function makeSnippet(passage: ShownPassage, marks: readonly Occurrence[]): string {
   const { text } = passage;
   const { start, matches } = findMatches(passage, marks);
   const from = wordBoundary(text, Math.max(0, start - CHARS_BEFORE));

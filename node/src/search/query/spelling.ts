@@ -1,6 +1,6 @@
 /** Finds words of a query that the index does not know, and the words of its pages that are closest in spelling. */
 import { queryForms } from "../text/analyzer.ts";
-import type { Question } from "./question.ts";
+import type { IndexQuery } from "./index-query.ts";
 import type { TermLists } from "./term-lists.ts";
 
 /** A word as typed, with suggested replacements, best first. */
@@ -10,12 +10,12 @@ export interface Misspelt {
 }
 
 /** Maximum edits (substitutions, deletions, insertions, transpositions) by word length. */
-export const mostEdits = (length: number): number => (length < 4 ? 0 : length < 7 ? 1 : 2);
+export const maxEdits = (length: number): number => (length < 4 ? 0 : length < 7 ? 1 : 2);
 /** Number of terms returned: some may occur only in hidden pages, or have unsuitable endings. */
 const MAX_SUGGESTED_TERMS = 10;
 /** Minimum stem length, and maximum number of letters that a stemmer removes. */
-export const LEAST_STEM = 3;
-export const LONGEST_ENDING = 5;
+export const MIN_STEM_CHARS = 3;
+export const MAX_ENDING_CHARS = 5;
 /** Forms of a word that are compared: stems of the commonest languages, and the word itself. */
 const COMPARED_LANGUAGES = 3;
 /** Terms compared between deadline checks, a few milliseconds. */
@@ -31,7 +31,7 @@ export interface Spelling {
 }
 
 export function misspeltWords(
-  { groups }: Pick<Question, "groups">,
+  { groups }: Pick<IndexQuery, "groups">,
   { lists, languages, isKnown, isLate }: Spelling,
 ): readonly Misspelt[] {
   const unknown = groups.flat().filter(({ kind, text }) => {
@@ -75,10 +75,10 @@ interface Similar {
 }
 
 function similarTo(form: string, lists: TermLists, isLate: () => boolean): Similar[] {
-  const max = mostEdits(form.length);
+  const max = maxEdits(form.length);
   const [first = ""] = Array.from(form);
   if (max === 0) return [];
-  const shortest = Math.max(LEAST_STEM, form.length - LONGEST_ENDING);
+  const shortest = Math.max(MIN_STEM_CHARS, form.length - MAX_ENDING_CHARS);
   const found: Similar[] = [];
   let compared = 0;
   for (const [term, documents] of lists.beginningWith(first, isLate)) {
@@ -95,7 +95,7 @@ function similarTo(form: string, lists: TermLists, isLate: () => boolean): Simil
 export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.toLowerCase();
   const edits = (candidate: string): number => editsToPrefixes(candidate, typed).at(-1) ?? 0;
-  const near = candidates.filter((candidate) => edits(candidate) <= mostEdits(typed.length));
+  const near = candidates.filter((candidate) => edits(candidate) <= maxEdits(typed.length));
   return near.toSorted((a, b) => edits(a) - edits(b))[0];
 }
 

@@ -3,8 +3,8 @@
  * that were read are cached for one state of the index.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { APART_BYTES, readChunks } from "../index/apart-places.ts";
-import { FoundPlaces, placeStarts, readDocs, readPlaces, skipPlaces } from "../index/postings.ts";
+import { MAX_INLINE_POSITION_BYTES, readChunks } from "../index/position-chunks.ts";
+import { PositionBuffer, positionOffsets, readDocs, readPositions, skipPositions } from "../index/postings.ts";
 import { compareTerms, findInBlock, readBlock, readCounts, type TermPostings } from "../index/term-blocks.ts";
 
 /** A term with its documents, ids ascending, and its impact in each. */
@@ -56,7 +56,7 @@ const MAX_PREFIX_MATCHES = 250_000;
 export class TermLists {
   readonly #sql: ReturnType<typeof termStatements>;
   readonly #lists = new Map<string, TermList | undefined>();
-  readonly #positions = new Map<string, PlaceReader>();
+  readonly #positions = new Map<string, PositionReader>();
   readonly #commonest = new Map<string, readonly string[]>();
   #bytes = 0;
 
@@ -71,7 +71,7 @@ export class TermLists {
 
   /** Upper bound for the bytes that the lists of any term take in an index with this many documents. */
   longest(documents: number): number {
-    return MAX_DOCUMENT_BYTES * documents + APART_BYTES * numberIn(this.#sql.segments.get());
+    return MAX_DOCUMENT_BYTES * documents + MAX_INLINE_POSITION_BYTES * numberIn(this.#sql.segments.get());
   }
 
   /** Upper bound for the bytes that the lists of a term take in the index. The lists are not read. */
@@ -152,10 +152,10 @@ export class TermLists {
   }
 
   /** Reads the positions of a term in its documents. */
-  positions({ term, positions }: TermList): PlaceReader {
+  positions({ term, positions }: TermList): PositionReader {
     const known = this.#positions.get(term);
     if (known !== undefined) return known;
-    const reader = new PlaceReader(positions, (id) => {
+    const reader = new PositionReader(positions, (id) => {
       const [chunk] = this.#sql.positions.get(id) as unknown as [Uint8Array];
       return chunk;
     });
@@ -245,11 +245,11 @@ const ALL_POSITIONS = 2 ** 30;
  * Reads the positions of a term in a document. Only the list parts that contain the document are scanned, and of
  * separately stored positions only the relevant chunk is read.
  */
-export class PlaceReader {
+export class PositionReader {
   readonly #runs: readonly Run[];
   readonly #readChunk: (id: number) => Uint8Array;
   readonly #open = new Map<Run, OpenRun>();
-  readonly #found = new FoundPlaces();
+  readonly #found = new PositionBuffer();
   /**
    * The document whose positions are all in `#found`; -1 = none. It is requested again when a phrase repeats a word.
    */
@@ -277,7 +277,7 @@ export class PlaceReader {
    *
    * @param most - maximum number of positions
    */
-  at(index: number, most = ALL_POSITIONS): FoundPlaces {
+  at(index: number, most = ALL_POSITIONS): PositionBuffer {
     const found = this.#found;
     if (index === this.#foundOf && found.count <= most) return found;
     found.count = 0;
@@ -286,9 +286,9 @@ export class PlaceReader {
     const { positions, run } = open;
     const inRun = index - run.from;
     toNearestStart(open, inRun);
-    open.offset = skipPlaces(positions, open.offset, inRun - open.next);
+    open.offset = skipPositions(positions, open.offset, inRun - open.next);
     open.next = inRun;
-    const end = readPlaces(positions, open.offset, found, most);
+    const end = readPositions(positions, open.offset, found, most);
     const isAll = found.count < most;
     this.#foundOf = isAll ? index : -1;
     if (isAll) {
@@ -321,7 +321,7 @@ export class PlaceReader {
     if (typeof run.positions === "number") {
       return { run, positions: this.#readChunk(run.positions), starts: NO_STARTS, next: 0, offset: 0 };
     }
-    const starts = placeStarts(run.positions, run.to - run.from, STRIDE);
+    const starts = positionOffsets(run.positions, run.to - run.from, STRIDE);
     const opened = { run, positions: run.positions, starts, next: 0, offset: 0 };
     this.#open.set(run, opened);
     return opened;

@@ -1,8 +1,8 @@
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
-import { hiddenCaptures } from "../../archive/hidden-captures.ts";
+import { hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import type { Question } from "./question.ts";
+import type { IndexQuery } from "./index-query.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";
 
 const LOOK_UPS = 10_000;
@@ -24,7 +24,7 @@ test("beyond 10,000 look-ups a document counts as hidden and undecided, never as
   database.exec("COMMIT");
   const filled = (value: number | undefined) => Float64Array.from({ length: docs + 1 }, (_none, doc) => value ?? doc);
   const columns = { maxPage: docs, page: filled(undefined), first: filled(OLD), last: filled(NEW) };
-  const query: Question = {
+  const query: IndexQuery = {
     groups: [],
     excluded: [],
     filters: [],

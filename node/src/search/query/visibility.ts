@@ -5,7 +5,7 @@
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import type { CollectionScope, HiddenRange, Question } from "./question.ts";
+import type { CollectionScope, HiddenRange, IndexQuery } from "./index-query.ts";
 
 /** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
@@ -114,7 +114,7 @@ function hide(
 }
 
 /** What decides which captures a query may see. */
-type Bounds = Pick<Question, "scopes" | "from" | "to" | "upTo">;
+type Bounds = Pick<IndexQuery, "scopes" | "from" | "to" | "upTo">;
 
 /** The newest visible capture time of a document, given its collection's embargo and the requested period. */
 function bounds({ scopes, to = Number.POSITIVE_INFINITY }: Bounds, columns: DocColumns): (doc: number) => number {

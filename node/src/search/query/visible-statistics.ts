@@ -5,7 +5,7 @@
 import { DOCUMENT_SAMPLE, HASH_SPACE, joinSamples, likelyBound, sampleOf } from "../../protocol/document-samples.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import type { DocColumns } from "./doc-columns.ts";
-import type { CollectionScope, UnitFrequencies } from "./question.ts";
+import type { CollectionScope, UnitFrequencies } from "./index-query.ts";
 import type { Unit } from "./resolve.ts";
 import type { TermList } from "./term-lists.ts";
 import { type ExcludedPages, hidesPages } from "./visibility.ts";
@@ -35,7 +35,7 @@ interface UnitCount {
 }
 
 /** The documents visible at a given time. */
-export interface SeenDocuments {
+export interface VisibleSet {
   readonly count: number;
   /** Non-zero for each visible document. */
   readonly isSeen: ArrayLike<number>;
@@ -131,7 +131,7 @@ export class VisibleStatistics {
   }
 
   /** The documents visible under exactly these rules, without rounding embargoes down to whole days. */
-  seen(scopes: readonly CollectionScope[]): SeenDocuments {
+  seen(scopes: readonly CollectionScope[]): VisibleSet {
     const { page, count } = this.#columns;
     if (!this.isAll(scopes)) {
       const { isVisible, ...visible } = this.#findVisible(scopes);

@@ -67,11 +67,11 @@ export interface MarkupVisitor {
   /** @param from - where it begins */
   readonly text: (text: string, from: number) => void;
   /** Optional callback with the position of each attribute, called before its tag is opened. */
-  readonly attribute?: (place: AttributePlace) => void;
+  readonly attribute?: (place: AttributeOffsets) => void;
 }
 
 /** Offsets in the page. The value includes its quotes; without one, it is empty. */
-export interface AttributePlace {
+export interface AttributeOffsets {
   readonly name: number;
   readonly nameEnd: number;
   readonly value: number;

@@ -11,7 +11,9 @@ test("the scanned model has every n-gram and score that eld's file has when it i
   const byteOf = new Map([...dictionary.map((character, byte) => [character, byte] as const), [" ", 0x20]]);
   const { codes, table, ends, languages, scores } = await loadLanguageModel();
   const differing = Object.entries<object>(ngramsData.ngrams).filter(([ngram, expected]) => {
-    const number = table.find(ngram.split("").reduce((part, character) => appendByte(part, byteOf.get(character) ?? 0), 0));
+    const number = table.find(
+      ngram.split("").reduce((part, character) => appendByte(part, byteOf.get(character) ?? 0), 0),
+    );
     const scanned: Record<number, number> = {};
     for (let at = ends[number - 1] ?? 0; at < (ends[number] ?? 0); at += 1)
       scanned[languages[at] ?? 0] = (scores[at] ?? 0) - 53;

@@ -95,5 +95,8 @@ export function likelyLanguage(text: string): LikelyLanguage | undefined {
   const ofPart = (totals[best] ?? 0) / seen.size;
   if (code === undefined || seen.size === 0 || ofPart === 0) return undefined;
   const score = ofPart / (ofPart + SCALE);
-  return { code, isReliable: seen.size >= RELIABLE_PARTS && score >= (MODEL.averageScores[code] ?? 0) * RELIABLE_SHARE };
+  return {
+    code,
+    isReliable: seen.size >= RELIABLE_PARTS && score >= (MODEL.averageScores[code] ?? 0) * RELIABLE_SHARE,
+  };
 }

@@ -1,22 +1,26 @@
 /** Looks up and opens captures, in one collection or in all collections of a view. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { originsStartingWith } from "../../archive/captured-origins.ts";
+import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
-import type { CdxService } from "../../archive/cdx-service.ts";
-import type { CaptureListService, ListedCapture, RawCaptureService } from "../../archive/raw-capture-service.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type {
+  CaptureListService,
+  ListedCapture,
+  RawCaptureService,
+} from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import type { View } from "../../archive/view.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { findMissingResources, type ShownCaptures } from "../../collect/missing-resources.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
-import { waybackAnswer } from "../../replay/cdx/wayback/dialect.ts";
+import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
 import { findWithFile } from "../../web/responses/file-address.ts";
@@ -102,7 +106,7 @@ function cdxService(reading: (where: string | View) => Reading): CdxService {
       const { captures, scope } = reading(where);
       return createCdxService({ captures, scopeOf: () => scope }).query(scope.name, ...args);
     },
-    wayback: async (view, ...args) => waybackAnswer({ ...reading(view), now: new Date() }, ...args),
+    wayback: async (view, ...args) => waybackResponse({ ...reading(view), now: new Date() }, ...args),
   };
 }
 

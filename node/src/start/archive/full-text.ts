@@ -18,7 +18,7 @@ import { OpenSearchEngine, type OpenSearchParts } from "../../search/opensearch/
 import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/opensearch/metrics.ts";
 import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../search/query/reader-pool.ts";
-import { composeIndexing, type IndexingParts } from "./indexing.ts";
+import { createIndexing, type IndexingParts } from "./indexing.ts";
 
 export interface FullTextParts extends IndexingParts {
   readonly registry: Registry;
@@ -43,7 +43,7 @@ const READERS = { readers: 2, softMs: SCORING_SHARE * SEARCH_LIMITS.defaultTimeo
 /** These threads mostly wait for responses. */
 const OPENSEARCH_READERS = { ...READERS, readers: 4 };
 
-export function composeFullText(
+export function createFullText(
   parts: FullTextParts,
   scopeOf: (collection: string) => AccessScope | undefined,
   taggedKeys: NonNullable<LocalSearchDeps["taggedKeys"]>,
@@ -54,7 +54,7 @@ export function composeFullText(
   const openSearch: OpenSearchEngine | undefined =
     config.openSearch && openSearchEngine(parts, config.openSearch, { metrics, ofOpenSearch });
   const { index, ...indexing } = openSearch?.engine ?? embeddedEngine(parts, metrics);
-  const asked = {
+  const requested = {
     index,
     scopeOf: (collection: string) => {
       const scope = scopeOf(collection);
@@ -64,12 +64,12 @@ export function composeFullText(
   return {
     ...indexing,
     search: createLocalSearch({
-      ...asked,
+      ...requested,
       taggedKeys,
       metrics: createSearchMetrics(registry),
       nowMs: () => performance.now(),
     }),
-    leaf: createLeafSearch({ ...asked, clock: SYSTEM_CLOCK }),
+    leaf: createLeafSearch({ ...requested, clock: SYSTEM_CLOCK }),
     titles: index.titles,
     status: () => (openSearch === undefined ? {} : { openSearch: openSearch.status() }),
   };
@@ -77,7 +77,7 @@ export function composeFullText(
 
 function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTextEngine {
   const file = dataFiles(parts.config.dataDir).fullText;
-  const { rebuild, ...indexing } = composeIndexing(parts, { file, metrics, isReported: () => true });
+  const { rebuild, ...indexing } = createIndexing(parts, { file, metrics, isReported: () => true });
   const index = openFullTextIndex({ file, ...READERS, onDamage: rebuild });
   return {
     ...indexing,
@@ -98,7 +98,7 @@ function openSearchEngine(
   const { catalog, logger, state, signer, isReplica } = parts;
   const files = dataFiles(parts.config.dataDir);
   const openExporter: OpenSearchParts["openExporter"] = (exportTo, onState) =>
-    composeIndexing(parts, {
+    createIndexing(parts, {
       file: files.openSearch,
       exportTo,
       metrics,

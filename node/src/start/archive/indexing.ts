@@ -33,7 +33,7 @@ const POLL_MS = 5_000;
  */
 const INDEXER = { stallMs: 120_000, heapMb: 1_024 };
 
-export function composeIndexing(
+export function createIndexing(
   { config, logger, state, onFailure }: IndexingParts,
   { metrics, isReported, onEvent, ...target }: IndexingOptions,
 ): Indexing & Pick<Indexer, "rebuild"> {
@@ -58,7 +58,7 @@ export function composeIndexing(
   };
   const report = (event: IndexerEvent): void => {
     metrics.observe(event);
-    if (event.kind === "unread" || event.kind === "renewing") tellOfDocuments(logger, event);
+    if (event.kind === "unread" || event.kind === "renewing") logDocumentEvent(logger, event);
     if (event.kind === "failed") logger.warn({ hash: event.hash, reason: event.reason }, "file is not searchable");
   };
   const indexer = new Indexer(
@@ -101,7 +101,7 @@ export function composeIndexing(
   };
 }
 
-function tellOfDocuments(logger: Logger, event: IndexerEvent & { readonly kind: "unread" | "renewing" }): void {
+function logDocumentEvent(logger: Logger, event: IndexerEvent & { readonly kind: "unread" | "renewing" }): void {
   if (event.kind === "unread") {
     const { url, hash, reason } = event;
     logger.info({ url, hash, reason }, "a document is searchable by its URL only: its text cannot be read");

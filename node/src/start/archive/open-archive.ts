@@ -7,25 +7,25 @@ import { catalogFiles } from "../../archive/catalog/calls.ts";
 import { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
 import { ChecksumThread } from "../../archive/checksums/checksums.ts";
-import { CollectionList } from "../../archive/collection-list.ts";
-import { Edits } from "../../archive/edits.ts";
-import { FileNews } from "../../archive/file-news.ts";
-import type { HiddenCaptures } from "../../archive/hidden-captures.ts";
-import { ArchiveParser, readingLimitMs } from "../../archive/ingest/archive-parser.ts";
+import { CollectionList } from "../../archive/collections/collection-list.ts";
+import { undeclaredMessage } from "../../archive/collections/undeclared.ts";
+import { Edits } from "../../archive/edits/edits.ts";
+import { Tags } from "../../archive/edits/tags.ts";
+import { ArchiveParser, parseTimeoutMs } from "../../archive/ingest/archive-parser.ts";
 import { createIngestService, type IngestService } from "../../archive/ingest/ingest-service.ts";
 import { createIngestMetrics } from "../../archive/ingest/metrics.ts";
 import { type RecoveryEvent, recover } from "../../archive/ingest/recovery.ts";
-import { guarded } from "../../archive/ingest/uploads.ts";
+import { type RecoveryParts, recoveryDeps } from "../../archive/ingest/recovery-deps.ts";
+import { guardWrite } from "../../archive/ingest/uploads.ts";
 import { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
-import { LostObjects } from "../../archive/lost-objects.ts";
-import { type Recovering, recoveryParts } from "../../archive/recovery-parts.ts";
 import { StoredFileOpener } from "../../archive/s3/stored-file-opener.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
+import { FileEvents } from "../../archive/storage/file-events.ts";
+import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
-import { Tags } from "../../archive/tags.ts";
-import { undeclaredText } from "../../archive/undeclared.ts";
-import { WithdrawnPages } from "../../archive/withdrawn-pages.ts";
+import type { HiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
+import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { CollectionConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
@@ -36,8 +36,8 @@ import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { PageRewriter } from "../../replay/page-rewriter.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
-import { composeFullText, type FullText } from "./full-text.ts";
-import { type Engines, servicesOf } from "./services.ts";
+import { createFullText, type FullText } from "./full-text.ts";
+import { createServices, type Engines } from "./services.ts";
 
 export interface ArchiveParts {
   readonly config: NodeConfig;
@@ -91,12 +91,12 @@ export function openArchive(parts: ArchiveParts): Archive {
   const { dataDir } = config;
   createVolumeMetrics(parts.registry, dataDir, config.limits.reserveBytes);
   const { objectStore } = config;
-  const fileNews = new FileNews();
-  const lost = new LostObjects(() => performance.now(), fileNews);
+  const fileEvents = new FileEvents();
+  const lost = new LostObjects(() => performance.now(), fileEvents);
   const files = new StoredFileOpener(objectStore, (hash) => lost.missed(hash), parts.onBucketRead);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: config.limits.reserveBytes, openFile: files.open });
-  const reportVolume = state.trouble();
-  const reportIndex = state.trouble();
+  const reportVolume = state.problem();
+  const reportIndex = state.problem();
   const noteUndeclared = state.note();
   const volume = new VolumeWatch({
     probe: async () => {
@@ -113,7 +113,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     readers: THREADS.readers,
     onDamage: (error) => reportIndex(error.message),
   });
-  const parser = new ArchiveParser(THREADS.parsers, readingLimitMs, { objectStore });
+  const parser = new ArchiveParser(THREADS.parsers, parseTimeoutMs, { objectStore });
   const { checksums: file, blobs: folder } = dataFiles(dataDir);
   const checksums = new ChecksumThread({ file, blobs: folder, objectStore });
   const pages = new PageRewriter();
@@ -121,16 +121,16 @@ export function openArchive(parts: ArchiveParts): Archive {
     () => collectionList.all(),
     (collection) => withdrawnPages.hiddenIn(collection),
   );
-  const fullText = composeFullText(
+  const fullText = createFullText(
     { ...parts, catalog: index, onFailure: (error) => volume.failed(error) },
     scopes,
-    (...asked) => tags.keysOf(...asked),
+    (...requested) => tags.keysOf(...requested),
   );
-  const ingest = composeIngest(parts, { blobs, index, parser, fullText, fileNews });
+  const ingest = createIngest(parts, { blobs, index, parser, fullText, fileEvents });
   const edits = new Edits({
     store: async (edited) => {
-      await guarded({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
-      fileNews.tell();
+      await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
+      fileEvents.notify();
     },
     get: (kind, key, signal) => index.read("edit", { kind, key }, signal),
     list: (input, signal) => index.read("edits", input, signal),
@@ -162,9 +162,9 @@ export function openArchive(parts: ArchiveParts): Archive {
         await index.open(signal);
         // Also flushes the entry of the journal, which the index has just created.
         await syncFolder(dataDir);
-        await recover(recoveryParts({ blobs, index, ingest, edited, report }, signal), signal);
+        await recover(recoveryDeps({ blobs, index, ingest, edited, report }, signal), signal);
         await edits.start(signal);
-        const undeclared = undeclaredText(
+        const undeclared = undeclaredMessage(
           await index.read("fileCounts", undefined as never, signal),
           collectionList.all(),
         );
@@ -187,13 +187,13 @@ export function openArchive(parts: ArchiveParts): Archive {
     searchable: async (signal) =>
       fullText.searchable(await index.read("lastSequence", undefined as never, signal), signal),
     count: (signal) => index.read("count", undefined as never, signal),
-    services: servicesOf(scopes, {
+    services: createServices(scopes, {
       blobs,
       index,
       ingest,
       fullText,
       volume,
-      fileNews,
+      fileEvents,
       lost,
       checksums,
       edits,
@@ -218,15 +218,15 @@ function scopesOf(
   };
 }
 
-function composeIngest(
+function createIngest(
   { config, registry, logger }: ArchiveParts,
   {
     blobs,
     index,
     parser,
     fullText,
-    fileNews,
-  }: Pick<Engines, "blobs" | "index" | "fullText" | "fileNews"> & { readonly parser: ArchiveParser },
+    fileEvents,
+  }: Pick<Engines, "blobs" | "index" | "fullText" | "fileEvents"> & { readonly parser: ArchiveParser },
 ): IngestService {
   return createIngestService({
     blobs,
@@ -235,13 +235,13 @@ function composeIngest(
     spoolFolder: dataFiles(config.dataDir).incoming,
     committed: (sequence) => {
       fullText.committed(sequence);
-      fileNews.tell();
+      fileEvents.notify();
     },
     withdrawn: () => {
       fullText.withdrew();
-      fileNews.tell();
+      fileEvents.notify();
     },
-    leftBehind: (hash, error) =>
+    onCleanupFailed: (hash, error) =>
       logger.warn({ hash, err: error }, "a rejected file stays on the volume until a restart"),
     metrics: createIngestMetrics(registry),
     now: () => new Date(),
@@ -269,7 +269,7 @@ function reportRecovery(logger: Logger, missing: Set<string>, event: RecoveryEve
 }
 
 async function adopt(
-  { blobs, index, ingest, report }: Omit<Recovering, "edited">,
+  { blobs, index, ingest, report }: Omit<RecoveryParts, "edited">,
   { entriesOf, fallback }: AdoptionRules,
   signal: AbortSignal,
 ): Promise<Adoption> {

@@ -6,24 +6,24 @@ import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { ChecksumService } from "../../archive/checksums/checksums.ts";
-import type { CollectionList } from "../../archive/collection-list.ts";
-import { createTotals } from "../../archive/collection-totals.ts";
-import type { Edits } from "../../archive/edits.ts";
-import type { FileNews } from "../../archive/file-news.ts";
-import { excludedCaptures, hiddenCaptures } from "../../archive/hidden-captures.ts";
-import { previewHidden } from "../../archive/hidden-preview.ts";
+import type { CollectionList } from "../../archive/collections/collection-list.ts";
+import { createTotals } from "../../archive/collections/collection-totals.ts";
+import type { Edits } from "../../archive/edits/edits.ts";
+import type { Tags } from "../../archive/edits/tags.ts";
 import type { IngestService } from "../../archive/ingest/ingest-service.ts";
-import { createUploads, guarded } from "../../archive/ingest/uploads.ts";
+import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
-import type { LostObjects } from "../../archive/lost-objects.ts";
-import type { OffloadService } from "../../archive/offload-service.ts";
-import type { PageService } from "../../archive/page-service.ts";
+import type { OffloadService } from "../../archive/services/offload-service.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
+import type { StoredFiles } from "../../archive/services/stored-files.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
-import type { StoredFiles } from "../../archive/stored-files.ts";
-import type { Tags } from "../../archive/tags.ts";
-import { chunksBetween, passingChunks } from "../../archive/warc/byte-source.ts";
-import type { PageWithdrawalService, WithdrawalService } from "../../archive/withdrawals.ts";
-import type { WithdrawnPages } from "../../archive/withdrawn-pages.ts";
+import type { FileEvents } from "../../archive/storage/file-events.ts";
+import type { LostObjects } from "../../archive/storage/lost-objects.ts";
+import { chunksBetween, reusedChunks } from "../../archive/warc/byte-source.ts";
+import { excludedCaptures, hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
+import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
+import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
@@ -38,7 +38,7 @@ export interface Engines {
   readonly ingest: IngestService;
   readonly fullText: FullText;
   readonly volume: VolumeWatch;
-  readonly fileNews: FileNews;
+  readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
   readonly checksums: ChecksumService;
   readonly edits: Edits;
@@ -52,7 +52,7 @@ export interface Engines {
 
 type ScopeOf = (collection: string) => AccessScope | undefined;
 
-export function servicesOf(scopeOf: ScopeOf, engines: Engines): ArchiveServices {
+export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServices {
   const { index, fullText } = engines;
   const stored = storedFiles(engines);
   return {
@@ -96,7 +96,7 @@ function withdrawalService(engines: Engines): WithdrawalService {
     urlWithdrawnAt: (collections, url, signal) =>
       index.read("keyWithdrawnAt", { collections, urlkey: surt(url) }, signal),
     withdraw: (collection, hash, signal, options) =>
-      guarded(engines, async () => {
+      guardWrite(engines, async () => {
         const withdrawn = await ingest.withdraw({ collection, hash }, options);
         if (withdrawn === undefined) return undefined;
         const { sequence, withdrawnAt } = withdrawn;
@@ -111,7 +111,7 @@ function pageWithdrawalService({ index, withdrawnPages: pages }: Engines): PageW
     of: (collection) => pages.of(collection),
     withdraw: (...withdrawn) => pages.withdraw(...withdrawn),
     restore: (...restored) => pages.restore(...restored),
-    noticeFor: (...asked) => pages.noticeFor(...asked),
+    noticeFor: (...requested) => pages.noticeFor(...requested),
     get hidden() {
       return pages.hidden;
     },
@@ -154,7 +154,7 @@ function blobContents({ index, blobs }: Engines): BlobContents {
     read: async (collection, hash, range, signal) => {
       const blob = await index.read("blob", { collection, hash }, signal);
       if (blob === undefined) return undefined;
-      return passingChunks(await blobs.open(hash), range?.start ?? 0, range?.end ?? blob.size - 1);
+      return reusedChunks(await blobs.open(hash), range?.start ?? 0, range?.end ?? blob.size - 1);
     },
   };
 }
@@ -169,7 +169,7 @@ function storedFiles({ index, blobs, ingest, volume }: Engines): StoredFiles {
     },
     sizeOf: async (hash, signal) => (await index.read("holders", hash, signal))[0]?.size,
     pathOf: (hash) => blobs.pathOf(hash),
-    mend: (file) => volume.watch(() => ingest.mend(file)),
+    repair: (file) => volume.watch(() => ingest.repair(file)),
   };
 }
 
@@ -197,10 +197,10 @@ function infoOf(fullText: FullText, blob: CatalogBlob): BlobInfo {
 /** Each entry takes about 2 µs, during which lookups wait for the thread. */
 const INVENTORY_PER_CALL = 20_000;
 
-function holdingQueries({ index, fullText, fileNews }: Engines): HoldingQueries {
+function holdingQueries({ index, fullText, fileEvents }: Engines): HoldingQueries {
   return {
     lastSequence: (signal) => index.read("lastSequence", undefined as never, signal),
-    nextNews: () => fileNews.next,
+    nextChange: () => fileEvents.next,
     changes: async (collection, { after, limit }, signal) => {
       // One more than the page, to know whether there are more.
       const found = await index.read("changes", { collection, after, limit: limit + 1 }, signal);
@@ -241,8 +241,8 @@ const SEQUENCE = /^\d{1,15}$/;
 
 function blobQueries({ index, fullText }: Engines): BlobQueries {
   return {
-    files: async (asked, signal) => {
-      const { count, files } = await index.read("filesOfTime", asked, signal);
+    files: async (requested, signal) => {
+      const { count, files } = await index.read("filesOfTime", requested, signal);
       return { count, files: files.map((blob) => ({ ...blob, createdAt: createdAt(blob) })) };
     },
     blob: async (collection, hash, signal) => {

@@ -2,10 +2,10 @@
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { configOf, startedArchive, store } from "../../../../test/testkit/archive-in-process.ts";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { sampleFile } from "../../../../test/testkit/uploads.ts";
-import type { FetchFile } from "../../archive/journal-service.ts";
+import type { FetchFile } from "../../archive/services/journal-service.ts";
 
 const { bytes, sha256: hash } = sampleFile({ name: "page", pages: 1 });
 const signal = AbortSignal.timeout(60_000);
@@ -76,7 +76,7 @@ test("a primary that lost its volume goes on with the data folder of a replica, 
   expect(await primary.nameOf()).toBe("first");
   expect(await primary.journal.page(place, signal)).toMatchObject({ end: lines.length });
   const next = sampleFile({ name: "next", pages: 1 });
-  await store(primary.archive, "web", next.bytes);
+  await storeFile(primary.archive, "web", next.bytes);
   const page = await primary.journal.page(place, signal);
   expect(Buffer.from(page?.lines ?? []).toString()).toContain(next.sha256);
 });

@@ -1,19 +1,20 @@
 /** Creates the service by which the members of an archive share its journal. */
-import type { FileNews } from "../../archive/file-news.ts";
+
 import { recover } from "../../archive/ingest/recovery.ts";
+import { type RecoveryParts, recoveryDeps } from "../../archive/ingest/recovery-deps.ts";
 import { type TakeLinesDeps, takeLines, takeMissing } from "../../archive/ingest/take-lines.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
-import type { JournalService } from "../../archive/journal-service.ts";
-import { type Recovering, recoveryParts } from "../../archive/recovery-parts.ts";
+import type { JournalService } from "../../archive/services/journal-service.ts";
+import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { FullText } from "./full-text.ts";
 
 /** A few hundred lines. */
 const PAGE_BYTES = 64 * 1024;
 
-interface SharedJournalParts extends Omit<Recovering, "report"> {
+interface SharedJournalParts extends Omit<RecoveryParts, "report"> {
   readonly fullText: Pick<FullText, "withdrew">;
-  readonly fileNews: Pick<FileNews, "tell">;
+  readonly fileEvents: Pick<FileEvents, "notify">;
   readonly volume: Pick<VolumeWatch, "watch">;
   readonly logger: Pick<Logger, "error">;
 }
@@ -39,10 +40,10 @@ export function sharedJournal(parts: SharedJournalParts): JournalService {
 
 function takingParts(parts: SharedJournalParts, signal: AbortSignal): TakeLinesDeps {
   const { blobs, index, fullText, logger } = parts;
-  const report: Recovering["report"] = (event) => {
+  const report: RecoveryParts["report"] = (event) => {
     if (event.kind === "lost") logger.error(event, "a file of the primary cannot be read here");
   };
-  const recovering = recoveryParts({ ...parts, report }, signal);
+  const recovering = recoveryDeps({ ...parts, report }, signal);
   return {
     ...recovering,
     blobs,
@@ -50,7 +51,7 @@ function takingParts(parts: SharedJournalParts, signal: AbortSignal): TakeLinesD
     withdraw: async (...withdrawn) => {
       await recovering.withdraw(...withdrawn);
       fullText.withdrew();
-      parts.fileNews.tell();
+      parts.fileEvents.notify();
     },
   };
 }

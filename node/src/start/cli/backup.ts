@@ -6,7 +6,7 @@ import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-r
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { isSha256Hex } from "../../contract/sha256-hex.ts";
 import { StartError } from "../../platform/config/errors.ts";
-import { askRunningNode } from "../control/control-client.ts";
+import { callRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { dataFolderOf } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";
@@ -25,9 +25,9 @@ export async function backup(args: readonly string[], { stdout, stderr, signal }
 
 /** Starts a backup and waits for it to finish. */
 async function runBackup(dataDir: string, signal: AbortSignal): Promise<AdminBackup> {
-  const begun = requireRunning(await askRunningNode(dataDir, "backup-start", {}));
+  const begun = requireRunning(await callRunningNode(dataDir, "backup-start", {}));
   for (;;) {
-    const { ended, last } = requireRunning(await askRunningNode(dataDir, "backup-status", {}));
+    const { ended, last } = requireRunning(await callRunningNode(dataDir, "backup-status", {}));
     if (ended >= begun) return last;
     await delay(POLL_MS, undefined, { signal });
   }
@@ -35,7 +35,7 @@ async function runBackup(dataDir: string, signal: AbortSignal): Promise<AdminBac
 
 export async function backups(args: readonly string[], { stdout }: CommandIo): Promise<number> {
   const { values, flags } = parseCommandArgs(args, { values: ["data"], flags: ["json"] });
-  const listed = requireRunning(await askRunningNode(dataFolderOf(values.data), "backup-list", {}));
+  const listed = requireRunning(await callRunningNode(dataFolderOf(values.data), "backup-list", {}));
   const rows = listed.map(({ at, archive }) => ({ backup: at, archive }));
   const table = tableOf(rows, { BACKUP: (row) => row.backup, ARCHIVE: (row) => row.archive });
   await print(stdout, flags.json ? `${JSON.stringify(rows)}\n` : table);
@@ -53,7 +53,7 @@ export async function restore(args: readonly string[], io: CommandIo): Promise<n
   }
   const dataDir = dataFolderOf(data);
   const source = from === undefined ? {} : { from: resolve(from) };
-  requireRunning(await askRunningNode(dataDir, "restore-start", { ...selection, ...source }));
+  requireRunning(await callRunningNode(dataDir, "restore-start", { ...selection, ...source }));
   const { state, backup: name, added, withdrawn, failed, message } = await waitForRestore(dataDir, io);
   if (message !== undefined) await print(io.stderr, `archive-node: ${message}\n`);
   if (state === "Failed") return EXIT_CODES.damaged;
@@ -64,7 +64,7 @@ export async function restore(args: readonly string[], io: CommandIo): Promise<n
 /** Waits until the restore has ended, and prints its progress in steps of a tenth. */
 async function waitForRestore(dataDir: string, { stdout, signal }: CommandIo): Promise<RestoreReport> {
   for (let printed = 0; ; await delay(POLL_MS, undefined, { signal })) {
-    const report = requireRunning(await askRunningNode(dataDir, "restore-status", {}));
+    const report = requireRunning(await callRunningNode(dataDir, "restore-status", {}));
     if (report === null) throw new StartError("BAD_USAGE", { reason: "the node restarted; run the command again" });
     if (report.state !== "Running") return report;
     const tenths = Math.floor((10 * report.added) / Math.max(1, report.missing));

@@ -7,7 +7,7 @@ import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import type { CommandParams } from "../control/commands.ts";
-import { askRunningNode } from "../control/control-client.ts";
+import { callRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { dataFolderOf, onNodeOrLocally } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";
@@ -100,7 +100,7 @@ async function startOnNode(
   dataDir: string,
   request: CommandParams<"crawl-start">,
 ): Promise<{ readonly result: StartedCrawl } | undefined> {
-  const response = await askRunningNode(dataDir, "crawl-start", request);
+  const response = await callRunningNode(dataDir, "crawl-start", request);
   if (response === undefined) return undefined;
   const id = response.result;
   let webUrl: string | undefined;
@@ -109,13 +109,13 @@ async function startOnNode(
   return {
     result: {
       status: async () => {
-        const status = await askRunningNode(dataDir, "crawl-status", { id });
+        const status = await callRunningNode(dataDir, "crawl-status", { id });
         if (status === undefined) throw gone();
         webUrl = status.result.webUrl;
         return status.result;
       },
       stop: async () => {
-        await askRunningNode(dataDir, "crawl-stop", { id });
+        await callRunningNode(dataDir, "crawl-stop", { id });
       },
       webUrl: () => webUrl,
       [Symbol.asyncDispose]: async () => {},

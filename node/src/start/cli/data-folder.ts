@@ -1,10 +1,10 @@
 /** Runs a command on a data folder: through the running node if there is one, otherwise in this process. */
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { isHeldByAnother } from "../../archive/storage/data-lock.ts";
+import { isLockedByOtherProcess } from "../../archive/storage/data-lock.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import type { CommandName, CommandParams, CommandResults } from "../control/commands.ts";
-import { askRunningNode } from "../control/control-client.ts";
+import { callRunningNode } from "../control/control-client.ts";
 
 /** How long to wait for a node that is starting or stopping: it has the lock, but no socket. */
 const BUSY_MS = 20_000;
@@ -23,7 +23,7 @@ export function commandOn<C extends CommandName>(
   params: CommandParams<C>,
 ): Promise<CommandResults[C]> {
   return onNodeOrLocally(
-    () => askRunningNode(dataDir, name, params),
+    () => callRunningNode(dataDir, name, params),
     async () => {
       // Loaded lazily, because loading it takes several times as long as a request to a running node.
       const { runOnStoppedNode } = await import("./stopped-node.ts");
@@ -49,7 +49,7 @@ export async function onNodeOrLocally<T>(
     try {
       return await locally();
     } catch (error) {
-      if (!isHeldByAnother(error) || Date.now() > deadline) throw error;
+      if (!isLockedByOtherProcess(error) || Date.now() > deadline) throw error;
     }
     await delay(BUSY_PAUSE_MS);
   }

@@ -5,7 +5,7 @@
  */
 
 import { access, rename, rm } from "node:fs/promises";
-import { deletedEdits, FormerCatalog } from "../../archive/catalog/former-catalog.ts";
+import { deletedEdits, PreviousCatalog } from "../../archive/catalog/previous-catalog.ts";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -69,7 +69,7 @@ async function fill(
   const never = new AbortController().signal;
   try {
     await archive.start(never);
-    using catalog = new FormerCatalog(former.catalog);
+    using catalog = new PreviousCatalog(former.catalog);
     // Restores edits that the journal lost. After an interrupted rebuild, the old catalog may still contain edits that
     // users have deleted since.
     const isDeleted = deletedEdits(former.journal);

@@ -13,7 +13,7 @@ import { createLogger, type Logger } from "../../platform/observability/logging.
 import { createNode } from "../node.ts";
 import { createReplica } from "../replica.ts";
 import { assumeRole, type Role, roleChanged } from "../role.ts";
-import { forPeople, type Node } from "../running-node.ts";
+import { displayAddress, type Node } from "../running-node.ts";
 import { parseCommandArgs } from "./options.ts";
 
 /** Together these are less than the 60 s after which Kubernetes kills a pod that is stopping. */
@@ -83,17 +83,17 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
     logger.info("stopped while starting");
     return;
   }
-  if (node.state.phase === "Starting") node.state.become("Serving");
+  if (node.state.phase === "Starting") node.state.setPhase("Serving");
   announce(loaded, node, logger);
   await aborted(ending);
   if (node.outdated.aborted) {
     // Accepting another file now would fork the archive's journal.
-    node.state.become("Draining");
+    node.state.setPhase("Draining");
     await supervisor.stop(0);
     return;
   }
   logger.info("draining");
-  node.state.become("Draining");
+  node.state.setPhase("Draining");
   const isFinished = await node.work.finished(AbortSignal.timeout(DRAIN_MS));
   if (!isFinished) logger.warn({ afterMs: DRAIN_MS }, "aborting uploads and responses that are still running");
   await supervisor.stop(STOP_MS);
@@ -108,11 +108,11 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger): void {
   // Pods print no login link, because their output goes to logs that more people can read. Their access token is in a
   // Secret.
   if (loaded.embedded && web !== undefined) {
-    const link = `http://${forPeople(web)}/login?code=${node.logins.newCode()}`;
+    const link = `http://${displayAddress(web)}/login?code=${node.logins.newCode()}`;
     process.stdout.write(`To log in with a browser, open this link within 10 minutes. It works once:\n  ${link}\n`);
   }
   process.stdout.write(
-    `archive-node ready url=https://${forPeople(node.boundTo())} node=${nodeId} cacert=${caFile} token=${node.identity.tokenFile}${web === undefined ? "" : ` web=http://${forPeople(web)}`}\n`,
+    `archive-node ready url=https://${displayAddress(node.boundTo())} node=${nodeId} cacert=${caFile} token=${node.identity.tokenFile}${web === undefined ? "" : ` web=http://${displayAddress(web)}`}\n`,
   );
   logger.info({ nodeId, listen: node.boundTo() }, "node started");
 }

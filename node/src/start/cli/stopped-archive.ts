@@ -1,8 +1,8 @@
 /** Opens the archive of a stopped node for one command. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
-import { revokeFreed } from "../../archive/freed-copies.ts";
-import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/withdrawals.ts";
+import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -21,7 +21,7 @@ export async function withdrawFromStopped(
     const wanted = new WantedStore(dataFiles(dataDir).wanted, () => undefined);
     try {
       // Otherwise a freed copy could be fetched again.
-      if (wanted.isThere) await wanted.call("forgetFreed", { collection, hash });
+      if (wanted.exists) await wanted.call("forgetFreed", { collection, hash });
       await revokeFreed(edits, { collection, hash });
       return await withdrawals.withdraw(collection, hash, signal);
     } finally {

@@ -1,10 +1,10 @@
 /** Runs commands on the folder of a stopped node, while holding the folder's lock. */
 
-import { noteChange } from "../../archive/change-log.ts";
+import { recordOfflineChange } from "../../archive/edits/change-log.ts";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
-import { forgetKeptPeer, keptAsSeen, readKeptPeers } from "../../federation/gossip/peer-file.ts";
-import { hasOthersDocuments, openLocalDocuments } from "../../federation/identity/local-documents.ts";
+import { readSavedPeers, removeSavedPeer, toSeenPeer } from "../../federation/gossip/peer-file.ts";
+import { hasManagedDocuments, openLocalDocuments } from "../../federation/identity/local-documents.ts";
 import { ensureLocalIdentity, localNodeId } from "../../federation/identity/local-identity.ts";
 import { tokenFileOf } from "../../federation/identity/node-identity.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
@@ -56,16 +56,16 @@ export function localFilesOf(dataDir: string) {
 }
 
 async function stoppedNode(dataDir: string): Promise<CommandContext> {
-  const isManaged = await hasOthersDocuments(dataDir);
+  const isManaged = await hasManagedDocuments(dataDir);
   const nodeId = isManaged ? "" : await ensureNodeId(dataDir);
-  let kept = (await readKeptPeers(dataDir, Date.now())).filter(({ nodeId: id }) => id !== nodeId).map(keptAsSeen);
+  let kept = (await readSavedPeers(dataDir, Date.now())).filter(({ nodeId: id }) => id !== nodeId).map(toSeenPeer);
   return {
     nodeId: () => nodeId,
     documents: await openLocalDocuments(dataDir, embeddedConfig(dataDir).name, () => new Date()),
     isManaged,
     seen: () => kept,
     forget: async (peer) => {
-      await forgetKeptPeer(dataDir, peer);
+      await removeSavedPeer(dataDir, peer);
       kept = kept.filter((seen) => seen.nodeId !== peer);
     },
     progress: async () => [],
@@ -101,7 +101,7 @@ async function stoppedNode(dataDir: string): Promise<CommandContext> {
     tokens: { create: needsNode, all: needsNode, revoke: needsNode },
     record: async (subject) => {
       const change = { at: new Date().toISOString(), author: "", action: "command", subject } as const;
-      await noteChange(dataFiles(dataDir).changes, change).catch((error: unknown) =>
+      await recordOfflineChange(dataFiles(dataDir).changes, change).catch((error: unknown) =>
         process.stderr.write(`could not write to the audit log: ${String(error)}\n`),
       );
     },

@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { type ArchiveReport, printable } from "../../archive/captures/archive-report.ts";
 import { readCaptures } from "../../archive/captures/read-captures.ts";
 import { openFileSource } from "../../archive/warc/byte-source.ts";
-import { adviceOn } from "../../archive/warc/foreign-file.ts";
+import { describeFileType } from "../../archive/warc/foreign-file.ts";
 import type { DamagedRange } from "../../archive/warc/record.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { exitCodeOfReport } from "./exit-code.ts";
@@ -73,7 +73,7 @@ async function reportOf(file: string, io: CommandIo): Promise<CheckedFile> {
   const bar = progressBar(io.stderr, file, source.size);
   try {
     const report = await readCaptures(source, { progress: (bytes) => bar.update(bytes) }, io.signal);
-    return { report, advice: report.records === 0 ? await adviceOn(source) : undefined };
+    return { report, advice: report.records === 0 ? await describeFileType(source) : undefined };
   } finally {
     bar.clear();
   }

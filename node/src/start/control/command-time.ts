@@ -16,6 +16,6 @@ export function workingMs(name: CommandName): number {
 }
 
 /** How long the client waits for the node's response. */
-export function answerMs(name: CommandName): number {
+export function responseTimeoutMs(name: CommandName): number {
   return workingMs(name) + REFUSAL_MS;
 }

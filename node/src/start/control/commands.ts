@@ -4,7 +4,7 @@
  */
 import Type, { type Static, type TSchema } from "typebox";
 import { grantsOf, ROLES } from "../../archive/caller.ts";
-import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/withdrawals.ts";
+import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import type { CrawlService, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
@@ -71,19 +71,19 @@ export interface CommandContext extends BackupContext {
 }
 
 const Empty = Type.Object({});
-const OfPeer = Type.Object({ nodeId: NodeIdSchema });
+const PeerParams = Type.Object({ nodeId: NodeIdSchema });
 const NewPeer = Type.Object({
   endpoint: Type.String({ pattern: "^https://", maxLength: 2048 }),
   nodeId: Type.Optional(NodeIdSchema),
 });
-const OfPolicy = Type.Object({ name: Type.String({ minLength: 1, maxLength: 253 }) });
+const PolicyParams = Type.Object({ name: Type.String({ minLength: 1, maxLength: 253 }) });
 
-const OfFile = Type.Object({
+const FileParams = Type.Object({
   collection: Type.String({ minLength: 1, maxLength: 63 }),
   hash: Sha256Hex,
 });
 
-const OfPage = Type.Object({
+const PageParams = Type.Object({
   collection: Type.String({ minLength: 1, maxLength: 63 }),
   ...PageWithdrawalSchema.properties,
 });
@@ -97,10 +97,10 @@ const NewCrawl = Type.Object({
   collection: Type.Optional(Type.String({ minLength: 1, maxLength: 63 })),
   limits: Type.Optional(Type.Partial(limits)),
 });
-const OfSession = Type.Object({ name: Type.String({ minLength: 1, maxLength: 63 }) });
+const SessionParams = Type.Object({ name: Type.String({ minLength: 1, maxLength: 63 }) });
 /** The login is nested in an object, because top-level string parameters are written to the log of changes. */
 const NewSession = Type.Object({
-  ...OfSession.properties,
+  ...SessionParams.properties,
   login: Type.Object({ exported: Type.String() }),
 });
 const NewToken = Type.Object({
@@ -109,31 +109,31 @@ const NewToken = Type.Object({
   collection: Type.Optional(Type.String({ minLength: 1, maxLength: 63 })),
   days: Type.Integer({ minimum: 1, maximum: 3650 }),
 });
-const OfToken = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64 }) });
-const OfCrawl = Type.Object({ id: Type.String({ minLength: 1, maxLength: 63 }) });
+const TokenParams = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64 }) });
+const CrawlParams = Type.Object({ id: Type.String({ minLength: 1, maxLength: 63 }) });
 
 export const COMMAND_SCHEMAS = {
   "peer-add": NewPeer,
   "peer-list": Empty,
-  "peer-remove": OfPeer,
-  "peer-approve": OfPeer,
-  "peer-block": OfPeer,
+  "peer-remove": PeerParams,
+  "peer-approve": PeerParams,
+  "peer-block": PeerParams,
   "policy-add": PolicyEntrySchema,
   "policy-list": Empty,
-  "policy-remove": OfPolicy,
-  withdraw: OfFile,
-  "withdraw-page": OfPage,
-  free: OfFile,
+  "policy-remove": PolicyParams,
+  withdraw: FileParams,
+  "withdraw-page": PageParams,
+  free: FileParams,
   freed: Empty,
   "crawl-start": NewCrawl,
-  "crawl-status": OfCrawl,
-  "crawl-stop": OfCrawl,
+  "crawl-status": CrawlParams,
+  "crawl-stop": CrawlParams,
   "session-save": NewSession,
   "session-list": Empty,
-  "session-remove": OfSession,
+  "session-remove": SessionParams,
   "token-create": NewToken,
   "token-list": Empty,
-  "token-revoke": OfToken,
+  "token-revoke": TokenParams,
   ...BACKUP_SCHEMAS,
 } as const satisfies Readonly<Record<string, TSchema>>;
 

@@ -1,6 +1,6 @@
 /** Sends commands to a running node through the socket in its data folder. */
 import { request } from "node:http";
-import { answerMs } from "./command-time.ts";
+import { responseTimeoutMs } from "./command-time.ts";
 import type { CommandName, CommandParams, CommandResults } from "./commands.ts";
 import type { ControlRefusal } from "./control-server.ts";
 import { ControlError } from "./errors.ts";
@@ -18,7 +18,7 @@ interface ControlResponse {
  * @returns the command's result, or `undefined` when no node runs on the folder
  * @throws {ControlError} `REFUSED`, `NOT_ANSWERING`
  */
-export async function askRunningNode<C extends CommandName>(
+export async function callRunningNode<C extends CommandName>(
   dataDir: string,
   name: C,
   params: CommandParams<C>,
@@ -39,7 +39,7 @@ export async function askRunningNode<C extends CommandName>(
 function post(socketPath: string, name: CommandName, body: string): Promise<ControlResponse> {
   return new Promise((resolve, reject) => {
     const call = request(
-      { socketPath, path: `/${name}`, method: "POST", signal: AbortSignal.timeout(answerMs(name)) },
+      { socketPath, path: `/${name}`, method: "POST", signal: AbortSignal.timeout(responseTimeoutMs(name)) },
       (response) => {
         const chunks: Buffer[] = [];
         response.on("data", (chunk: Buffer) => chunks.push(chunk));

@@ -37,7 +37,7 @@ export function noticesOf({ crawls, backup, peers }: Watched, sinceMs: number): 
   const configured = crawls.configured
     .filter(isNew)
     .map((crawl) => crawlNotice(crawl, { key: `${crawl.name} ${crawl.begunMs}`, name: crawl.name }));
-  const away = peers.peers.flatMap(({ nodeID, endpoint, state, failure }): readonly Notice[] =>
+  const unreachable = peers.peers.flatMap(({ nodeID, endpoint, state, failure }): readonly Notice[] =>
     state !== "dead"
       ? []
       : [
@@ -48,7 +48,7 @@ export function noticesOf({ crawls, backup, peers }: Watched, sinceMs: number): 
           },
         ],
   );
-  return [...started, ...configured, ...backupNotice(backup), ...away];
+  return [...started, ...configured, ...backupNotice(backup), ...unreachable];
 }
 
 function crawlNotice(

@@ -13,13 +13,13 @@ export interface NotificationParts {
   readonly now: () => Date;
 }
 
-const LOOK_MS = 30_000;
+const CHECK_MS = 30_000;
 /** A restarting peer is back sooner than this. */
-const AWAY_LOOKS = 10;
+const UNREACHABLE_CHECKS = 10;
 const SEND_MS = 60_000;
 /** Failures in a row after which a channel's queue is dropped: half an hour. */
-const MOST_FAILURES = 60;
-const MOST_QUEUED = 1_000;
+const MAX_FAILURES = 60;
+const MAX_QUEUED = 1_000;
 
 interface Channel {
   readonly name: "webhook" | "e-mail";
@@ -54,10 +54,10 @@ export class Notifications implements Component {
     if (this.#parts.config.notifications === undefined) return;
     const watched = await this.#parts.watched();
     const before = noticesOf({ ...watched, peers: { peers: [], addresses: [] } }, Number.POSITIVE_INFINITY);
-    this.#seen = new Map(before.map(({ key }) => [key, AWAY_LOOKS + 1]));
+    this.#seen = new Map(before.map(({ key }) => [key, UNREACHABLE_CHECKS + 1]));
     this.#timer = setInterval(() => {
       this.#look = this.#look.then(() => this.look());
-    }, LOOK_MS);
+    }, CHECK_MS);
     this.#timer.unref();
   }
 
@@ -72,7 +72,9 @@ export class Notifications implements Component {
     try {
       const found = noticesOf(await this.#parts.watched(), this.#createdMs);
       const seen = new Map(found.map(({ key }) => [key, (this.#seen.get(key) ?? 0) + 1]));
-      const due = found.filter(({ key, event }) => seen.get(key) === (event === "peer-unreachable" ? AWAY_LOOKS : 1));
+      const due = found.filter(
+        ({ key, event }) => seen.get(key) === (event === "peer-unreachable" ? UNREACHABLE_CHECKS : 1),
+      );
       this.#seen = seen;
       await Promise.all(this.#channels.map((channel) => this.#deliver(channel, due)));
     } catch (error) {
@@ -83,7 +85,7 @@ export class Notifications implements Component {
   /** Sends in order. After a failure the rest waits for the next poll. */
   async #deliver(channel: Channel, due: readonly Notice[]): Promise<void> {
     const { name, queue } = channel;
-    queue.push(...due.slice(0, MOST_QUEUED - queue.length));
+    queue.push(...due.slice(0, MAX_QUEUED - queue.length));
     for (let [notice] = queue; notice !== undefined && !this.#stopped.signal.aborted; [notice] = queue) {
       try {
         await channel.send(notice);
@@ -91,7 +93,7 @@ export class Notifications implements Component {
         channel.failures = 0;
       } catch (error) {
         channel.failures += 1;
-        const dropped = channel.failures % MOST_FAILURES === 0 ? queue.splice(0).length : 0;
+        const dropped = channel.failures % MAX_FAILURES === 0 ? queue.splice(0).length : 0;
         const fields = { err: error, channel: name, notice: notice.text, dropped };
         this.#parts.logger.warn(fields, "a notification could not be sent");
         return;
@@ -108,9 +110,9 @@ export class Notifications implements Component {
     const headers = { "content-type": "application/json", "content-length": String(body.length) };
     const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(SEND_MS)]);
     try {
-      const answer = await client.send({ method: "POST", url, headers, body }, signal);
-      await answer.body.dump();
-      if (answer.status >= 300) throw new Error(`the webhook responded with status ${answer.status}`);
+      const response = await client.send({ method: "POST", url, headers, body }, signal);
+      await response.body.dump();
+      if (response.status >= 300) throw new Error(`the webhook responded with status ${response.status}`);
     } finally {
       await client.close();
     }

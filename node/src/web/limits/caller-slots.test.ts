@@ -4,14 +4,14 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { expect, test } from "vitest";
 import type { Caller } from "../../archive/caller.ts";
 import { CallerSlots, takeSlot } from "./caller-slots.ts";
-import { UntrustedSlots } from "./stranger-slots.ts";
+import { UntrustedSlots } from "./untrusted-slots.ts";
 
 test("a caller that has already disconnected keeps no slot", () => {
   const slots = new CallerSlots(1);
   const raw = new ServerResponse(new IncomingMessage(new Socket()));
   raw.destroy();
   const caller: Caller = { kind: "peer", nodeId: "a", isTrusted: true };
-  const strangers = new UntrustedSlots({ perGroup: 0, total: 0 }, () => 0);
-  takeSlot({ method: "POST" } as FastifyRequest, { raw } as FastifyReply, caller, { peers: slots, strangers });
+  const untrusted = new UntrustedSlots({ perGroup: 0, total: 0 }, () => 0);
+  takeSlot({ method: "POST" } as FastifyRequest, { raw } as FastifyReply, caller, { peers: slots, untrusted });
   expect(slots.tryTake("a")).toBeDefined();
 });

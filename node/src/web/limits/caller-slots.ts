@@ -4,7 +4,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { type Caller, isKnown } from "../../archive/caller.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import type { UntrustedSlots } from "./stranger-slots.ts";
+import type { UntrustedSlots } from "./untrusted-slots.ts";
 
 export class CallerSlots {
   readonly #limit: number;
@@ -30,7 +30,7 @@ export class CallerSlots {
 export interface Slots {
   /** Slots per trusted peer; absent: unlimited. */
   readonly peers?: CallerSlots;
-  readonly strangers: UntrustedSlots;
+  readonly untrusted: UntrustedSlots;
 }
 
 /**
@@ -40,7 +40,7 @@ export function takeSlot(request: FastifyRequest, reply: FastifyReply, caller: C
   if (caller.kind === "token" || request.method === "HEAD") return;
   const release = isKnown(caller)
     ? takePeerSlot(caller, slots)
-    : slots.strangers.tryTake(request.ip, request.raw.socket);
+    : slots.untrusted.tryTake(request.ip, request.raw.socket);
   if (release === undefined) {
     const detail = "too many files are being read at once without the token: wait for one to end, or send the token";
     throw new HttpProblem("overloaded", detail);

@@ -2,7 +2,7 @@
  * The list of logins that were ended before they expired. Sessions are stored only in browsers, so each pod checks them
  * against this list. It is kept in the journal, which all pods of an archive share.
  */
-import type { EditService, KeptEdits } from "../../archive/edits.ts";
+import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
 
 export interface LoginToCheck {
   readonly id: string;
@@ -16,7 +16,7 @@ export const ENDED_LOGIN_KIND = "ended-login";
 
 export class EndedLogins {
   readonly #edits: Pick<EditService, "write">;
-  readonly #kept: KeptEdits;
+  readonly #kept: CachedEdits;
   readonly #parts: { readonly now: () => number; readonly longestMs: number };
 
   /** @param longestMs - maximum lifetime of a login; older entries are deleted */

@@ -2,8 +2,14 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { CALLERS, configOf, localWebApp, startedArchive, store } from "../../../../test/testkit/archive-in-process.ts";
-import { type Answer, type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
+import {
+  CALLERS,
+  configOf,
+  localWebApp,
+  startedArchive,
+  storeFile,
+} from "../../../../test/testkit/archive-in-process.ts";
+import { type NodeClient, type NodeResponse, nodeClient } from "../../../../test/testkit/node-client.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { sha256Of } from "../../../../test/testkit/uploads.ts";
 import { gzipEach, pageRecord } from "../../../../test/testkit/warc-builder.ts";
@@ -42,8 +48,8 @@ beforeAll(async () => {
   app = await localWebApp(archive, config);
   at = await app.listen({ host: "127.0.0.1", port: 0 });
   client = nodeClient(at);
-  await store(archive, "default", gzipEach([pageRecord(PUBLIC_PAGE, "for everybody")]));
-  await store(archive, "hidden", gzipEach([pageRecord(SECRET_PAGE, "a secret")]));
+  await storeFile(archive, "default", gzipEach([pageRecord(PUBLIC_PAGE, "for everybody")]));
+  await storeFile(archive, "hidden", gzipEach([pageRecord(SECRET_PAGE, "a secret")]));
   cookie = cookieIn(await logIn(OWN_PAGE));
 });
 afterAll(async () => {
@@ -53,13 +59,13 @@ afterAll(async () => {
   await dir?.remove();
 });
 
-function logIn(headers: Readonly<Record<string, string>>, token = TOKEN): Promise<Answer> {
+function logIn(headers: Readonly<Record<string, string>>, token = TOKEN): Promise<NodeResponse> {
   const body = new URLSearchParams({ token, name: "Ada" }).toString();
   const type = { "content-type": "application/x-www-form-urlencoded" };
   return client.call("/login", { method: "POST", headers: { ...type, ...headers }, body });
 }
 
-function cookieIn({ headers }: Answer): string {
+function cookieIn({ headers }: NodeResponse): string {
   return String(headers["set-cookie"]).split(";", 1)[0] ?? "";
 }
 

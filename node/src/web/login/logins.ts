@@ -4,7 +4,7 @@
  */
 import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
 import type { TokenCaller } from "../../archive/caller.ts";
-import type { EditService } from "../../archive/edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import { EndedLogins } from "./ended-logins.ts";
 import type { Login, PendingLogin, Person } from "./person.ts";
 import { type PersonalToken, PersonalTokens } from "./personal-tokens.ts";

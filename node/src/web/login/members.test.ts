@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { configOf, startedArchive } from "../../../../test/testkit/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { grantsOf } from "../../archive/caller.ts";
-import type { EditService } from "../../archive/edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { openArchive } from "../../start/archive/open-archive.ts";

@@ -8,7 +8,7 @@ import * as client from "openid-client";
 import { type Grants, ROLES, type Role } from "../../archive/caller.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { headersOf, namedSites, WebClient } from "../../platform/outgoing/web-client.ts";
+import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
 import type { PendingLogin, Person } from "./person.ts";
 
 export type OpenIdConfig = NonNullable<NodeConfig["login"]>;
@@ -28,7 +28,7 @@ export class OpenIdLogin implements Component {
 
   constructor(config: OpenIdConfig) {
     this.#config = config;
-    const named = new Set(namedSites(new URL(config.issuer)));
+    const named = new Set(configuredSites(new URL(config.issuer)));
     this.#web = new WebClient({
       isNamed: (site) => named.has(site),
       checksCertificates: true,

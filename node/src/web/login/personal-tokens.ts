@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Grants } from "../../archive/caller.ts";
-import type { Edit, EditService, KeptEdits } from "../../archive/edits.ts";
+import type { CachedEdits, Edit, EditService } from "../../archive/edits/edits.ts";
 
 export interface PersonalToken {
   readonly id: string;
@@ -34,7 +34,7 @@ const TOKEN = /^archivenode_([0-9a-f]{16})_([0-9a-f]{64})$/;
 
 export class PersonalTokens {
   readonly #edits: Pick<EditService, "write">;
-  readonly #kept: KeptEdits;
+  readonly #kept: CachedEdits;
   readonly #now: () => number;
 
   constructor(edits: Pick<EditService, "write" | "kept">, now: () => number) {

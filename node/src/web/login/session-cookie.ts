@@ -6,7 +6,7 @@
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { protocolOf } from "../requests/request-origin.ts";
-import { namesThisMachine } from "../requests/site-request.ts";
+import { isLocalHost } from "../requests/site-request.ts";
 
 export interface Connection {
   readonly protocol: string;
@@ -71,7 +71,7 @@ function cookieText(connection: Connection, kind: Kind, value: string, lifeSecon
 /** Form submissions carry `Origin`, even where a proxy hides the protocol and the host. */
 function isSecureCookie(connection: Connection): boolean {
   const { host, origin } = connection.headers;
-  return protocolOf(connection) === "https" || origin?.startsWith("https:") === true || !namesThisMachine(host);
+  return protocolOf(connection) === "https" || origin?.startsWith("https:") === true || !isLocalHost(host);
 }
 
 function nameOf({ headers }: Connection, { purpose, isSecure }: Kind): string {

@@ -2,10 +2,10 @@
  * The quality of a capture: how its replay differs from what the crawl saw, its missing resources, and the result of
  * fetching them. Pure.
  */
-import type { PageResources } from "../../archive/missing-resources.ts";
+import type { PageResources } from "../../archive/services/missing-resources.ts";
 import type { Comparison } from "../../collect/quality/comparisons.ts";
 import type { FetchOutcome, MissingFetch } from "../../collect/quality/missing-fetches.ts";
-import type { PageRef } from "../../collect/quality/page-of-collection.ts";
+import type { PageRef } from "../../collect/quality/page-ref.ts";
 import type { Review } from "../../collect/quality/reviews.ts";
 import { checkboxField, selectField } from "./crawl-fields.ts";
 import { CRAWL_TEXTS } from "./crawls-page.ts";

@@ -1,6 +1,6 @@
 /** The page of a collection: look-up of an address, search, and its files. Pure. */
 import type { BlobInfo } from "../../archive/archive.ts";
-import type { CollectionTotals } from "../../archive/collection-totals.ts";
+import type { CollectionTotals } from "../../archive/collections/collection-totals.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { chartsPath } from "./charts-page.ts";
 import { collectionSettingsPath } from "./collection-settings-page.ts";

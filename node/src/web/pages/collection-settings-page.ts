@@ -1,6 +1,6 @@
 /** Creates a collection, and edits its description, image and access settings. Pure. */
 
-import type { HiddenPreview } from "../../archive/withdrawals.ts";
+import type { HiddenPreview } from "../../archive/services/withdrawal-service.ts";
 import type { CollectionDescription, CollectionRules } from "../../contract/collection-settings.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
 import { errorNotice, successNotice } from "./elements.ts";

@@ -1,5 +1,5 @@
 /** The home page: a search field, and the collections of the archive. Pure. */
-import type { CollectionTotals } from "../../archive/collection-totals.ts";
+import type { CollectionTotals } from "../../archive/collections/collection-totals.ts";
 import type { CollectionDescription } from "../../contract/collection-settings.ts";
 import { joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";

@@ -1,5 +1,5 @@
 /** The page of search results: hits, filters and coverage. Pure. */
-import type { AskedArchive, FederatedAnswer, FederatedHit } from "../../archive/search-services.ts";
+import type { ArchiveReport, FederatedHit, FederatedResponse } from "../../archive/services/search-services.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { errorNotice, joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
@@ -28,7 +28,7 @@ export interface AddressFound {
 export interface SearchPage {
   readonly link: SearchLink;
   /** Absent for an invalid query; `refusal` then gives the reason. */
-  readonly answer: FederatedAnswer | undefined;
+  readonly answer: FederatedResponse | undefined;
   readonly refusal?: string | undefined;
   readonly addresses: readonly AddressFound[];
   /** For a query that is a single tag. */
@@ -69,23 +69,23 @@ function fileBox(files: readonly TaggedFile[], language: Language): Html {
   return html`<section class="box" aria-labelledby="files"><h2 id="files">${t.taggedFiles}</h2><ul class="plain">${rows}</ul></section>`;
 }
 
-function results(page: SearchPage, answer: FederatedAnswer, language: Language): Html {
+function results(page: SearchPage, response: FederatedResponse, language: Language): Html {
   const { link } = page;
   const span = spanOf(page.captured.flat());
-  const hits = answer.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
+  const hits = response.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
   return html`<div class="results">
 <div>
-${summary(page, answer, language)}
+${summary(page, response, language)}
 ${activeFilters(link, language)}
-${suggestion(link, answer, language)}
-${answer.hits.length === 0 ? noResults(link, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
-${paging(page, answer, language)}${downloads(page, answer, language)}
+${suggestion(link, response, language)}
+${response.hits.length === 0 ? noResults(link, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
+${paging(page, response, language)}${downloads(page, response, language)}
 </div>
-${facets(link, answer, language)}
+${facets(link, response, language)}
 </div>`;
 }
 
-function suggestion(link: SearchLink, { suggestion: q }: FederatedAnswer, language: Language): Html | undefined {
+function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {
   if (q === undefined) return undefined;
   const path = searchPath({ ...link, q, offset: 0, snapshot: undefined });
   return html`<p>${TEXTS[language].suggestion(html`<a href="${path}">${q}</a>`)}</p>`;
@@ -102,20 +102,20 @@ function noResults({ offset = 0 }: SearchLink, language: Language): Html {
 }
 
 /** The number of results and the coverage in one line, which expands into a list of the archives. */
-function summary({ link, self }: SearchPage, answer: FederatedAnswer, language: Language): Html {
+function summary({ link, self }: SearchPage, response: FederatedResponse, language: Language): Html {
   const t = TEXTS[language];
-  const pages = t.pages(answer.total);
-  const found = answer.totalIsLowerBound && answer.total > 0 ? t.atLeast(pages) : pages;
-  const archives = [answer.coverage.local, ...answer.peers];
+  const pages = t.pages(response.total);
+  const found = response.totalIsLowerBound && response.total > 0 ? t.atLeast(pages) : pages;
+  const archives = [response.coverage.local, ...response.peers];
   const rows = archives.map((archive) => archiveRow(archive, archive.node_id === self, language));
-  return html`<details class="asked"><summary><strong>${found}</strong> · ${coverageOf(link, answer, language)}</summary>
-${answer.notice === undefined ? undefined : html`<p>${inEnglish(capital(answer.notice))}.</p>`}
+  return html`<details class="asked"><summary><strong>${found}</strong> · ${coverageOf(link, response, language)}</summary>
+${response.notice === undefined ? undefined : html`<p>${inEnglish(capital(response.notice))}.</p>`}
 <ul>${rows}</ul></details>`;
 }
 
 const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed"]);
 
-function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: FederatedAnswer, language: Language): string {
+function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: FederatedResponse, language: Language): string {
   const t = TEXTS[language];
   const { list } = FORMATS[language];
   if (scope === "local") return t.localOnly;
@@ -130,7 +130,7 @@ function coverageOf({ scope }: SearchLink, { peers, coverage, notice }: Federate
 }
 
 function archiveRow(
-  { node_id, status, documents, reason, used }: AskedArchive,
+  { node_id, status, documents, reason, used }: ArchiveReport,
   isSelf: boolean,
   language: Language,
 ): Html {
@@ -219,7 +219,7 @@ function activeFilters(link: SearchLink, language: Language): Html | undefined {
   return html`<ul class="chosen" aria-label="${t.activeFilters}">${items}</ul>`;
 }
 
-function facets(link: SearchLink, { facets: found }: FederatedAnswer, language: Language): Html | undefined {
+function facets(link: SearchLink, { facets: found }: FederatedResponse, language: Language): Html | undefined {
   const t = TEXTS[language];
   const first = { ...link, offset: 0, snapshot: undefined };
   const inText = (["host", "year", "type", "language"] as const).map((kind) => {
@@ -251,18 +251,18 @@ function facet(
   return html`<details open><summary>${title}</summary><ul>${items}</ul></details>`;
 }
 
-function downloads({ link }: SearchPage, { hits }: FederatedAnswer, language: Language): Html | undefined {
+function downloads({ link }: SearchPage, { hits }: FederatedResponse, language: Language): Html | undefined {
   if (hits.length === 0) return undefined;
   const query = searchPath({ ...link, offset: 0, snapshot: undefined }).replace("/search?", "");
   return html`<p class="facts">${TEXTS[language].downloads(`/search.csv?${query}`, `/search.warc.gz?${query}`)}</p>`;
 }
 
-function paging({ link, reach }: SearchPage, answer: FederatedAnswer, language: Language): Html | undefined {
+function paging({ link, reach }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {
   const t = TEXTS[language];
   const offset = link.offset ?? 0;
-  const next = { ...link, snapshot: answer.snapshot, offset: offset + HITS };
-  const isMore = answer.hits.length > 0 && answer.total > offset + HITS;
-  const isJoint = answer.coverage.peers.selected > 0;
+  const next = { ...link, snapshot: response.snapshot, offset: offset + HITS };
+  const isMore = response.hits.length > 0 && response.total > offset + HITS;
+  const isJoint = response.coverage.peers.selected > 0;
   const isBeyond = isJoint && offset + 2 * HITS > reach;
   const earlier = offset === 0 ? undefined : searchPath({ ...link, offset: Math.max(0, offset - HITS) });
   if (earlier === undefined && !isMore) return undefined;

@@ -1,5 +1,5 @@
 /** Tags of a page or a file, and all tags of a collection. Pure. */
-import type { Tagged, TagSubject } from "../../archive/tags.ts";
+import type { Tagged, TagSubject } from "../../archive/edits/tags.ts";
 import { errorNotice, successNotice, urlText } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";

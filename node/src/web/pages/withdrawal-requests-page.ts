@@ -66,7 +66,7 @@ function previewLink(collection: string, { address = "", since = "", until = "" 
   return html`<a href="/withdraw-page?${query.toString()}">${collection}</a>`;
 }
 
-function sentItem({ request, answer, trouble, author }: SentRequest, language: Language): Html {
+function sentItem({ request, answer, lastError: trouble, author }: SentRequest, language: Language): Html {
   const t = TEXTS[language];
   const outcome = [
     answer === undefined ? t.noResponse : t.decisions[answer.state],

@@ -1,5 +1,5 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
-import type { HiddenPreview, WithdrawnPage } from "../../archive/withdrawals.ts";
+import type { HiddenPreview, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { errorNotice, joined, table } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";

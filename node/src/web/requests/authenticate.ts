@@ -9,7 +9,7 @@ import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 import type { Session } from "../login/logins.ts";
 import { isConfidential, isFromOwnPage } from "../login/session-cookie.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { namesThisMachine } from "./site-request.ts";
+import { isLocalHost } from "./site-request.ts";
 
 /** Clients of WASAPI services call it `Token`. */
 const BEARER = /^(?:Bearer|Token) +([A-Za-z0-9._~+/-]+=*)$/i;
@@ -117,7 +117,7 @@ function addressOf(request: FastifyRequest): string | undefined {
 function isRequestedByIpAddress({ headers }: FastifyRequest): boolean {
   const { host = "", "x-forwarded-for": forwarded } = headers;
   const hostname = host.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
-  return forwarded === undefined && (namesThisMachine(host) || isIP(hostname) !== 0);
+  return forwarded === undefined && (isLocalHost(host) || isIP(hostname) !== 0);
 }
 
 /** @throws {HttpProblem} `cross-site` for a modifying request from another website */

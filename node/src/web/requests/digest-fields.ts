@@ -14,7 +14,7 @@ const HEX = /^(?:sha256:)?([0-9a-f]{64})$/i;
  *
  * @throws {HttpProblem} `bad-digest-field` for a malformed sha-256, or two that differ
  */
-export function promisedSha256(headers: IncomingHttpHeaders): string | undefined {
+export function declaredSha256(headers: IncomingHttpHeaders): string | undefined {
   const found = [
     structured("repr-digest", headers["repr-digest"]),
     structured("content-digest", headers["content-digest"]),

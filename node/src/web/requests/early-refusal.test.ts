@@ -30,7 +30,7 @@ test("an upload that the primary refuses early gets the primary's reason", async
   const connection = new MemberConnection(await primary.listen({ host: "127.0.0.1", port: 0 }), () => ownKey);
   await using replica = createApp({ logger, metrics: metrics(), listener: "web" });
   addPrimaryForwarding(replica, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10_000,
     send: (...sent) => connection.request(...sent),
   });

@@ -12,7 +12,7 @@ test("a query is handled locally when the primary does not respond", async () =>
   let asked = 0;
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10,
     send: (_request, signal) => {
       asked += 1;
@@ -33,7 +33,7 @@ test("a response that has started is read to its end, however long that takes", 
   await using app = fastify();
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10,
     send: async (_request, signal) => {
       const film = async function* () {
@@ -55,7 +55,7 @@ test("a request that another replica forwarded is not forwarded again", async ()
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   let sent = 0;
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10_000,
     // Each of the two replicas treats the other as the primary.
     send: async ({ method, path, headers }) => {
@@ -79,7 +79,7 @@ test("a client cannot forge its address through a replica", async () => {
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   let passed: Readonly<Record<string, string>> = {};
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       passed = headers;
@@ -97,7 +97,7 @@ test("HEAD finds the captures that GET finds", async () => {
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   const location = "/memento/20260102030405mp_/http://example.org/";
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10_000,
     send: async ({ method }) => {
       const body = Object.assign(Readable.from([]), { dump: async () => {} });
@@ -115,7 +115,7 @@ test("links in the primary's response use the origin that the reader requested",
   await using app = fastify();
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   addPrimaryForwarding(app, {
-    isAway: () => false,
+    isUnreachable: () => false,
     queryTimeoutMs: () => 10_000,
     send: async ({ headers }) => {
       const origin = originOf({ protocol: "https", host: headers["host"] ?? "", headers });

@@ -6,9 +6,9 @@ import { Readable } from "node:stream";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 import { ALL_ARCHIVES, WAYBACK } from "../../contract/replay-path.ts";
-import { endSoon } from "../app.ts";
+import { closeAfterLinger } from "../app.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { sendContinueIfExpected } from "./continue-if-asked.ts";
+import { sendContinueIfExpected } from "./expect-continue.ts";
 import { withoutIdleLimit } from "./idle-limit.ts";
 import { requestSignal } from "./request-signal.ts";
 
@@ -35,7 +35,7 @@ interface PrimaryResponse {
 
 export interface PrimaryForwarding {
   /** Whether the primary was recently unreachable. Queries then do not wait for it. */
-  readonly isAway: () => boolean;
+  readonly isUnreachable: () => boolean;
   /**
    * Timeout of a forwarded query, in milliseconds. A machine that is down does not refuse connections; it just never
    * responds.
@@ -73,7 +73,7 @@ export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwa
     if (request.routeOptions.config.form === "login") return undefined;
     if (!SAFE_METHODS.has(request.method) || PRIMARY_PATHS.test(request.originalUrl))
       return forwardOrFallBack(request, reply, primary);
-    if (!involvesPeers(request) || primary.isAway() || wasForwarded(request)) return undefined;
+    if (!involvesPeers(request) || primary.isUnreachable() || wasForwarded(request)) return undefined;
     const response = await tryForward(request, reply, primary);
     // If the primary does not respond, the local index is used.
     return response === undefined ? undefined : relayResponse(reply, response);
@@ -134,10 +134,11 @@ async function tryForward(
 async function forward(
   request: FastifyRequest,
   reply: FastifyReply,
-  { send, isAway }: PrimaryForwarding,
+  { send, isUnreachable }: PrimaryForwarding,
 ): Promise<FastifyReply> {
   if (wasForwarded(request)) {
-    if (isAway()) throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
+    if (isUnreachable())
+      throw new HttpProblem("primary-unavailable", "the primary is being replaced; send it again soon");
     throw new HttpProblem("loop-detected", "a member of this archive treats this read replica as the primary");
   }
   const signal = requestSignal(request);
@@ -168,7 +169,7 @@ async function* bodyOf(request: FastifyRequest, reply: FastifyReply): AsyncGener
     // The primary may reject the body before its end. Some clients read the response only after sending everything.
     if (!request.raw.complete) {
       request.raw.resume();
-      endSoon(request);
+      closeAfterLinger(request);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Reads from the header `Host` which archived site a browser asks for. */
 import type { IncomingMessage } from "node:http";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { OriginService } from "../../archive/captured-origins.ts";
+import type { OriginService } from "../../archive/captures/captured-origins.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import {
@@ -31,7 +31,7 @@ const LOCAL_DOMAIN = /^localhost(?::\d{1,5})?$/;
 /** Hosts at which a browser reaches its own machine. */
 const LOCAL_HOST = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d+)?$/i;
 
-export function namesThisMachine(host: string | undefined): boolean {
+export function isLocalHost(host: string | undefined): boolean {
   return LOCAL_HOST.test(host ?? "");
 }
 
@@ -55,7 +55,7 @@ export class SiteHosts {
    */
   areFor({ headers }: Pick<IncomingMessage, "headers">): boolean {
     if (headers["sec-fetch-dest"] !== "document") return false;
-    return this.configured !== undefined || namesThisMachine(headers.host);
+    return this.configured !== undefined || isLocalHost(headers.host);
   }
 
   /** Whether the host is in a domain for archived sites, even if its label is invalid. */

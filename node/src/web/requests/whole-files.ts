@@ -1,7 +1,7 @@
 /** Restricts downloads of stored files that contain withdrawn pages to token holders. */
 import { type Caller, hasRole } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
-import type { PageWithdrawalService } from "../../archive/withdrawals.ts";
+import type { PageWithdrawalService } from "../../archive/services/withdrawal-service.ts";
 
 type Restrictions = Pick<PageWithdrawalService, "of" | "restrictedOf">;
 

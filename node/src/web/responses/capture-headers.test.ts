@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
-import { recordedAnswer } from "../../federation/captures/recorded-answer.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { recordedResponse } from "../../federation/captures/recorded-response.ts";
 import { replayHeaders } from "./capture-headers.ts";
 import { siteHeaders } from "./site-headers.ts";
 
@@ -36,7 +36,7 @@ test("text beyond Latin-1 is sent as UTF-8, and redirects lead to it, also throu
   expect(sent(recorded).slice(0, 3)).toEqual(expected);
   const ofPeer = replayHeaders(capture(recorded), { collection: "main", purpose: "id" });
   const headers = Object.fromEntries(ofPeer.map(([name, value]) => [name.toLowerCase(), value]));
-  expect(sent(recordedAnswer({ status: 302, headers })?.headers ?? [])).toContain(expected[1]);
+  expect(sent(recordedResponse({ status: 302, headers })?.headers ?? [])).toContain(expected[1]);
 });
 
 test("headers that describe the body keep their names, all others come back under the prefix", () => {

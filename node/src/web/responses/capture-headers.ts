@@ -1,6 +1,6 @@
 /** Builds the headers of a replayed capture: the recorded ones, made harmless, and the Memento headers. */
 
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { archivedPath, type Purpose, replayPath } from "../../contract/replay-path.ts";
 
 /** These headers describe the body, so they keep their original names. */

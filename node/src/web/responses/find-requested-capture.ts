@@ -2,10 +2,10 @@
  * Finds the capture for a request from an archived page. Pages submit forms, and put numbers into URLs that differ each
  * time. The recorded response to an equivalent request is then used.
  */
-import type { CdxService } from "../../archive/cdx-service.ts";
-import type { PageService } from "../../archive/page-service.ts";
-import type { RawCapture, RawCaptureService } from "../../archive/raw-capture-service.ts";
-import type { View } from "../../archive/view.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
+import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { ListedCapture } from "../pages/calendar-page.ts";
 import { findWithFile } from "./file-address.ts";
 import { capturesOf } from "./listed-captures.ts";
@@ -47,7 +47,7 @@ export async function findRequestedCapture(
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { url, timestamp } = request;
-  const lookupUrl = pages.questionUrl(url, request);
+  const lookupUrl = pages.requestUrl(url, request);
   const find = (address: string) => captures.nearest(view, timestamp, address, signal);
   const found = await (lookupUrl === url ? findWithFile(url, find) : find(lookupUrl));
   if (found !== undefined) return found;

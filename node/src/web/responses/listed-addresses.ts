@@ -1,6 +1,6 @@
 /** Lists the URLs of a collection that share a prefix, with the number of captures of each. */
-import type { CdxService } from "../../archive/cdx-service.ts";
-import type { View } from "../../archive/view.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { ListedAddress } from "../pages/addresses-page.ts";
 import type { ListedCapture } from "../pages/calendar-page.ts";
 import { capturesOf } from "./listed-captures.ts";

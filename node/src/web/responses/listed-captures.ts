@@ -1,6 +1,6 @@
 /** Parses the captures of a URL from the output of the CDX service, for pages that list them. */
-import type { CdxService } from "../../archive/cdx-service.ts";
-import type { View } from "../../archive/view.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { ListedCapture } from "../pages/calendar-page.ts";
 
 export interface CaptureQuery {

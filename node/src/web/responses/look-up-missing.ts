@@ -1,14 +1,14 @@
 /** Looks up the missing resources of an archived page, with limited concurrency. */
 import type { FastifyRequest } from "fastify";
-import type { MissingResourceService, PageResources } from "../../archive/missing-resources.ts";
-import type { View } from "../../archive/view.ts";
-import type { StrangerReads } from "../limits/stranger-slots.ts";
+import type { MissingResourceService, PageResources } from "../../archive/services/missing-resources.ts";
+import type { View } from "../../archive/services/view.ts";
+import type { UntrustedLimits } from "../limits/untrusted-slots.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "./problem.ts";
 
 export interface LookUpOptions {
   readonly missingResources: MissingResourceService;
-  readonly strangers: Pick<StrangerReads, "lookUps">;
+  readonly untrusted: Pick<UntrustedLimits, "lookUps">;
   /** Deadline of the whole request, in milliseconds. */
   readonly deadlineMs: number;
 }
@@ -16,12 +16,12 @@ export interface LookUpOptions {
 /** @returns `undefined` when the page itself is not held */
 export async function lookUpMissing(
   request: FastifyRequest,
-  { missingResources, strangers, deadlineMs }: LookUpOptions,
+  { missingResources, untrusted, deadlineMs }: LookUpOptions,
   view: View,
   page: { readonly url: string; readonly timestamp: string },
 ): Promise<PageResources | undefined> {
   const signal = deadlineSignal(request, deadlineMs);
-  const end = await strangers.lookUps.take(request.ip, signal);
+  const end = await untrusted.lookUps.take(request.ip, signal);
   if (end === undefined)
     throw new HttpProblem("overloaded", "too many such requests from this network are already waiting");
   try {

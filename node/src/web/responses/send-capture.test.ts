@@ -2,7 +2,7 @@ import { request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";

@@ -1,6 +1,6 @@
 /** Sends the body of a capture: whole, as a range (RFC 9110, 14.2), or only its length. */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { type ByteRange, parseRange } from "../requests/byte-range.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "./problem.ts";

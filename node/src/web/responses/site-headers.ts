@@ -2,7 +2,7 @@
  * Builds the headers of a capture for the service worker of an archived site. They are sent with a prefix, which the
  * worker removes. Without it they would apply to the worker's request instead of the page. Pure.
  */
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { type ArchivedSite, type SiteSpace, siteAddress } from "../../contract/site-host.ts";
 import { type Header, PREFIX, sendableFields } from "./capture-headers.ts";
 

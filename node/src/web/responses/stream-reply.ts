@@ -2,7 +2,7 @@
 import type { ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import type { FastifyReply } from "fastify";
-import { releaseShare } from "../limits/limit-strangers.ts";
+import { releaseShare } from "../limits/limit-untrusted.ts";
 
 type Chunk = Uint8Array | string;
 

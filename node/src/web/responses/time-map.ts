@@ -2,7 +2,7 @@
  * Writes the list of a URL's captures (Memento TimeMap) as links (RFC 7089, 5), as JSON, or as lines, in the forms of
  * MemGator. Pure.
  */
-import type { ListedCapture } from "../../archive/raw-capture-service.ts";
+import type { ListedCapture } from "../../archive/services/raw-capture-service.ts";
 import { replayPath } from "../../contract/replay-path.ts";
 import { mementoDate } from "./capture-headers.ts";
 

@@ -1,5 +1,5 @@
 /** Converts a recorded 206 response that covers the whole file into a 200. Browsers request videos that way. Pure. */
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 
 const RANGE = /^bytes 0-(\d+)\/(\d+)$/;
 

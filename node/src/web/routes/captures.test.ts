@@ -5,13 +5,13 @@ import { captureOf, memoryCaptures } from "../../../../test/testkit/memory-captu
 import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
-import type { RawCapture, RawCaptureService } from "../../archive/raw-capture-service.ts";
+import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
 import { createApp } from "../app.ts";
-import { type StrangerReads, strangerReads, UntrustedSlots } from "../limits/stranger-slots.ts";
+import { createUntrustedLimits, type UntrustedLimits, UntrustedSlots } from "../limits/untrusted-slots.ts";
 import { createHttpMetrics } from "../metrics.ts";
 import { captureRoutes } from "./captures.ts";
 
@@ -38,16 +38,16 @@ const captures: RawCaptureService = {
 interface Asked {
   readonly found?: RawCaptureService;
   readonly deadlineMs?: number;
-  readonly strangers?: StrangerReads;
+  readonly untrusted?: UntrustedLimits;
 }
 
-async function answerTo({ found = captures, deadlineMs = 60_000, strangers = strangerReads(() => 0) }: Asked) {
+async function answerTo({ found = captures, deadlineMs = 60_000, untrusted = createUntrustedLimits(() => 0) }: Asked) {
   const metrics = createHttpMetrics(createRegistry());
   const app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
   const access = new AccessPolicy([open]);
   const pages = { browsable: async (capture: RawCapture) => capture };
-  const options = { captures: found, pages, access, callerOf: () => ANONYMOUS, strangers, deadlineMs };
+  const options = { captures: found, pages, access, callerOf: () => ANONYMOUS, untrusted, deadlineMs };
   await app.register(captureRoutes, options);
   const answer = await app.inject("/default/2020id_/http://example.com/wanted");
   await app.close();
@@ -88,13 +88,13 @@ test.each([
   { places: "longPages", parts: { bytesInMemory: 2 ** 25 }, others: {}, perGroup: 2 },
 ])("one network cannot take all slots of $places", async ({ places: name, parts, others, perGroup = 1 }) => {
   const places = new UntrustedSlots({ perGroup, total: 3 }, () => 0);
-  const strangers = { ...strangerReads(() => 0), [name]: places };
+  const untrusted = { ...createUntrustedLimits(() => 0), [name]: places };
   const limited = archiveOf(parts);
   const free = archiveOf(others);
-  expect((await answerTo({ found: limited.found, strangers })).body).toBe("shown");
+  expect((await answerTo({ found: limited.found, untrusted })).body).toBe("shown");
   expect(places.tryTake("127.0.0.1", { bytesWritten: 0, destroy: () => {} })).toBeDefined();
-  const refused = await answerTo({ found: limited.found, strangers });
+  const refused = await answerTo({ found: limited.found, untrusted });
   expect([refused.statusCode, refused.json()]).toMatchObject([503, { code: "overloaded" }]);
   expect(limited.state.isDisposed).toBe(true);
-  expect((await answerTo({ found: free.found, strangers })).body).toBe("shown");
+  expect((await answerTo({ found: free.found, untrusted })).body).toBe("shown");
 });

@@ -10,14 +10,14 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { PageService } from "../../archive/page-service.ts";
-import type { RawCapture, RawCaptureService } from "../../archive/raw-capture-service.ts";
-import type { View } from "../../archive/view.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
+import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
+import type { View } from "../../archive/services/view.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import { takeSlot } from "../limits/caller-slots.ts";
-import type { StrangerReads } from "../limits/stranger-slots.ts";
+import type { UntrustedLimits } from "../limits/untrusted-slots.ts";
 import type { Logins } from "../login/logins.ts";
-import { PRIVATE } from "../login/private-answers.ts";
+import { PRIVATE } from "../login/private-responses.ts";
 import { pagePath } from "../pages/paths.ts";
 import { archivedUrl } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
@@ -38,7 +38,7 @@ export interface CaptureRoutesOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins?: Pick<Logins, "collectionOf">;
-  readonly strangers: Pick<StrangerReads, "peerCaptures" | "longPages">;
+  readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
   /** The hosts on which this listener serves archived sites; absent if it serves none. */
   readonly sites?: SiteHosts | undefined;
   /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
@@ -184,12 +184,12 @@ export async function takeCaptureSlots(
   request: FastifyRequest,
   reply: FastifyReply,
   capture: RawCapture,
-  { callerOf, strangers }: CaptureRoutesOptions,
+  { callerOf, untrusted }: CaptureRoutesOptions,
 ): Promise<void> {
   const { heldBy, bytesInMemory = 0 } = capture;
   const isLong = bytesInMemory > SHORT_BYTES;
   if (!isLong && heldBy === undefined) return;
-  const slots = { strangers: isLong ? strangers.longPages : strangers.peerCaptures };
+  const slots = { untrusted: isLong ? untrusted.longPages : untrusted.peerCaptures };
   const slotCount = isLong ? Math.ceil(bytesInMemory / BYTES_PER_SLOT) : 1;
   try {
     for (let taken = 0; taken < slotCount; taken += 1) takeSlot(request, reply, callerOf(request), slots);

@@ -1,7 +1,7 @@
 /** `GET /api/v1/collections/{collection}/checks`: the check results of crawled pages, as JSON. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import type { ComparisonService } from "../../collect/quality/comparisons.ts";
 import type { ReviewService } from "../../collect/quality/reviews.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
@@ -61,7 +61,7 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
     async (request) => {
       const caller = callerOf(request);
       const { name } = access.readable(caller, request.params.collection);
-      mustHaveRole(caller, "reader", name);
+      requireRole(caller, "reader", name);
       const { crawl, page } = request.query;
       const all = await comparisons.list([name], crawl);
       const listed = all.slice((page - 1) * CHECKS_ON_PAGE, page * CHECKS_ON_PAGE).map((check) => ({ page: check }));

@@ -14,7 +14,7 @@ import { sendBytes } from "../responses/stream-reply.ts";
 
 export interface MemberRoutesOptions {
   readonly journal: Pick<JournalService, "page">;
-  readonly holdings: Pick<HoldingQueries, "nextNews">;
+  readonly holdings: Pick<HoldingQueries, "nextChange">;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   readonly callerOf: CallerOf;
   /** Aborts when the node starts draining, which ends long polls. */
@@ -46,7 +46,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
       const { bytes, mark, wait } = request.query;
       const signal = requestSignal(request);
       // Subscribes before the journal is read, so that a line appended meanwhile is not missed.
-      const appended = holdings.nextNews();
+      const appended = holdings.nextChange();
       let page = await journal.page({ bytes, mark }, signal);
       if (page?.lines.length === 0 && wait > 0) {
         // With an empty response, the replica would poll in a tight loop.

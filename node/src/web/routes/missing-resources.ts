@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
 import { withScheme } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { type LookUpOptions, lookUpMissing } from "../responses/look-up-missing.ts";

@@ -1,7 +1,7 @@
 /** Receives the edits that a former primary stored and a promoted one lacks (`archive/promotion/hand-over.ts`). */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { Edit, EditService } from "../../archive/edits.ts";
+import type { Edit, EditService } from "../../archive/edits/edits.ts";
 import { RETURNED_EDITS_PATH } from "../../contract/primary-assignment.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { onlyMembers } from "./members.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { federationOf, type PeerAnswers, SELF } from "../../../../test/testkit/federation-in-process.ts";
-import { answerWith, own } from "../../../../test/testkit/one-page-archives.ts";
+import { federationOf, type PeerHandler, SELF } from "../../../../test/testkit/federation-in-process.ts";
+import { localServices, onePageResponse } from "../../../../test/testkit/one-page-archives.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -10,17 +10,17 @@ import { createHttpMetrics } from "../metrics.ts";
 import { searchRoutes } from "./search.ts";
 
 /** A page that the local archive also has, but newer and in a collection that only the peer has. */
-const peer: PeerAnswers = async () => {
-  const response = answerWith("own");
+const peer: PeerHandler = async () => {
+  const response = onePageResponse("own");
   const results = response.results.map((hit) => ({ ...hit, collection: "news", timestamp: "20250101000000" }));
   return { status: 200, body: { ...response, results } };
 };
 
-async function search(query: string, peers: Readonly<Record<string, PeerAnswers>>) {
+async function search(query: string, peers: Readonly<Record<string, PeerHandler>>) {
   const metrics = createHttpMetrics(createRegistry());
   const app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const access = new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]);
-  const federated = federationOf(own, { peers });
+  const federated = federationOf(localServices, { peers });
   await app.register(searchRoutes, {
     federated,
     access,

@@ -2,12 +2,12 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { FederatedAnswer, FederatedHit, FederatedSearchService } from "../../archive/archive.ts";
+import type { FederatedHit, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
 import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { questionOf, SearchQuery, searchArchives } from "../requests/search-question.ts";
+import { SearchQuery, searchArchives, searchRequestOf } from "../requests/search-request.ts";
 import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
 
 export interface SearchRoutesOptions {
@@ -132,7 +132,7 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
       },
     },
     async (request) => {
-      const search = questionOf(request.query, options.callerOf(request), options.access);
+      const search = searchRequestOf(request.query, options.callerOf(request), options.access);
       const signal = deadlineSignal(request, options.deadlineMs);
       const result = await searchArchives(options.federated, search, options.access, signal);
       return shape(result, options.nodeId());
@@ -140,7 +140,7 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
   );
 };
 
-function shape(result: FederatedAnswer, nodeId: string) {
+function shape(result: FederatedResponse, nodeId: string) {
   const { host, type, language, year, collection } = result.facets;
   return {
     ...result,

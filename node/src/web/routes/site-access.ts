@@ -13,7 +13,7 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS, grantsOf } from "../../archive/caller.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { labelOrigin } from "../../contract/site-host.ts";
-import { PRIVATE } from "../login/private-answers.ts";
+import { PRIVATE } from "../login/private-responses.ts";
 import type { SiteAccess } from "../login/site-access.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { SITE_PATH, type SiteHosts, type SiteRequest } from "../requests/site-request.ts";

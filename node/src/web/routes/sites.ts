@@ -7,12 +7,12 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ANONYMOUS } from "../../archive/caller.ts";
-import type { OriginService } from "../../archive/captured-origins.ts";
-import type { CdxService } from "../../archive/cdx-service.ts";
-import type { PageService } from "../../archive/page-service.ts";
-import type { RawCapture } from "../../archive/raw-capture-service.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
-import { PRIVATE } from "../login/private-answers.ts";
+import type { OriginService } from "../../archive/captures/captured-origins.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { PageService } from "../../archive/services/page-service.ts";
+import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
+import { PRIVATE } from "../login/private-responses.ts";
 import { checkPath } from "../pages/paths.ts";
 import { SITE_START_POLICY, SITE_WORKER_SCRIPT, siteStartPage } from "../pages/site-start-page.ts";
 import { languageOf } from "../requests/language.ts";
@@ -70,7 +70,7 @@ const PARTS: ReadonlySet<string> = new Set([
 const HARMLESS_DOCUMENT = /^(?:application\/pdf|audio\/|image\/(?!svg)|video\/)/i;
 
 export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
-  readonly strangers: CaptureRoutesOptions["strangers"] & LookUpOptions["strangers"];
+  readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
   readonly cdx: CdxService;
   readonly origins: OriginService;
   readonly pages: PageService;

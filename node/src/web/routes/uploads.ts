@@ -6,11 +6,11 @@ import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { UploadReceipt, UploadService, WaczReceipt } from "../../archive/archive.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { ChangeLogService } from "../../archive/change-log.ts";
+import type { ChangeLogService } from "../../archive/edits/change-log.ts";
 import type { UploadSlots } from "../limits/upload-slots.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
-import { sendContinueIfExpected } from "../requests/continue-if-asked.ts";
-import { promisedSha256 } from "../requests/digest-fields.ts";
+import { declaredSha256 } from "../requests/digest-fields.ts";
+import { sendContinueIfExpected } from "../requests/expect-continue.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../requests/paced-body.ts";
 import { requestSignal } from "../requests/request-signal.ts";
@@ -162,7 +162,7 @@ async function storeBody(
       collection: name,
       filename: nameOf(request),
       sizeBytes: declaredLength(request),
-      sha256: promisedSha256(request.headers),
+      sha256: declaredSha256(request.headers),
       again,
     };
     // `pacedBody` enforces the minimum upload rate.
@@ -234,7 +234,7 @@ function checkUpload(request: FastifyRequest, options: Pick<UploadRoutesOptions,
   if (length !== undefined && length > options.body.maxBytes) {
     throw new HttpProblem("payload-too-large", `this node accepts files of up to ${options.body.maxBytes} bytes`);
   }
-  promisedSha256(request.headers);
+  declaredSha256(request.headers);
 }
 
 const MAX_NAME_CHARS = 255;

@@ -8,7 +8,7 @@ import type { UploadReceipt } from "../../archive/archive.ts";
 import { RunningWork } from "../../platform/lifecycle/running-work.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createApp } from "../app.ts";
-import { strangerReads } from "../limits/stranger-slots.ts";
+import { createUntrustedLimits } from "../limits/untrusted-slots.ts";
 import { UploadSlots } from "../limits/upload-slots.ts";
 import { createHttpMetrics } from "../metrics.ts";
 import { createAuthentication } from "../requests/authenticate.ts";
@@ -36,7 +36,7 @@ function optionsOf(upload: WarcRoutesOptions["uploads"]["upload"]): WarcRoutesOp
     }),
     body: { maxBytes: 1_000, windowMs: DEADLINE_MS, windowBytes: 1 },
     slots: new UploadSlots(1, new RunningWork()),
-    strangers: strangerReads(() => performance.now()),
+    untrusted: createUntrustedLimits(() => performance.now()),
     isDraining: () => false,
   };
 }

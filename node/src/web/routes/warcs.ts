@@ -4,10 +4,10 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { BlobContents, BlobInfo, BlobQueries, PackageService } from "../../archive/archive.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { PageWithdrawalService, WithdrawalService } from "../../archive/withdrawals.ts";
+import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { CallerSlots, takeSlot } from "../limits/caller-slots.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
-import type { StrangerReads } from "../limits/stranger-slots.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "../limits/untrusted-slots.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile } from "../requests/whole-files.ts";
@@ -24,7 +24,7 @@ export interface WarcRoutesOptions extends UploadRoutesOptions {
   readonly blobs: Pick<BlobQueries, "blob" | "blobs">;
   readonly contents: Pick<BlobContents, "read">;
   readonly packages: PackageService;
-  readonly strangers: StrangerReads;
+  readonly untrusted: UntrustedLimits;
 }
 
 const WACZ_TYPE = "application/wacz";
@@ -102,11 +102,11 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
     },
     async (request, reply) => {
       const caller = options.callerOf(request);
-      access.readableWhole(caller, request.params.name);
+      access.downloadable(caller, request.params.name);
       const blob = await findBlob(request, request.params, options);
       const file = { collection: request.params.name, hash: blob.hash };
       await checkWholeFile(caller, file, options.withdrawnPages, requestSignal(request));
-      takeSlot(request, reply, caller, { strangers: options.strangers.files });
+      takeSlot(request, reply, caller, { untrusted: options.untrusted.files });
       return sendBlob(request, reply, {
         blob,
         etag: `"sha256:${blob.hash}"`,
@@ -118,7 +118,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
 };
 
 const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, options) => {
-  const slots = { peers: new CallerSlots(CONCURRENT_EXPORTS), strangers: options.strangers.packages };
+  const slots = { peers: new CallerSlots(CONCURRENT_EXPORTS), untrusted: options.untrusted.packages };
   app.get(
     "/api/v1/collections/:name/wacz",
     {
@@ -139,7 +139,7 @@ const packageRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, o
     },
     async (request, reply) => {
       const caller = options.callerOf(request);
-      const { name } = options.access.readableWhole(caller, request.params.name);
+      const { name } = options.access.downloadable(caller, request.params.name);
       checkWholeCollection(caller, name, options.withdrawnPages);
       takeSlot(request, reply, caller, slots);
       reply.headers({ "content-type": WACZ_TYPE, "content-disposition": `attachment; filename="${name}.wacz"` });

@@ -9,7 +9,7 @@ import type { BlobQueries, ListedFile } from "../../archive/archive.ts";
 import type { ChecksumService, Checksums } from "../../archive/checksums/checksums.ts";
 import { fileName } from "../../contract/file-name.ts";
 import { crawlOf, wasapiIdOf } from "../../contract/wasapi-ids.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
@@ -110,7 +110,7 @@ export const wasapiRoutes: FastifyPluginAsyncTypebox<WasapiRoutesOptions> = asyn
       const { collection, page, page_size: size } = request.query;
       const caller = callerOf(request);
       const named = valuesOf(collection?.join(";"))?.map((value) => nameOf(value, access.allReadable(caller)));
-      const readable = named?.map((name) => access.readableWhole(caller, name)) ?? access.allReadableWhole(caller);
+      const readable = named?.map((name) => access.downloadable(caller, name)) ?? access.allDownloadable(caller);
       const wanted = {
         collections: readable.map(({ name }) => name),
         ...boundsOf(request.query),

@@ -5,7 +5,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { CaptureSearchService } from "../../archive/raw-capture-service.ts";
+import type { CaptureSearchService } from "../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
 import { withScheme } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";

@@ -4,12 +4,12 @@
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
-import type { CdxService } from "../../archive/cdx-service.ts";
-import { COSTLY } from "../limits/limit-strangers.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { sendCdx } from "../responses/answer-cdx.ts";
 import { ProblemReplies, textReply } from "../responses/schemas.ts";
+import { sendCdx } from "../responses/send-cdx.ts";
 
 export interface WaybackCdxRoutesOptions {
   readonly cdx: CdxService;

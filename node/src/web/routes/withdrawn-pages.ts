@@ -2,13 +2,13 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import Value from "typebox/value";
-import { type AccessPolicy, mustHaveRole } from "../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { ChangeLogService } from "../../archive/change-log.ts";
-import type { PageWithdrawalService, WithdrawnPage } from "../../archive/withdrawals.ts";
+import type { ChangeLogService } from "../../archive/edits/change-log.ts";
+import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
-import type { AskedWithdrawal, SentRequests } from "../../federation/withdrawals/sent-requests.ts";
+import type { RequestedWithdrawal, SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "../responses/problem.ts";
@@ -135,7 +135,7 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
       const caller = callerOf(request);
       const { name } = access.manageable(caller, request.params.name);
       // Peers treat the request as coming from the whole archive.
-      if (request.query.askPeers) mustHaveRole(caller, "administrator");
+      if (request.query.askPeers) requireRole(caller, "administrator");
       checkAddress(request.body);
       const page = await withdrawnPages.withdraw(name, { tellReaders: true, ...request.body }, authorOf(caller));
       await changes?.record(authorOf(caller), {
@@ -177,7 +177,7 @@ export function checkAddress(withdrawn: AddressInTime): void {
 }
 
 /** The equivalent withdrawal request for peers. */
-export function requestFor({ address, from, to, reason }: Omit<PageWithdrawal, "tellReaders">): AskedWithdrawal {
+export function requestFor({ address, from, to, reason }: Omit<PageWithdrawal, "tellReaders">): RequestedWithdrawal {
   const since = from === undefined ? {} : { since: from };
   const until = to === undefined ? {} : { until: to };
   return { address, ...since, ...until, reason };

@@ -3,8 +3,8 @@ import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import type { BackupRequests, RestoreReport } from "@archivestream/node/contract";
 import type { EffectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
-import { primaryAnswer } from "./pod-reports.ts";
-import { type Decision, unlessStored, verdict } from "./verdict.ts";
+import { primaryResponse } from "./pod-reports.ts";
+import { type Decision, storedOrPending, verdict } from "./status/verdict.ts";
 
 type BackupStatus = NonNullable<ArchiveNodeStatus["backup"]>;
 
@@ -40,7 +40,7 @@ export function requestResults(
   stored: BackupStatus = {},
 ): Pick<BackupStatus, "requested" | "restore"> {
   const { request, restore } = node.spec.backup ?? {};
-  const reported = primaryAnswer(node, observed)?.status;
+  const reported = primaryResponse(node, observed)?.status;
   const progress = reported?.restore && progressOf(reported.restore);
   return {
     ...(request === undefined ? {} : { requested: latest(request, stored.requested, reported?.backup?.requested) }),
@@ -66,7 +66,7 @@ export function backupRestoredCondition(input: RequestsInput, stored: BackupStat
   const { restore } = requestResults(input, stored);
   if (restore === undefined) return undefined;
   const { request, state, backup = "", added = 0, missing = 0, withdrawn = 0, failed = 0 } = restore;
-  const reported = primaryAnswer(input.node, input.observed)?.status.restore;
+  const reported = primaryResponse(input.node, input.observed)?.status.restore;
   const cause = reported?.request === request ? reported.message : undefined;
   const result = (status: "True" | "False", text: string) =>
     verdict("BackupRestored", status, state, `request ${request}: ${text}`);
@@ -74,7 +74,7 @@ export function backupRestoredCondition(input: RequestsInput, stored: BackupStat
   if (state === "Running") return result("False", `${added} of ${missing} files added`);
   if (state === "Succeeded")
     return result("True", `${added} files of backup ${backup} added, ${withdrawn} withdrawn files skipped`);
-  if (cause === undefined) return unlessStored("BackupRestored", "waiting for the pod to report");
+  if (cause === undefined) return storedOrPending("BackupRestored", "waiting for the pod to report");
   if (state === "Failed") return result("False", `${cause}; it is retried within 10 minutes`);
   return result("False", `${failed} of ${missing} files of backup ${backup} could not be added; the first: ${cause}`);
 }

@@ -1,7 +1,7 @@
 /** Wires the ArchiveNode controller: its event sources, and the state that they share with the reconciler. */
 import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { type BoundSource, newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { type BoundSource, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { childNames, podName } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
 import type { AdminClient } from "../../documents/delivery/client.ts";
@@ -12,13 +12,13 @@ import { identityOf } from "../../model/facts.ts";
 import { nodesOfPeer, nodesOfPolicy } from "../../wiring/concerned-objects.ts";
 import { childSources, concernedSources, nodeSources, ownSources } from "../../wiring/watches.ts";
 import { type ControllerContext, heldBackFacts, type WiredController } from "../../wiring/wiring.ts";
-import { browsersUnderWay } from "./browser-rollout.ts";
+import { watchForeignObjects } from "./children/foreign-objects.ts";
 import { effectiveNode, type OperatorSettings } from "./effective.ts";
-import { changesUnderWay, FleetRollout, type FoundArchive } from "./fleet-rollout.ts";
-import { watchForeignObjects } from "./foreign-objects.ts";
 import { archivePods, observedBrowser, observedStatefulSet } from "./observe.ts";
 import { createArchiveNodeReconciler, forgetInputs, type ReconcilerParts } from "./reconciler.ts";
-import { lacksImage } from "./trouble.ts";
+import { browserRolloutsInProgress } from "./rollout/browser-rollout.ts";
+import { FleetRollout, type FoundArchive, rolloutsInProgress } from "./rollout/fleet-rollout.ts";
+import { hasImagePullFailure } from "./status/pod-problems.ts";
 
 export interface ArchiveNodeParts
   extends Pick<ReconcilerParts, "settings" | "issuer" | "dataRetention" | "references"> {
@@ -66,12 +66,12 @@ export function archiveNodeController(
       ...references.sources,
       ...foreignObjects.sources,
       // A report page that disappears triggers no reconcile until another page reports something different.
-      newsSource(facts.changes, ({ kind, node, now }) => (kind === "federation" && now === undefined ? [] : [node])),
-      newsSource(rollout.turns, (node) => [node]),
-      newsSource(browserRollout.turns, (node) => [node]),
-      newsSource(context.ownNodesChanged, allNodes, -100),
+      topicSource(facts.changes, ({ kind, node, now }) => (kind === "federation" && now === undefined ? [] : [node])),
+      topicSource(rollout.turns, (node) => [node]),
+      topicSource(browserRollout.turns, (node) => [node]),
+      topicSource(context.ownNodesChanged, allNodes, -100),
       // When an optional kind is installed after the operator has started, every node gets its objects of that kind.
-      ...OPTIONAL_KINDS.flatMap(caches.reflectorsOf).map(({ served }) => newsSource(served, allNodes, -100)),
+      ...OPTIONAL_KINDS.flatMap(caches.reflectorsOf).map(({ served }) => topicSource(served, allNodes, -100)),
     ],
     backgrounds: [...references.backgrounds, ...foreignObjects.backgrounds],
   };
@@ -101,10 +101,10 @@ function fleetRollout({ caches, isOurs }: ControllerContext, settings: OperatorS
       node,
       status: object.status,
       statefulSet: set && observedStatefulSet(set),
-      lacksImage: pods.some((pod) => lacksImage(caches.pods.get({ namespace, name: pod })?.status ?? {})),
+      lacksImage: pods.some((pod) => hasImagePullFailure(caches.pods.get({ namespace, name: pod })?.status ?? {})),
     };
   };
-  const underWay = () => changesUnderWay(caches.archiveNodes.list().filter(isOurs).map(found));
+  const underWay = () => rolloutsInProgress(caches.archiveNodes.list().filter(isOurs).map(found));
   return new FleetRollout({ atOnce: settings.archivesAtOnce, underWay });
 }
 
@@ -113,6 +113,7 @@ function rolloutOfBrowsers({ caches, isOurs }: ControllerContext, settings: Oper
     node: metadata,
     statefulSet: observedBrowser(metadata, caches)?.statefulSet,
   });
-  const underWay = () => browsersUnderWay(caches.archiveNodes.list().filter(isOurs).map(found), settings.browserImage);
+  const underWay = () =>
+    browserRolloutsInProgress(caches.archiveNodes.list().filter(isOurs).map(found), settings.browserImage);
   return new FleetRollout({ atOnce: settings.archivesAtOnce, underWay });
 }

@@ -75,7 +75,7 @@ const DEFAULT_STORAGE_SIZE = "10Gi";
  * A node keeps 256 MiB of its volume free (its `limits.reserveBytes`). With less than twice that there is hardly any
  * room for files.
  */
-export const LEAST_STORAGE_SIZE = "512Mi";
+export const MIN_STORAGE_SIZE = "512Mi";
 /**
  * Memory use of an archive while indexing (test/bench/README.md). No limit, because running slowly is better than being
  * killed.
@@ -121,8 +121,8 @@ export function replicasOf({ replicas = 1, storage }: Spec): number {
 
 /** Why the requested volumes are too small for an archive; undefined when they are large enough. */
 export function storageProblem({ storage }: EffectiveNode): string | undefined {
-  if (quantityBytes(storage.size) >= quantityBytes(LEAST_STORAGE_SIZE)) return undefined;
-  return `spec.storage.size is ${storage.size}, and an archive refuses files when less than 256 MiB are free; set spec.storage.size to ${LEAST_STORAGE_SIZE} or more`;
+  if (quantityBytes(storage.size) >= quantityBytes(MIN_STORAGE_SIZE)) return undefined;
+  return `spec.storage.size is ${storage.size}, and an archive refuses files when less than 256 MiB are free; set spec.storage.size to ${MIN_STORAGE_SIZE} or more`;
 }
 
 function effectiveImage({ image = {}, version }: Spec, settings: OperatorSettings) {

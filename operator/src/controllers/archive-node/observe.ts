@@ -23,7 +23,7 @@ import type {
 import { CACHE_VOLUME, readersName } from "./readers/reader-names.ts";
 import { RESTARTED_AT } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION } from "./resources/stored-documents.ts";
-import { ARCHIVE, BROWSER, type Program, troubleOf } from "./trouble.ts";
+import { ARCHIVE, BROWSER, type Program, podProblem } from "./status/pod-problems.ts";
 
 /** Highest number of pods a node can have; pods and claims are found by their names. */
 export const MAX_REPLICAS = 32;
@@ -176,7 +176,7 @@ function observedPod({ metadata, status = {} }: PodObject, program: Program): Ob
       revision: metadata.labels?.[REVISION_LABEL] ?? "",
       createdAt: metadata.creationTimestamp ?? "",
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
-      trouble: troubleOf(status, metadata.name, program),
+      trouble: podProblem(status, metadata.name, program),
       ...(isUnscheduled ? { isUnscheduled } : {}),
     },
   ];

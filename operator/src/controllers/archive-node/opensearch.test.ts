@@ -3,7 +3,7 @@ import { type AdminOpenSearch, NodeConfigSchema } from "@archivestream/node/cont
 import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { condition, facts, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
+import { condition, nodeFacts, SETTINGS, statusOf } from "../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
 import { nodeConfig } from "./resources/node-config.ts";
@@ -54,7 +54,7 @@ test("once enabled, pods get an index name of their own, both Secrets, and the w
 
 test("conditions follow the migration, name each fault, and leave the archive Ready", () => {
   const reported = (openSearch: AdminOpenSearch) =>
-    statusOf({ spec: ENABLED, observed: { facts: facts({ openSearch }) } });
+    statusOf({ spec: ENABLED, observed: { facts: nodeFacts({ openSearch }) } });
   const migrated = (openSearch: AdminOpenSearch) => condition(reported(openSearch), "IndexMigrated");
   expect(condition(statusOf({ spec: ENABLED }), "IndexMigrated")?.reason).toBe("Pending");
   expect(migrated({ phase: "Copying", percent: 43, embeddedIndex: "Current" })).toMatchObject({

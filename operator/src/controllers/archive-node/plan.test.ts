@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { NOTHING, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
 import type { Child } from "../../cluster/ownership.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { effectiveNode } from "./effective.ts";
@@ -16,7 +16,7 @@ function setUp({ observed = {}, ...parts }: ArchiveNodeParts & { observed?: Part
     createdAt: object.metadata.creationTimestamp ?? "",
     now: new Date("2026-11-24T00:00:00Z"),
   });
-  const planned = plan({ node, observed: { ...NOTHING, ...observed }, documents, settings: SETTINGS });
+  const planned = plan({ node, observed: { ...NEW_NODE_FACTS, ...observed }, documents, settings: SETTINGS });
   // In the order in which they are applied.
   return { ...planned, apply: [...planned.apply, ...(planned.pods === undefined ? [] : [planned.pods])] };
 }

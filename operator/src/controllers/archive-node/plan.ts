@@ -11,7 +11,7 @@ import type { OptionalKind } from "../../cluster/resource-types.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
 import { type EffectiveNode, type OperatorSettings, storageProblem } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
-import { primaryAnswer } from "./pod-reports.ts";
+import { primaryResponse } from "./pod-reports.ts";
 import { readersOf } from "./readers/reader-names.ts";
 import {
   browserNetworkPolicy,
@@ -27,7 +27,7 @@ import { serviceMonitor } from "./resources/service-monitor.ts";
 import { clientService, headlessService, readService } from "./resources/services.ts";
 import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
 import { configConfigMap, federationConfigMap, trustSecret } from "./resources/stored-documents.ts";
-import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volume-growth.ts";
+import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";
 
 export interface Plan {
   /**
@@ -136,6 +136,6 @@ export function replicasNow(node: EffectiveNode, observed: ObservedState): numbe
   if (set === undefined || set.specReplicas === 0 || node.replicas <= set.specReplicas) return node.replicas;
   const isOfThisRelease = set.podsHash !== undefined && set.image === node.image;
   const isReplaced = isOfThisRelease && set.upToDate && set.updatedReplicas >= set.specReplicas;
-  const canBeCopied = primaryAnswer(node, observed)?.status.member !== undefined;
+  const canBeCopied = primaryResponse(node, observed)?.status.member !== undefined;
   return isReplaced || canBeCopied ? node.replicas : set.specReplicas;
 }

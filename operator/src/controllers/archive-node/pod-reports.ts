@@ -5,7 +5,7 @@ import { primaryPod } from "../../model/primary-record.ts";
 import type { EffectiveNode } from "./effective.ts";
 import type { ObservedPod, ObservedState } from "./observed.ts";
 
-export type Answer = Extract<PodReport, { state: "answered" }>;
+export type PodResponse = Extract<PodReport, { state: "answered" }>;
 
 /** The report of this exact pod, not of an earlier one with the same name. */
 export function reportOf(observed: ObservedState, pod: ObservedPod): PodReport | undefined {
@@ -13,7 +13,7 @@ export function reportOf(observed: ObservedState, pod: ObservedPod): PodReport |
   return report?.podUid === pod.uid ? report : undefined;
 }
 
-export function answers(observed: ObservedState): { readonly pod: string; readonly report: Answer }[] {
+export function podResponses(observed: ObservedState): { readonly pod: string; readonly report: PodResponse }[] {
   return observed.pods.flatMap((pod) => {
     const report = reportOf(observed, pod);
     return report?.state === "answered" ? [{ pod: pod.name, report }] : [];
@@ -21,6 +21,6 @@ export function answers(observed: ObservedState): { readonly pod: string; readon
 }
 
 /** The primary's report. Only the primary knows about backups and the bucket. */
-export function primaryAnswer(node: EffectiveNode, observed: ObservedState): Answer | undefined {
-  return answers(observed).find(({ pod }) => pod === primaryPod(node))?.report;
+export function primaryResponse(node: EffectiveNode, observed: ObservedState): PodResponse | undefined {
+  return podResponses(observed).find(({ pod }) => pod === primaryPod(node))?.report;
 }

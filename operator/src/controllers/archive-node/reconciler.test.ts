@@ -17,13 +17,13 @@ import type { KnownKind } from "../../cluster/resource-types.ts";
 import { FactBoard } from "../../model/facts.ts";
 import { Neighbourhoods } from "../../model/neighbourhoods.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";
-import { DataRetention } from "./data-retention.ts";
+import { DataRetention } from "./deletion/data-retention.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { ArchiveNodeError } from "./errors.ts";
-import { FleetRollout } from "./fleet-rollout.ts";
 import { createArchiveNodeReconciler } from "./reconciler.ts";
-import { watchReferences } from "./references.ts";
+import { watchReferences } from "./references/references.ts";
 import { RESTARTED_AT } from "./resources/stateful-set.ts";
+import { FleetRollout } from "./rollout/fleet-rollout.ts";
 
 const KEY = { namespace: "archives", name: "alpha" };
 const FIVE_MINUTES_MS = 300_000;

@@ -2,17 +2,12 @@
  * Reconciles one ArchiveNode: observe, plan, apply, report.
  *
  * Level-based: the triggering event is not an input, and every step is idempotent. Decisions are made in `plan.ts`,
- * `volume-growth.ts` and `conditions.ts` (pure); this file only moves data between the cluster and the plan.
+ * `volumes/volume-growth.ts` and `status/conditions.ts` (pure); this file only moves data between the cluster and the plan.
  */
 import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus, notImplementedFields } from "@archivestream/crds";
 import { isOverQuota } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import {
-  DONE,
-  lookAgainAfter,
-  type Reconciler,
-  TerminalError,
-} from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { DONE, type Reconciler, requeueAfter, TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import type { CalledServer } from "../../cluster/called-server.ts";
 import { childNames } from "../../cluster/names.ts";
@@ -23,39 +18,39 @@ import { nodeFacts } from "../../model/facts.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
 import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
 import { type ControllerContext, statusWriter } from "../../wiring/wiring.ts";
-import { withGrownVolumes } from "./automatic-growth.ts";
 import { openRequests } from "./backup-requests.ts";
-import { type Blocked, blockedBy } from "./blocked.ts";
-import { browserImageNow, browserStage } from "./browser-rollout.ts";
-import { Children } from "./children.ts";
-import type { Contest } from "./contests.ts";
-import type { DataRetention } from "./data-retention.ts";
+import { Children } from "./children/children.ts";
+import type { ContestedField } from "./children/contested-fields.ts";
+import type { ForeignObjects } from "./children/foreign-objects.ts";
+import type { DataRetention } from "./deletion/data-retention.ts";
 import {
   announceDeparture,
   type DepartureAnnouncementDeps,
   updateDepartureFinalizer,
-} from "./departure-announcement.ts";
+} from "./deletion/departure-announcement.ts";
 import type { DocumentIssuer } from "./documents.ts";
 import { type EffectiveNode, effectiveNode, type OperatorSettings } from "./effective.ts";
-import { podToReplace } from "./failed-pods.ts";
-import { type FleetRollout, stageOf, waitsForTurn } from "./fleet-rollout.ts";
-import type { ForeignObjects } from "./foreign-objects.ts";
 import { observe, restartedAt, storedDocuments } from "./observe.ts";
 import type { ObservedPod, ObservedState } from "./observed.ts";
-import { peeringOf } from "./peering.ts";
 import { type Plan, plan } from "./plan.ts";
-import { type PromotionStep, planPromotion } from "./promotion.ts";
-import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion-effects.ts";
+import { type PromotionStep, planPromotion } from "./promotion/promotion.ts";
+import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion/promotion-effects.ts";
+import { combinedArchive } from "./readers/combined-archive.ts";
 import { planCacheResize, withReaders } from "./readers/plan.ts";
-import { wholeArchive } from "./readers/whole-archive.ts";
-import type { Referenced, References } from "./references.ts";
-import { lastRefusal } from "./refusal-events.ts";
+import type { Referenced, References } from "./references/references.ts";
+import { CLAIM_RECHECK_MS, missingClaims, withoutSourcesOn } from "./references/source-claims.ts";
 import { withRestart } from "./resources/stateful-set.ts";
-import { CLAIM_RECHECK_MS, missingClaims, withoutSourcesOn } from "./source-claims.ts";
-import { archiveNodeStatus, TAKES_LONG_MS } from "./status.ts";
-import { transitionNotes } from "./transitions.ts";
-import { growVolumes, resizeCaches } from "./volume-effects.ts";
-import { planGrowth, type VolumeGrowth } from "./volume-growth.ts";
+import { browserImageNow, browserStage } from "./rollout/browser-rollout.ts";
+import { podToReplace } from "./rollout/failed-pods.ts";
+import { type FleetRollout, stageOf, waitsForTurn } from "./rollout/fleet-rollout.ts";
+import { type Blocked, blockedBy } from "./status/blocked.ts";
+import { peeringOf } from "./status/peering.ts";
+import { lastRefusal } from "./status/refusal-events.ts";
+import { archiveNodeStatus, TAKES_LONG_MS } from "./status/status.ts";
+import { transitionNotes } from "./status/transitions.ts";
+import { withGrownVolumes } from "./volumes/automatic-growth.ts";
+import { growVolumes, resizeCaches } from "./volumes/volume-effects.ts";
+import { planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";
 
 /** The state that the reconciler shares with the event sources and with other controllers. */
 export interface ReconcilerParts extends Pick<DepartureAnnouncementDeps, "depart"> {
@@ -102,7 +97,7 @@ export function createArchiveNodeReconciler(context: ControllerContext, parts: R
   });
   const readClaim = (key: ObjectKey, signal: AbortSignal) => client.get(RESOURCES.PersistentVolumeClaim, key, signal);
   return async (key, signal) => {
-    await deps.dataRetention.carryOut(key, signal);
+    await deps.dataRetention.deleteData(key, signal);
     const object = deps.archiveNodes.get(key);
     if (object === undefined) {
       forget(deps, key);
@@ -120,12 +115,12 @@ export function createArchiveNodeReconciler(context: ControllerContext, parts: R
 
     const done = node.spec.suspend === true ? keepAsIs(deps, work) : await applyPlan(deps, work, signal);
     const { documents, growth, blocked, promotion } = done;
-    if (promotion?.next !== undefined) return lookAgainAfter(RECORDED_RECHECK_MS);
+    if (promotion?.next !== undefined) return requeueAfter(RECORDED_RECHECK_MS);
     deps.foreignObjects.follow(key, blocked);
 
     const contested = await deps.children.contests.of(object.metadata, signal);
     const status = archiveNodeStatus(object, {
-      ...wholeArchive(work),
+      ...combinedArchive(work),
       notImplemented: notImplementedFields("ArchiveNode", object.spec),
       documents,
       growth,
@@ -142,13 +137,17 @@ export function createArchiveNodeReconciler(context: ControllerContext, parts: R
     recordRolloutStage(deps.rollout, work, done, status);
     recordBrowserStage(deps, work, done);
     const deferredMs = await writeStatus(object, status, signal);
-    if (deferredMs !== undefined) return lookAgainAfter(deferredMs);
-    if (blocked !== undefined) return lookAgainAfter(blockedRecheckMs(blocked, status, now));
-    return lookAgainAfter(Math.min(recheckMs(status, observed, now), ...retriesMs(contested, missing, done)));
+    if (deferredMs !== undefined) return requeueAfter(deferredMs);
+    if (blocked !== undefined) return requeueAfter(blockedRecheckMs(blocked, status, now));
+    return requeueAfter(Math.min(recheckMs(status, observed, now), ...retriesMs(contested, missing, done)));
   };
 }
 
-function retriesMs(contested: readonly Contest[], missingClaims: readonly string[], done: Done): readonly number[] {
+function retriesMs(
+  contested: readonly ContestedField[],
+  missingClaims: readonly string[],
+  done: Done,
+): readonly number[] {
   return [
     ...contested.map(({ retryMs }) => retryMs),
     ...missingClaims.map(() => CLAIM_RECHECK_MS),
@@ -198,9 +197,9 @@ const MISSING_RECHECK_MS = 2_000;
 
 /** No event fires when something takes too long, so the reconciler requeues itself. */
 function recheckMs({ conditions = [] }: ArchiveNodeStatus, observed: ObservedState, now: Date): number {
-  const isUnderWay = conditions.some(({ reason }) => reason === "Progressing");
+  const isInProgress = conditions.some(({ reason }) => reason === "Progressing");
   const since = conditions.find(({ type, status }) => type === "Available" && status === "False")?.lastTransitionTime;
-  if (since === undefined || observed.pods.length > 0) return isUnderWay ? TAKES_LONG_MS : SAFETY_RECHECK_MS;
+  if (since === undefined || observed.pods.length > 0) return isInProgress ? TAKES_LONG_MS : SAFETY_RECHECK_MS;
   return Math.min(TAKES_LONG_MS, Math.max(MISSING_RECHECK_MS, now.getTime() - Date.parse(since)));
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
-import { facts, RUNNING, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
+import { nodeFacts, RUNNING, SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
 import { replicasNow } from "./plan.ts";
@@ -16,7 +16,7 @@ test("all pods come at once where there are none, and where the first one can be
   expect(replicas({ statefulSet: undefined })).toBe(3);
   expect(replicas({ statefulSet: { ...FORMER, specReplicas: 0, replicas: 0 }, pods: [] })).toBe(3);
   expect(replicas({ statefulSet: SET })).toBe(3);
-  expect(replicas({ statefulSet: { ...SET, updatedReplicas: 0 }, facts: facts({ member: "primary" }) })).toBe(3);
+  expect(replicas({ statefulSet: { ...SET, updatedReplicas: 0 }, facts: nodeFacts({ member: "primary" }) })).toBe(3);
 });
 
 test("while the first pod is of a release from before read replicas, none are added until it is replaced", () => {

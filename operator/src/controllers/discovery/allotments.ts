@@ -4,13 +4,13 @@
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
-import { LastAnswers } from "@archivestream/kube-runtime/client/last-answers.ts";
+import { LastResponses } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { keyOf, keyText } from "@archivestream/kube-runtime/client/objects.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { type Allotment, type AllotmentInput, allotmentOf } from "./allotment.ts";
+import type { DesiredPeer } from "./desired-peer.ts";
 import { LAG_MS } from "./reconciler.ts";
-import type { DesiredPeer } from "./wanted.ts";
 
 export interface AllotmentsDeps {
   readonly neighbourhood: (namespace: string) => Neighbourhood;
@@ -21,13 +21,13 @@ export interface AllotmentsDeps {
 export class Allotments {
   readonly #deps: AllotmentsDeps;
   readonly #cache = new WeakMap<ArchiveNode, { readonly input: AllotmentInput; readonly allotment: Allotment }>();
-  readonly #writes: LastAnswers<undefined>;
+  readonly #writes: LastResponses<undefined>;
   /** Objects that are being created, or were just created. */
   #inFlight: readonly DesiredPeer[] = [];
 
   constructor(deps: AllotmentsDeps) {
     this.#deps = deps;
-    this.#writes = new LastAnswers(deps.clock, LAG_MS);
+    this.#writes = new LastResponses(deps.clock, LAG_MS);
   }
 
   of(node: ArchiveNode): Allotment {
@@ -54,7 +54,7 @@ export class Allotments {
     const isInNamespace = ({ metadata }: DesiredPeer) => metadata.namespace === namespace;
     const cachedVersions = new Map(peers.map(({ name, object }) => [name, object.metadata.resourceVersion]));
     const isLagging = (object: DesiredPeer) =>
-      this.#writes.look(keyText(keyOf(object)), cachedVersions.get(object.metadata.name)).shown === "lagging";
+      this.#writes.compare(keyText(keyOf(object)), cachedVersions.get(object.metadata.name)).shown === "lagging";
     this.#inFlight = this.#inFlight.filter((object) => !isInNamespace(object) || isLagging(object));
     return this.#inFlight.filter(isInNamespace);
   }

@@ -2,7 +2,7 @@
 import { type FederationPeer, FIELD_MANAGERS } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { anyOf, labelsChanged, type Predicate, specChanged } from "@archivestream/kube-runtime/runtime/predicates.ts";
-import { type BoundSource, newsSource, source } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { type BoundSource, source, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { AdminDiscoveries } from "@archivestream/node/contract";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { type FactChange, federationReports } from "../../model/facts.ts";
@@ -10,9 +10,9 @@ import { inNamespaceOf, nodeSources } from "../../wiring/watches.ts";
 import type { ControllerContext, WiredController } from "../../wiring/wiring.ts";
 import type { Allotments } from "./allotments.ts";
 import { CREATIONS, DELETIONS, UPDATES, WriteBudget } from "./budget.ts";
+import { type DiscoveryView, discoveredName, idsByName, isAccepted, type StoredPeer } from "./desired-peer.ts";
 import { createDiscoveryReconciler, type DiscoveryDeps } from "./reconciler.ts";
-import { SilenceTracker } from "./silence.ts";
-import { type DiscoveryView, discoveredName, idsByName, isAccepted, type StoredPeer } from "./wanted.ts";
+import { SilenceTracker } from "./silence-tracker.ts";
 
 const RESOURCE = RESOURCES.FederationPeer;
 
@@ -69,7 +69,7 @@ export function discoveryController(context: ControllerContext, allotments: Allo
       ...freedSlotSources(context, waitingIn),
       ...settingSources(context, keysIn),
       ...nodeSources(caches, keysIn),
-      newsSource(context.facts.changes, (change) => (isAboutDiscoveries(change) ? keysIn(change.node.namespace) : [])),
+      topicSource(context.facts.changes, (change) => (isAboutDiscoveries(change) ? keysIn(change.node.namespace) : [])),
     ],
   };
 }

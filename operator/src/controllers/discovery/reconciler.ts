@@ -4,13 +4,19 @@
  * separately, under another field manager.
  */
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
-import { LastAnswers } from "@archivestream/kube-runtime/client/last-answers.ts";
+import { LastResponses } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { WriteBudget } from "./budget.ts";
+import {
+  type DesiredPeer,
+  type DiscoveryView,
+  nextStep,
+  type Step as ObjectStep,
+  type StoredPeer,
+} from "./desired-peer.ts";
 import { type RuleAdmission, ruleAdmission } from "./rule-admission.ts";
-import type { SilenceTracker } from "./silence.ts";
-import { type DesiredPeer, type DiscoveryView, nextStep, type Step as ObjectStep, type StoredPeer } from "./wanted.ts";
+import type { SilenceTracker } from "./silence-tracker.ts";
 
 export interface DiscoveryDeps {
   /** Undefined if no object or report identifies the peer with this name, or if another operator manages it. */
@@ -30,7 +36,7 @@ export const LAG_MS = 10_000;
 const MAX_WAIT_MS = 86_400_000;
 
 export function createDiscoveryReconciler(deps: DiscoveryDeps): Reconciler {
-  const lastWrites = new LastAnswers<string>(deps.clock, LAG_MS);
+  const lastWrites = new LastResponses<string>(deps.clock, LAG_MS);
   return async (key, signal) => {
     const id = keyText(key);
     const view = deps.view(key);
@@ -42,7 +48,7 @@ export function createDiscoveryReconciler(deps: DiscoveryDeps): Reconciler {
       deferredMs = await write(deps, { id, step, stored, lastWrites }, signal);
     else lastWrites.forget(id);
     if (step.do === "remove" && stored !== undefined) deferredMs = await remove(deps, id, stored, signal);
-    return lookAgainAfter(deferredMs ?? expiresInMs);
+    return requeueAfter(deferredMs ?? expiresInMs);
   };
 }
 
@@ -82,7 +88,7 @@ interface Write {
   readonly step: Extract<Step, { readonly do: "apply" | "admit" }>;
   readonly stored: StoredPeer | undefined;
   /** With the text of the document that was sent last. */
-  readonly lastWrites: LastAnswers<string>;
+  readonly lastWrites: LastResponses<string>;
 }
 
 /** @returns milliseconds to wait before retrying; undefined if the object is up to date */
@@ -93,7 +99,7 @@ async function write(
 ): Promise<number | undefined> {
   const text = JSON.stringify(step.object);
   const cached = stored?.metadata.resourceVersion;
-  const { shown, note } = lastWrites.look(id, cached);
+  const { shown, note } = lastWrites.compare(id, cached);
   if (note === text && shown !== "changed") return shown === "lagging" ? LAG_MS : undefined;
   const waitMs = deps.budgets[stored === undefined ? "create" : "update"].take(id, deps.clock.monotonicMs());
   if (waitMs > 0) return waitMs;

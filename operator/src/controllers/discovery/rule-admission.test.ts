@@ -1,8 +1,8 @@
 /** When a rule approves a discovered peer, and that it never changes a user's decision. */
 import { type ArchiveNode, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import { expect, test } from "vitest";
+import type { DiscoveryView, Reporter, StoredPeer } from "./desired-peer.ts";
 import { ruleAdmission } from "./rule-admission.ts";
-import type { DiscoveryView, Reporter, StoredPeer } from "./wanted.ts";
 
 const ID = "a".repeat(64);
 const MARK = { [LABELS.admittedBy]: LABEL_VALUES.admittedByRule };

@@ -1,7 +1,7 @@
 /** Wires the FederationPeer controller: its event sources and inputs. */
 import type { FederationPeer } from "@archivestream/crds";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { isKnownByAddress } from "../../documents/federation-content.ts";
 import type { FactChange } from "../../model/facts.ts";
 import type { Neighbourhoods } from "../../model/neighbourhoods.ts";
@@ -50,7 +50,7 @@ export function federationPeerController(context: ControllerContext): WiredContr
       ...concernedSources(caches, "FederationPeer", duplicatesOf),
       ...nodeSources(caches, peersIn),
       ...progressSources(caches, peersOf),
-      newsSource(facts.changes, affectedBy),
+      topicSource(facts.changes, affectedBy),
     ],
   };
 }

@@ -1,7 +1,7 @@
 /** Writes the status of a FederationPeer from its state at the nodes of its namespace. Creates no objects. */
 import { type FederationPeer, type FederationPeerStatus, notImplementedFields } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { DONE, lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { PeerView } from "./conditions.ts";
 import { peerStatus } from "./status.ts";
 
@@ -26,7 +26,7 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     const now = deps.now();
     const notImplemented = notImplementedFields("FederationPeer", peer.spec);
     const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, notImplemented, now }), signal);
-    return lookAgainAfter(deferredMs ?? untilExpiry(peer, now));
+    return requeueAfter(deferredMs ?? untilExpiry(peer, now));
   };
 }
 

@@ -2,15 +2,15 @@
  * Wires the controller for a node's keys: its event sources, and the operator's CA, which signs the admin certificates.
  */
 import { keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
-import { newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { childNames } from "../../cluster/names.ts";
 import { balancerHosts } from "../../cluster/service-addresses.ts";
 import { watchNamed } from "../../wiring/named-objects.ts";
 import { addressSources, keySources, ownSources } from "../../wiring/watches.ts";
 import { type ControllerContext, heldBackFacts, type WiredController } from "../../wiring/wiring.ts";
-import { type AdminClientCredentials, AuthorityKeeper } from "./authority-keeper.ts";
+import { type AdminClientCredentials, AuthorityManager } from "./authority-manager.ts";
 import { OtherAuthorities } from "./other-authorities.ts";
 import { createNodeIdentityReconciler, type NodeIdentityDeps, type SecretStore } from "./reconciler.ts";
 
@@ -19,9 +19,9 @@ export interface NodeIdentityParts {
   /** Namespace of the Secret with the operator's CA. */
   readonly operatorNamespace: string;
   /** Leaves a namespace to another operator, because that one undoes our work there. */
-  readonly leaveNamespace: (namespace: string) => void;
+  readonly yieldNamespace: (namespace: string) => void;
   /** The recheck delay in milliseconds while keys of a deleted node with this name still exist. */
-  readonly leavingMs: (node: ObjectKey) => number | undefined;
+  readonly pendingDeletionMs: (node: ObjectKey) => number | undefined;
 }
 
 export interface NodeIdentityController extends WiredController {
@@ -35,10 +35,10 @@ export function nodeIdentityController(context: ControllerContext, parts: NodeId
   const { caches, facts, resyncMs } = context;
   const named = watchNamed(context, "secret-watch", "Secret");
   const newAuthority = new Topic<void>();
-  const ca = new AuthorityKeeper({
+  const ca = new AuthorityManager({
     secrets: parts.secrets,
     namespace: parts.operatorNamespace,
-    changed: () => newAuthority.tell(),
+    changed: () => newAuthority.publish(),
     failed: (error) => context.log.warn({ err: error }, "the operator's CA could not be created or renewed"),
     clock: context.clock,
     random: Math.random,
@@ -53,8 +53,8 @@ export function nodeIdentityController(context: ControllerContext, parts: NodeId
       ...keySources(caches),
       ...addressSources(caches),
       named.source,
-      newsSource(newAuthority, () => caches.archiveNodes.list().map(keyOf), -100),
-      newsSource(context.ownNodesChanged, () => caches.archiveNodes.list().map(keyOf), -100),
+      topicSource(newAuthority, () => caches.archiveNodes.list().map(keyOf), -100),
+      topicSource(context.ownNodesChanged, () => caches.archiveNodes.list().map(keyOf), -100),
     ],
     backgrounds: [named.background, { name: "authority", run: (signal) => ca.run(signal) }],
     credentials: () => ca.credentials,
@@ -63,8 +63,8 @@ export function nodeIdentityController(context: ControllerContext, parts: NodeId
 
 function reconcilerOf(
   { archiveNodes, caches, clock, facts, now }: ControllerContext,
-  { secrets, leavingMs, leaveNamespace }: NodeIdentityParts,
-  { ca, watch }: { readonly ca: AuthorityKeeper; readonly watch: NodeIdentityDeps["watch"] },
+  { secrets, pendingDeletionMs, yieldNamespace }: NodeIdentityParts,
+  { ca, watch }: { readonly ca: AuthorityManager; readonly watch: NodeIdentityDeps["watch"] },
 ): Reconciler {
   const others = new OtherAuthorities(clock);
   const reconcile = createNodeIdentityReconciler({
@@ -74,8 +74,8 @@ function reconcilerOf(
     now,
     authority: () => ca.authority,
     isManagedByOtherOperator: (node, bundle, ours) => {
-      const isKept = others.keeps(node, bundle, ours);
-      if (isKept) leaveNamespace(node.namespace);
+      const isKept = others.shouldYield(node, bundle, ours);
+      if (isKept) yieldNamespace(node.namespace);
       return isKept;
     },
     adminTlsWritten: (node) => others.replaced(node),
@@ -89,7 +89,7 @@ function reconcilerOf(
     },
   });
   return async (node, signal) => {
-    const waitMs = leavingMs(node);
-    return waitMs === undefined ? reconcile(node, signal) : lookAgainAfter(waitMs);
+    const waitMs = pendingDeletionMs(node);
+    return waitMs === undefined ? reconcile(node, signal) : requeueAfter(waitMs);
   };
 }

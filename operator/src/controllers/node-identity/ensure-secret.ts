@@ -1,6 +1,6 @@
 /** Ensures that one of a node's own Secrets has usable content. A create never overwrites an existing Secret. */
 import type { ArchiveNode } from "@archivestream/crds";
-import type { Shown } from "@archivestream/kube-runtime/client/last-answers.ts";
+import type { CacheState } from "@archivestream/kube-runtime/client/last-responses.ts";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { isOrphan } from "../../cluster/ownership.ts";
@@ -12,7 +12,7 @@ import { childSecret } from "./secrets.ts";
 export interface EnsureDeps {
   readonly secrets: IdentitySecretStore & {
     /** Whether the Secret is unchanged since it was last read or written. If so, it is not reread until it is due. */
-    freshness(key: ObjectKey): Shown;
+    freshness(key: ObjectKey): CacheState;
   };
 }
 

@@ -10,7 +10,6 @@ import { wholeSeconds } from "../../model/kstatus.ts";
 import { coversHosts, isDue } from "./certificates.ts";
 import { type EnsureDeps, ensureSecret } from "./ensure-secret.ts";
 import { IdentityError } from "./errors.ts";
-import { certificateSecretName, readUserCertificate, type UserCertificate } from "./given-certificate.ts";
 import { decode, type Identity, type SecretData } from "./identity-key.ts";
 import {
   inspectServiceKeys,
@@ -19,6 +18,7 @@ import {
   makeTlsPair,
   type ServiceKeysState,
 } from "./service-keys.ts";
+import { certificateSecretName, readUserCertificate, type UserCertificate } from "./user-certificate.ts";
 
 export interface ServiceKeysDeps extends EnsureDeps {
   /** Host names and IP addresses that a load balancer assigned to the node's Service. */

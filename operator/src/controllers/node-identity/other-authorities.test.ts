@@ -13,7 +13,10 @@ test("of two operators that replace each other's certificates, the one with the 
   const ofYounger = new OtherAuthorities(clock);
   const ofElder = new OtherAuthorities(clock);
   const rounds = [1, 2, 3].map(() => {
-    const kept = [ofYounger.keeps(NODE, elder.certificate, younger), ofElder.keeps(NODE, younger.certificate, elder)];
+    const kept = [
+      ofYounger.shouldYield(NODE, elder.certificate, younger),
+      ofElder.shouldYield(NODE, younger.certificate, elder),
+    ];
     ofYounger.replaced(NODE);
     ofElder.replaced(NODE);
     return kept;
@@ -31,7 +34,7 @@ test("a former CA that reappears occasionally is replaced each time", async () =
   const clock = createFakeClock();
   const others = new OtherAuthorities(clock);
   for (let count = 0; count < 5; count++) {
-    expect(others.keeps(NODE, former.certificate, ours)).toBe(false);
+    expect(others.shouldYield(NODE, former.certificate, ours)).toBe(false);
     others.replaced(NODE);
     clock.advance(11 * 60_000);
   }

@@ -36,7 +36,7 @@ export class OtherAuthorities {
    * @param bundle - the node's bundle
    * @returns whether to leave it, because an operator with an older CA keeps restoring it
    */
-  keeps(node: ObjectKey, bundle: string, ours: Pick<OperatorAuthority, "certificate">): boolean {
+  shouldYield(node: ObjectKey, bundle: string, ours: Pick<OperatorAuthority, "certificate">): boolean {
     const id = keyText(node);
     const atMs = this.#clock.monotonicMs();
     const before = this.#found.get(id);

@@ -8,9 +8,9 @@
 import { randomBytes } from "node:crypto";
 import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
-import type { Shown } from "@archivestream/kube-runtime/client/last-answers.ts";
+import type { CacheState } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { DONE, lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import { KEY_FILES, tokenProblem } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
@@ -20,12 +20,12 @@ import { forbiddenMessage } from "../../model/kstatus.ts";
 import { type EnsureDeps, ensureSecret, SECRET_LAG_MS } from "./ensure-secret.ts";
 import { certificateFact, type EnsuredKeys, ensureServiceKeys } from "./ensure-service-keys.ts";
 import { IdentityError } from "./errors.ts";
-import { certificateSecretName } from "./given-certificate.ts";
 import { decode, encode, type Identity } from "./identity-key.ts";
 import { isRotationDue } from "./identity-rotation.ts";
 import { ensureIdentity, type FoundIdentity, findIdentity, identitySecretName } from "./identity-secret.ts";
 import { adminTlsRenewal, makeAdminTls, type OperatorAuthority } from "./operator-ca.ts";
 import { inspectServiceKeys } from "./service-keys.ts";
+import { certificateSecretName } from "./user-certificate.ts";
 
 export interface NodeIdentityDeps {
   /** Addresses that a load balancer assigned to the node's Service. The certificate includes them. */
@@ -92,14 +92,14 @@ export function createNodeIdentityReconciler(deps: NodeIdentityDeps): Reconciler
     const fingerprint = fingerprintOf(deps, node);
     const nowMs = deps.now().getTime();
     const remainingMs = stillSettledMs(deps, node, { known: settled.get(keyText(key)), fingerprint, nowMs });
-    if (remainingMs !== undefined) return lookAgainAfter(remainingMs);
+    if (remainingMs !== undefined) return requeueAfter(remainingMs);
     settled.delete(keyText(key));
     const { recheckMs, nodeID } = await reconcileOrReport(deps, node, signal);
     if (!areSecretsWatched(deps, node))
-      return lookAgainAfter(Math.min(recheckMs ?? UNWATCHED_RECHECK_MS, UNWATCHED_RECHECK_MS));
+      return requeueAfter(Math.min(recheckMs ?? UNWATCHED_RECHECK_MS, UNWATCHED_RECHECK_MS));
     if (recheckMs !== undefined)
       settled.set(keyText(key), { fingerprint, sinceMs: nowMs, dueMs: nowMs + recheckMs, nodeID });
-    return lookAgainAfter(recheckMs);
+    return requeueAfter(recheckMs);
   };
 }
 
@@ -169,7 +169,7 @@ function keySecrets({ namespace, name }: ObjectKey): ObjectKey[] {
 }
 
 /** Combined cache state of the node's Secrets: a changed one takes precedence, then a stale one. */
-function freshnessOf(deps: NodeIdentityDeps, node: ArchiveNode, known: Settled): Shown {
+function freshnessOf(deps: NodeIdentityDeps, node: ArchiveNode, known: Settled): CacheState {
   const shown = node.status?.nodeID;
   if (shown !== undefined && shown !== known.nodeID) return "changed";
   // A Secret that a user named is followed by the watch, and is part of the fingerprint.

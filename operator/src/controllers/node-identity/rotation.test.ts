@@ -1,6 +1,6 @@
 /** When a node moves to another key or another CA, and when its Secrets stay as they are. */
 import { API_VERSION, type ArchiveNode } from "@archivestream/crds";
-import type { Shown } from "@archivestream/kube-runtime/client/last-answers.ts";
+import type { CacheState } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { KEY_FILES } from "@archivestream/node/contract";
@@ -31,10 +31,10 @@ async function setUp() {
   let authority: OperatorAuthority = await newAuthority();
   const others = new OtherAuthorities(createFakeClock());
   let isRefusing = false;
-  let shown: Shown = "same";
+  let shown: CacheState = "same";
   const reconcile = createNodeIdentityReconciler({
     balancerHosts: () => [],
-    isManagedByOtherOperator: (metadata, bundle, ours) => others.keeps(metadata, bundle, ours),
+    isManagedByOtherOperator: (metadata, bundle, ours) => others.shouldYield(metadata, bundle, ours),
     adminTlsWritten: (metadata) => others.replaced(metadata),
     archiveNodes: { get: () => node },
     authority: () => authority,
@@ -79,7 +79,7 @@ async function setUp() {
     refuseWrites: (isOn: boolean) => {
       isRefusing = isOn;
     },
-    cachesShow: (now: Shown) => {
+    cachesShow: (now: CacheState) => {
       shown = now;
     },
     adminTls: () => secrets.get("n/alpha-admin-tls") as SecretObject,

@@ -6,7 +6,7 @@ import { FIELD_MANAGERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
-import { LastAnswers } from "@archivestream/kube-runtime/client/last-answers.ts";
+import { LastResponses } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
@@ -21,7 +21,7 @@ export function secretStore(
   cachedMetadata: SecretStore["cachedMetadata"],
 ): SecretStore {
   const { Secret } = RESOURCES;
-  const lastSeen = new LastAnswers<undefined>(clock, SECRET_LAG_MS);
+  const lastSeen = new LastResponses<undefined>(clock, SECRET_LAG_MS);
   const cachedVersion = (key: ObjectKey) => cachedMetadata(key)?.resourceVersion;
   const remember = (key: ObjectKey, version: string | undefined) =>
     lastSeen.put(keyText(key), { version, cached: cachedVersion(key), note: undefined });
@@ -60,7 +60,7 @@ export function secretStore(
       await patch({ metadata }, { metadata: { ...changes, uid, resourceVersion } }, signal);
     },
     cachedMetadata,
-    freshness: (key) => lastSeen.look(keyText(key), cachedVersion(key)).shown,
+    freshness: (key) => lastSeen.compare(keyText(key), cachedVersion(key)).shown,
     forget: (key) => lastSeen.forget(keyText(key)),
   };
 }

@@ -1,6 +1,6 @@
 /** Wires the SyncPolicy controller: its event sources and inputs. */
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { newsSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { FactChange } from "../../model/facts.ts";
 import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
 import { policiesOfNode } from "../../wiring/concerned-objects.ts";
@@ -48,7 +48,7 @@ export function syncPolicyController(context: ControllerContext): WiredControlle
       ...nodeSources(caches, policiesIn),
       ...collectionSources(caches, policiesIn),
       ...progressSources(caches, policiesOf),
-      newsSource(facts.changes, (change) => (isAboutPolicies(change) ? policiesOf(change.node) : [])),
+      topicSource(facts.changes, (change) => (isAboutPolicies(change) ? policiesOf(change.node) : [])),
     ],
   };
 }

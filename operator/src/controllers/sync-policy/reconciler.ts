@@ -4,7 +4,7 @@
  */
 import { notImplementedFields, type SyncPolicy, type SyncPolicyStatus } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { DONE, lookAgainAfter, type Reconciler } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { policyStatus } from "./status.ts";
 import type { PolicyView } from "./view.ts";
 
@@ -28,6 +28,6 @@ export function createSyncPolicyReconciler(deps: SyncPolicyReconcilerDeps): Reco
     if (policy === undefined || view === undefined) return DONE;
     const notImplemented = notImplementedFields("SyncPolicy", policy.spec);
     const status = policyStatus({ ...view, notImplemented, now: deps.now() });
-    return lookAgainAfter(await deps.writeStatus(policy, status, signal));
+    return requeueAfter(await deps.writeStatus(policy, status, signal));
   };
 }

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { ADMIN_CLIENT_NAME, ADMIN_PATHS } from "@archivestream/node/contract";
 import { afterEach, beforeAll, expect, test } from "vitest";
-import { ANSWER } from "../../../../test/testkit/archive-node-status.ts";
+import { POD_STATUS } from "../../../../test/testkit/archive-node-status.ts";
 import { type IssuedPair, type TestAuthority, testAuthority } from "../../../../test/testkit/certificate-authority.ts";
 import { AdminClient, type AdminTarget } from "./client.ts";
 import { AdminError } from "./errors.ts";
@@ -65,16 +65,16 @@ async function failure(asked: AdminTarget, from = client()): Promise<AdminError>
 const answerStatus: Handler = (request, response) => {
   const etag = '"one"';
   if (request.headers["if-none-match"] === etag) response.writeHead(304, { etag }).end();
-  else response.writeHead(200, { etag, "content-type": "application/json" }).end(JSON.stringify(ANSWER));
+  else response.writeHead(200, { etag, "content-type": "application/json" }).end(JSON.stringify(POD_STATUS));
 };
 
 test("a status comes with its ETag, and is unchanged when requested with it", async () => {
   const asked = await pod(answerStatus);
   const from = client();
   const signal = AbortSignal.timeout(10_000);
-  expect(await from.status(asked, undefined, signal)).toEqual({ etag: '"one"', status: ANSWER });
+  expect(await from.status(asked, undefined, signal)).toEqual({ etag: '"one"', status: POD_STATUS });
   expect(await from.status(asked, '"one"', signal)).toBe("unchanged");
-  expect(await from.status(asked, '"older"', signal)).toEqual({ etag: '"one"', status: ANSWER });
+  expect(await from.status(asked, '"older"', signal)).toEqual({ etag: '"one"', status: POD_STATUS });
 });
 
 test("a 304 to a request without an ETag is an error", async () => {

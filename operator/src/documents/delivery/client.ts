@@ -33,9 +33,9 @@ export interface AdminTarget {
   readonly serverName: string;
 }
 
-export type StatusAnswer = "unchanged" | { readonly etag: string | undefined; readonly status: AdminStatus };
+export type StatusResponse = "unchanged" | { readonly etag: string | undefined; readonly status: AdminStatus };
 /** `unknown`: the pod does not know the page. */
-export type ReportAnswer<P extends ReportPage> =
+export type ReportResponse<P extends ReportPage> =
   | "unchanged"
   | "unknown"
   | { readonly etag: string | undefined; readonly report: Reports[P] };
@@ -76,7 +76,7 @@ export class AdminClient {
    * @param etag - ETag of the previous response; an identical status returns `"unchanged"`
    * @throws {AdminError}
    */
-  async status(target: AdminTarget, etag: string | undefined, signal: AbortSignal): Promise<StatusAnswer> {
+  async status(target: AdminTarget, etag: string | undefined, signal: AbortSignal): Promise<StatusResponse> {
     const headers = etag === undefined ? {} : { "if-none-match": etag };
     const response = await this.#send(target, { method: "GET", path: ADMIN_PATHS.status, headers }, signal);
     if (response.status === NOT_MODIFIED && etag !== undefined) return "unchanged";
@@ -98,7 +98,7 @@ export class AdminClient {
     page: P,
     etag: string | undefined,
     signal: AbortSignal,
-  ): Promise<ReportAnswer<P>> {
+  ): Promise<ReportResponse<P>> {
     const headers = etag === undefined ? {} : { "if-none-match": etag };
     const call = { method: "GET", path: ADMIN_PATHS[page], headers, limitBytes: REPORT_LIMIT_BYTES } as const;
     const response = await this.#send(target, call, signal);

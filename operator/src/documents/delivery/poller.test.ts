@@ -1,10 +1,10 @@
 /** When pods are polled, which documents they get, and which facts result. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { ANSWER } from "../../../../test/testkit/archive-node-status.ts";
+import { POD_STATUS } from "../../../../test/testkit/archive-node-status.ts";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
 import { FactBoard } from "../../model/facts.ts";
-import type { PushOutcome, ReportAnswer, StatusAnswer } from "./client.ts";
+import type { PushOutcome, ReportResponse, StatusResponse } from "./client.ts";
 import { AdminError } from "./errors.ts";
 import type { PolledPod } from "./polled-pod.ts";
 import { AdminPoller } from "./poller.ts";
@@ -31,7 +31,7 @@ function polledPod(uid: string, sequence = 1): PolledPod {
 }
 
 interface Behaviour {
-  status?: (etag: string | undefined) => StatusAnswer;
+  status?: (etag: string | undefined) => StatusResponse;
   readonly push?: PushOutcome;
   hasPeering?: boolean;
 }
@@ -50,7 +50,7 @@ function startPoller(behaviour: Behaviour = {}) {
     client: {
       status: async ({ pod }, etag) => {
         polls.push(`${pod} ${etag ?? "-"}`);
-        return behaviour.status?.(etag) ?? (etag === undefined ? { etag: "1", status: ANSWER } : "unchanged");
+        return behaviour.status?.(etag) ?? (etag === undefined ? { etag: "1", status: POD_STATUS } : "unchanged");
       },
       push: async (_pod, _path, document) => {
         pushed.push(document);
@@ -58,7 +58,7 @@ function startPoller(behaviour: Behaviour = {}) {
       },
       report: async <P extends ReportPage>(_pod: unknown, page: P, etag: string | undefined) => {
         pages.push(`${page} ${etag ?? "-"}`);
-        return (etag === undefined ? { etag: "2", report: { page } } : "unchanged") as ReportAnswer<P>;
+        return (etag === undefined ? { etag: "2", report: { page } } : "unchanged") as ReportResponse<P>;
       },
     },
     facts,
@@ -99,12 +99,12 @@ test("a pod is polled at once, and then once a minute with its ETag", async () =
   expect(polls).toEqual(["a/p -"]);
   await advance(1);
   expect(polls).toEqual(["a/p -", "a/p 1"]);
-  expect(fact()).toEqual({ state: "answered", podUid: "p", status: ANSWER });
+  expect(fact()).toEqual({ state: "answered", podUid: "p", status: POD_STATUS });
   expect([pushed, pages]).toEqual([[], []]);
 });
 
 test("a new document is pushed at once, and only the one that the pod lacks", async () => {
-  const status = { ...ANSWER, trust: { ...ANSWER.trust, sequence: 3 } };
+  const status = { ...POD_STATUS, trust: { ...POD_STATUS.trust, sequence: 3 } };
   const { setPods, pushed } = startPoller({ status: () => ({ etag: undefined, status }) });
   await setPods(polledPod("p"));
   await setPods(polledPod("p", 3));

@@ -1,9 +1,9 @@
 /** The embedded index is the reference: OpenSearch must give the same hits, scores, snippets, counts and statistics. */
 import { expect, test } from "vitest";
-import { checkAnswer } from "../../../../node/src/federation/search/leaf-answer.ts";
+import { validateResponse } from "../../../../node/src/federation/search/leaf-response.ts";
 import { mergeLeaves } from "../../../../node/src/federation/search/merge.ts";
 import { Probe } from "../../../../node/src/search/opensearch/probe.ts";
-import type { CollectionScope } from "../../../../node/src/search/query/question.ts";
+import type { CollectionScope } from "../../../../node/src/search/query/index-query.ts";
 import { htmlOf, makePage, wordOf } from "../../../bench/synthetic-pages.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
 import type { OpenSearchUnderTest } from "./searching-node.ts";
@@ -62,7 +62,7 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
     expect(found.rest).toBeCloseTo(expected.rest ?? Number.NaN, 2);
 
     const isExact = async (query: string, units: number) => {
-      const checked = checkAnswer(await ask(remote, query), { nodeId: "a".repeat(64), size: 10, units });
+      const checked = validateResponse(await ask(remote, query), { nodeId: "a".repeat(64), size: 10, units });
       expect(checked?.leaf.stats, query).toBeDefined();
       return mergeLeaves(checked === undefined ? [] : [checked.leaf]).isExact;
     };

@@ -5,14 +5,14 @@
  */
 import type { JournalService } from "../../../archive/archive.ts";
 import type { JournalEntry } from "../../../archive/catalog/journal.ts";
-import type { FetchFile } from "../../../archive/journal-service.ts";
 import { lastLines } from "../../../archive/replica/line-groups.ts";
 import type { StoredObject } from "../../../archive/s3/bucket.ts";
-import { together } from "../../../archive/s3/together.ts";
+import { copyConcurrently } from "../../../archive/s3/copy-concurrently.ts";
+import type { FetchFile } from "../../../archive/services/journal-service.ts";
 import type { BlobStore } from "../../../archive/storage/blob-store.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import { SLOW_MS } from "../bucket-probe.ts";
-import { LEAST_BYTES } from "../make-room.ts";
+import { MIN_FILE_BYTES } from "../evict-files.ts";
 import { openReadOnly, type ReadOnlyBucket } from "../open-bucket.ts";
 import { type Identity, possibleFolders } from "../own-folder.ts";
 import { VerifiedObjects, verifiedMark } from "../verified-objects.ts";
@@ -75,9 +75,9 @@ async function locate(
     return undefined;
   };
   let room = await spareBytes();
-  await together(new Map(entries.map((entry) => [entry.hash, entry])).values(), async (file) => {
+  await copyConcurrently(new Map(entries.map((entry) => [entry.hash, entry])).values(), async (file) => {
     if (await blobs.has(file.hash)) return;
-    const fits = file.size < LEAST_BYTES || file.size <= room;
+    const fits = file.size < MIN_FILE_BYTES || file.size <= room;
     if (fits) room -= file.size;
     const object = await objects.find(file, AbortSignal.any([signal, AbortSignal.timeout(SLOW_MS)])).catch(nothing);
     if (object === undefined) return;

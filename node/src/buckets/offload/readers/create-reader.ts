@@ -3,8 +3,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Registry } from "prom-client";
 import type { ArchiveServices, JournalService } from "../../../archive/archive.ts";
 import { KeyedLock } from "../../../archive/ingest/keyed-lock.ts";
-import type { ReplicaMemory } from "../../../archive/replica/memory.ts";
 import type { Primary, SnapshotSource } from "../../../archive/replica/primary.ts";
+import type { ReplicaProgress } from "../../../archive/replica/progress.ts";
 import type { AdminObjectStore } from "../../../contract/admin-api.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import type { NodeState } from "../../../platform/lifecycle/node-state.ts";
@@ -20,7 +20,7 @@ interface ReaderParts
     Pick<BucketJournalParts, "blobs"> {
   readonly services: ArchiveServices;
   readonly primary: Primary & SnapshotSource;
-  readonly memory: ReplicaMemory;
+  readonly memory: ReplicaProgress;
   readonly state: NodeState;
   readonly registry: Registry;
 }
@@ -39,7 +39,7 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
   const metrics = createOffloadMetrics(parts.registry);
   const probe = new BucketProbe({
     ...parts,
-    nextChange: () => services.holdings.nextNews(),
+    nextChange: () => services.holdings.nextChange(),
     changed: ({ isWell }) => metrics.checked(isWell === true),
   });
   const lock = new KeyedLock();

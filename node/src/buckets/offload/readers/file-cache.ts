@@ -15,7 +15,7 @@ import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { downloadVerified } from "../download-verified.ts";
-import { makeRoom } from "../make-room.ts";
+import { evictFiles } from "../evict-files.ts";
 import { openReadOnly, type ReadOnlyBucket } from "../open-bucket.ts";
 import { type Identity, possibleFolders } from "../own-folder.ts";
 import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
@@ -64,7 +64,7 @@ export class FileCache implements Component {
     await using bucket = await openReadOnly(objectStore);
     let retryMs: number = PAUSE.shortestMs;
     while (!signal.aborted) {
-      const changed = Promise.race([services.holdings.nextNews(), reads.next]).then(() => true);
+      const changed = Promise.race([services.holdings.nextChange(), reads.next]).then(() => true);
       const isUnfinished = await this.#round(bucket, signal).catch((error: unknown) => {
         if (!signal.aborted) logger.warn({ err: error }, "the file cache could not be updated");
         return true;
@@ -97,7 +97,7 @@ export class FileCache implements Component {
       freed,
       isTimeUp: () => end.aborted,
     };
-    await makeRoom(deps, bytesToEvict, signal);
+    await evictFiles(deps, bytesToEvict, signal);
     return true;
   }
 
@@ -153,7 +153,7 @@ export class FileCache implements Component {
     try {
       await services.intake.checkRoom(size);
       await downloadVerified(path, content(), { bytes: size, sha256: hash });
-      await exclusively(() => services.stored.mend({ path, hash }));
+      await exclusively(() => services.stored.repair({ path, hash }));
     } finally {
       await rm(path, { force: true });
     }

@@ -1,8 +1,8 @@
 /** Counts how often files are read from the bucket, to find those that are worth a copy on the volume. */
 
 const WINDOW_MS = 600_000;
-const MOST_FILES = 10_000;
-const LEAST_READS = 3;
+const MAX_FILES = 10_000;
+const MIN_READS = 3;
 /** A read transfers at least 256 KiB, so caching a file costs at most 16 times what its reads have cost already. */
 const BYTES_PER_READ = 4 * 1024 ** 2;
 
@@ -24,14 +24,14 @@ export class ReadCounts {
 
   count(hash: string): void {
     const nowMs = this.#monotonicMs();
-    if (nowMs - this.#sinceMs >= WINDOW_MS || this.#counts.size >= MOST_FILES) {
+    if (nowMs - this.#sinceMs >= WINDOW_MS || this.#counts.size >= MAX_FILES) {
       this.#counts.clear();
       this.#candidates.clear();
       this.#sinceMs = nowMs;
     }
     const reads = (this.#counts.get(hash) ?? 0) + 1;
     this.#counts.set(hash, reads);
-    if (reads < LEAST_READS) return;
+    if (reads < MIN_READS) return;
     this.#candidates.add(hash);
     this.#next.resolve();
     this.#next = Promise.withResolvers();

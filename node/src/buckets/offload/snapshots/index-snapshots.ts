@@ -10,12 +10,12 @@ import type { AdminObjectStore } from "../../../contract/admin-api.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../../contract/config-schema.ts";
 import type { IndexSnapshot, SnapshotResponse } from "../../../contract/member-api.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
-import { readIfThere, writeDurably } from "../../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { reasonOf } from "../errors.ts";
-import { rememberedOf } from "../offloading.ts";
+import { readOffloadState } from "../offloading.ts";
 import { openBucket } from "../open-bucket.ts";
 import type { Identity } from "../own-folder.ts";
 import { snapshotsIn, writeSnapshot } from "./write-snapshot.ts";
@@ -93,7 +93,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   }
 
   async start(): Promise<void> {
-    const text = await readIfThere(this.#file);
+    const text = await readIfExists(this.#file);
     this.#isWanted ||= text !== undefined;
     this.#current = (JSON.parse(text ?? "{}") as Stored).current;
     this.#running = this.#run(this.#lifetime.signal);
@@ -107,7 +107,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   async #run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#requested = Promise.withResolvers();
-      const changed = Promise.race([this.#requested.promise, this.#parts.services.holdings.nextNews()]);
+      const changed = Promise.race([this.#requested.promise, this.#parts.services.holdings.nextChange()]);
       const isWaiting = await this.#step(signal).then(
         (waits) => this.#succeeded(waits),
         (error: unknown) => this.#failed(error, signal),
@@ -137,7 +137,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
   /** @returns whether it waits for something that no event announces */
   async #step(signal: AbortSignal): Promise<boolean> {
     const { offloads, holdings, withdrawals } = this.#parts.services;
-    const { folder } = await rememberedOf(this.#parts);
+    const { folder } = await readOffloadState(this.#parts);
     const origin = [packageJson.version, await offloads.epoch(signal), folder].join(" ");
     const current = this.#current;
     if (current !== undefined) {
@@ -209,7 +209,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
 
   async #isSent(sequence: number, signal: AbortSignal): Promise<boolean> {
     const { offloads } = this.#parts.services;
-    const { epoch, sent } = await rememberedOf(this.#parts);
+    const { epoch, sent } = await readOffloadState(this.#parts);
     const [next] = await offloads.filesAfter(epoch === (await offloads.epoch(signal)) ? sent : 0, 1, signal);
     return next === undefined || next.sequence > sequence;
   }

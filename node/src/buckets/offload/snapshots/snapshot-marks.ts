@@ -1,11 +1,11 @@
 /** Lists where the files of a snapshot are in the bucket. A read replica trusts these marks, so every object in them was verified. */
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { Bucket } from "../../../archive/s3/bucket.ts";
+import { copyConcurrently } from "../../../archive/s3/copy-concurrently.ts";
 import { BucketError } from "../../../archive/s3/errors.ts";
-import { together } from "../../../archive/s3/together.ts";
 import type { OffloadMark } from "../../../archive/storage/offload-mark.ts";
 import { dataFiles } from "../../../platform/config/data-files.ts";
-import { readIfThere, writeDurably } from "../../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { type ArchiveFile, VerifiedObjects } from "../verified-objects.ts";
 
 export interface MarkLine extends OffloadMark {
@@ -29,7 +29,7 @@ export async function* markLines(
   signal: AbortSignal,
 ): AsyncGenerator<Buffer, void> {
   const file = dataFiles(dataDir).verifiedObjects;
-  const known = new Map(JSON.parse((await readIfThere(file)) ?? "[]") as [key: string, etag: string][]);
+  const known = new Map(JSON.parse((await readIfExists(file)) ?? "[]") as [key: string, etag: string][]);
   const verified = new Map<string, string>();
   const objects = new VerifiedObjects(bucket, [folder]);
   const markOf = async ({ hash, size }: ArchiveFile): Promise<OffloadMark> => {
@@ -45,7 +45,7 @@ export async function* markLines(
   };
   for await (const page of pages) {
     const lines: MarkLine[] = [];
-    await together(page, async (one) => void lines.push({ hash: one.hash, ...(await markOf(one)) }));
+    await copyConcurrently(page, async (one) => void lines.push({ hash: one.hash, ...(await markOf(one)) }));
     yield Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   }
   await writeDurably(file, JSON.stringify([...verified]));

@@ -11,7 +11,7 @@ import { statusError } from "../errors.ts";
 import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { type FailureClock, failureOf, type ItemFetch, type ItemOutcome, type ItemRequest } from "./item-fetch.ts";
-import { type MinimumRate, nameOf, withMinimumRate } from "./transfer.ts";
+import { type MinimumRate, safeFilename, withMinimumRate } from "./transfer.ts";
 
 export interface BatchFetchDeps extends FailureClock {
   readonly calls: Pick<PeerCalls, "stream">;
@@ -158,7 +158,7 @@ export class BatchFetch {
     >();
     try {
       for await (const { hash, filename, bytes } of this.#verifiedFiles(request, signal)) {
-        if (names.has(hash)) files.set(hash, { hash, filename: names.get(hash) ?? nameOf(filename), bytes });
+        if (names.has(hash)) files.set(hash, { hash, filename: names.get(hash) ?? safeFilename(filename), bytes });
       }
     } catch (error) {
       signal.throwIfAborted();

@@ -6,7 +6,7 @@ import { rm, stat } from "node:fs/promises";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
 import { PartFile, partPath } from "../../../archive/storage/part-file.ts";
 import { BLOB_NAME_HEADER } from "../../../protocol/sync-messages.ts";
-import type { PeerAnswer, PeerCalls } from "../../peers/peer-calls.ts";
+import type { PeerCalls, PeerResponse } from "../../peers/peer-calls.ts";
 import { SyncError, statusError } from "../errors.ts";
 import type { Throttle } from "../limits/throttle.ts";
 
@@ -98,7 +98,7 @@ async function attempt(
 
 /** The total size according to this response. Afterwards, the part file ends where the response body begins. */
 async function expectedSize(
-  { status, headers }: PeerAnswer,
+  { status, headers }: PeerResponse,
   { size, maxBytes }: TransferRequest,
   part: PartFile,
 ): Promise<number | undefined> {
@@ -113,7 +113,7 @@ async function expectedSize(
   return total ?? size;
 }
 
-function declaredSize({ status, headers }: PeerAnswer, from: number): number | undefined {
+function declaredSize({ status, headers }: PeerResponse, from: number): number | undefined {
   if (status !== 200 && status !== 206) throw statusError(status, headers["retry-after"]);
   const coding = headers["content-encoding"] ?? "identity";
   if (coding !== "identity") throw new SyncError("WRONG_BYTES", { reason: `encoded as ${coding}` });
@@ -165,7 +165,7 @@ const LONGEST_NAME = 255;
 /** Decodes a percent-encoded file name from a header. */
 export function nameFromHeader(header: string | undefined): string | undefined {
   try {
-    const name = header === undefined ? "" : nameOf(decodeURIComponent(header));
+    const name = header === undefined ? "" : safeFilename(decodeURIComponent(header));
     return name === "" ? undefined : name?.slice(0, LONGEST_NAME);
   } catch {
     return undefined;
@@ -173,7 +173,7 @@ export function nameFromHeader(header: string | undefined): string | undefined {
 }
 
 /** Names appear in line-based output, so a name with control characters is dropped. */
-export function nameOf(filename: string | undefined): string | undefined {
+export function safeFilename(filename: string | undefined): string | undefined {
   return filename === undefined || /\p{Cc}/u.test(filename) ? undefined : filename;
 }
 

@@ -11,7 +11,7 @@ const ITEM_RETRY = { firstMs: 5 * SECOND_MS, capMs: 60 * 60 * SECOND_MS };
  */
 const DISK_FULL_RETRY = { firstMs: 5 * SECOND_MS, capMs: 30 * SECOND_MS };
 
-export interface RetryPace {
+export interface RetryInput {
   readonly failures: number;
   readonly random: () => number;
   /** The policy's backoff, which overrides the defaults. */
@@ -19,21 +19,21 @@ export interface RetryPace {
 }
 
 /** Half of the delay is random, so that nodes that failed together do not retry together. */
-function retryMs(pace: typeof PEER_RETRY, { failures, random, backoff }: RetryPace): number {
+function retryMs(pace: typeof PEER_RETRY, { failures, random, backoff }: RetryInput): number {
   const firstMs = backoff?.minSeconds === undefined ? pace.firstMs : backoff.minSeconds * SECOND_MS;
   const capMs = Math.max(firstMs, backoff?.maxSeconds === undefined ? pace.capMs : backoff.maxSeconds * SECOND_MS);
   const fullMs = Math.min(capMs, firstMs * 2 ** Math.max(0, failures - 1));
   return Math.round(fullMs * (0.5 + random() / 2));
 }
 
-export function peerRetryMs(pace: RetryPace): number {
+export function peerRetryMs(pace: RetryInput): number {
   return retryMs(PEER_RETRY, pace);
 }
 
-export function itemRetryMs(pace: RetryPace): number {
+export function itemRetryMs(pace: RetryInput): number {
   return retryMs(ITEM_RETRY, pace);
 }
 
-export function diskFullRetryMs({ failures, random }: RetryPace): number {
+export function diskFullRetryMs({ failures, random }: RetryInput): number {
   return retryMs(DISK_FULL_RETRY, { failures, random });
 }

@@ -6,7 +6,7 @@
 import type { WantedStore } from "../wanted/store.ts";
 import type { Throttle } from "./throttle.ts";
 
-export interface DayQuotaParts {
+export interface DailyQuotaParts {
   readonly policy: string;
   readonly maxBytes: number;
   /** Rate limit of the same transfers. */
@@ -20,13 +20,13 @@ const DAY_MS = 24 * 3_600_000;
 /** Upper bound on the bytes that go uncounted after a crash. */
 const UNSAVED_BYTES = 64 * 1024 ** 2;
 
-export class DayQuota {
-  readonly #parts: DayQuotaParts;
+export class DailyQuota {
+  readonly #parts: DailyQuotaParts;
   #day: number;
   #bytes = 0;
   #savedBytes = 0;
 
-  constructor(parts: DayQuotaParts) {
+  constructor(parts: DailyQuotaParts) {
     this.#parts = parts;
     this.#day = dayOf(parts.nowMs());
   }

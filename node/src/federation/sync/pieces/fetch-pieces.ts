@@ -16,9 +16,9 @@ import { ListSource, type ListSourceDeps } from "./list-source.ts";
 import type { PartialFiles } from "./partial-files.ts";
 import { partOfPeer, piecesOfPeer } from "./peer-pieces.ts";
 import { PieceDownload, type PieceSource } from "./piece-download.ts";
-import type { VouchedList } from "./piece-file.ts";
+import type { SignedList } from "./piece-file.ts";
 import { PieceFile } from "./piece-file.ts";
-import { disputedPath, piecesPath, placeOf, removeDisproved } from "./piece-paths.ts";
+import { choosePiecesPath, disputedPath, piecesPath, removeDisproved } from "./piece-paths.ts";
 import { PiecePlan } from "./piece-plan.ts";
 import { shareOf } from "./share.ts";
 import { type Blamed, Evidence } from "./verdict.ts";
@@ -72,7 +72,7 @@ export async function fetchPieces(
     for await (const list of fetching.sources.lists(signal)) {
       // Reuse an earlier sequential download. Without a piece list, it is left in place for a single-peer transfer.
       if (!(await hasPieces(folder, hash))) await rename(partPath(folder, hash), first).catch(() => undefined);
-      const path = await placeOf(folder, list, checkRoom);
+      const path = await choosePiecesPath(folder, list, checkRoom);
       if (!(await fetching.by(list, path, signal))) continue;
       for (const blamed of fetching.evidence.judge(list)) fetching.blame(blamed);
       return { path, hash, size: list.size, filename: undefined };
@@ -123,7 +123,7 @@ class PieceFetch {
   }
 
   /** @returns false if this piece list does not produce the file */
-  async by(list: VouchedList, path: string, signal: AbortSignal): Promise<boolean> {
+  async by(list: SignedList, path: string, signal: AbortSignal): Promise<boolean> {
     const { hash, peer, collection } = this.#request;
     const refuted = (piece: number, digest: Uint8Array): void => {
       const sender = this.#senders.get(piece);
@@ -149,7 +149,7 @@ class PieceFetch {
     return false;
   }
 
-  async #download(list: VouchedList, file: PieceFile, signal: AbortSignal, disputed: () => void): Promise<void> {
+  async #download(list: SignedList, file: PieceFile, signal: AbortSignal, disputed: () => void): Promise<void> {
     const { random, sleep, checkRoom, left, nodeId, monotonicMs } = this.#deps;
     const { hash, progress } = this.#request;
     const pieceBytes = pieceBytesOf(list.size);
@@ -159,7 +159,7 @@ class PieceFetch {
     const reportProgress = () => progress(Math.min(list.size, here * pieceBytes));
     await checkRoom(Math.max(0, list.size - here * pieceBytes));
     reportProgress();
-    const plan = new PiecePlan({ count, mostPerRun: Math.max(1, RUN_BYTES / pieceBytes), random }, file.here);
+    const plan = new PiecePlan({ count, maxPerRun: Math.max(1, RUN_BYTES / pieceBytes), random }, file.here);
     const download = new PieceDownload<Uint8Array>({
       plan,
       sleep,
@@ -198,7 +198,7 @@ class PieceFetch {
   }
 
   /** Excludes peers that list the file with a different size: they have a different file or are lying. */
-  async #sources(list: VouchedList, file: PieceFile): Promise<readonly PieceSource<Uint8Array>[]> {
+  async #sources(list: SignedList, file: PieceFile): Promise<readonly PieceSource<Uint8Array>[]> {
     const holders = await this.#request.holders();
     this.#listing = new Set(holders.flatMap(({ peer, isListed }) => (isListed ? [peer] : [])));
     for (const { peer, size } of holders) if (size !== undefined) this.evidence.listed(peer, size);

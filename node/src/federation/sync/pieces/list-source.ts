@@ -5,7 +5,7 @@
 import { retryAfterMsOf, SyncError } from "../errors.ts";
 import type { Throttle } from "../limits/throttle.ts";
 import { listOfPeer, type PeerPiecesDeps } from "./peer-pieces.ts";
-import { isSameList, keptPieces, type VouchedList } from "./piece-file.ts";
+import { isSameList, type SignedList, storedPieces } from "./piece-file.ts";
 import { piecesPath } from "./piece-paths.ts";
 import type { Evidence } from "./verdict.ts";
 
@@ -56,10 +56,10 @@ export class ListSource {
     return this.#peerError;
   }
 
-  async *lists(signal: AbortSignal): AsyncGenerator<VouchedList, void> {
+  async *lists(signal: AbortSignal): AsyncGenerator<SignedList, void> {
     const { hash, maxBytes, holders } = this.#request;
-    const tried: VouchedList[] = [];
-    const kept = (await keptPieces(piecesPath(this.#deps.folder, hash), hash))?.list;
+    const tried: SignedList[] = [];
+    const kept = (await storedPieces(piecesPath(this.#deps.folder, hash), hash))?.list;
     if (kept !== undefined && kept.size <= maxBytes) {
       this.#evidence.signed(kept.voucher, kept);
       tried.push(kept);
@@ -74,7 +74,7 @@ export class ListSource {
   }
 
   /** @returns `undefined` when the holder has no usable list */
-  async #listOf({ peer, size }: Holder, signal: AbortSignal): Promise<VouchedList | undefined> {
+  async #listOf({ peer, size }: Holder, signal: AbortSignal): Promise<SignedList | undefined> {
     const { hash, maxBytes } = this.#request;
     const query = { hash, peer, size: size ?? maxBytes };
     const list = await this.#withRetries(peer, signal, () => listOfPeer(this.#deps, query, signal)).catch(

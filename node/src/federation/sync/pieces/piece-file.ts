@@ -5,8 +5,8 @@
  */
 import { hash } from "node:crypto";
 import { constants, type FileHandle, open } from "node:fs/promises";
-import { hashed } from "../../../archive/storage/part-file.ts";
-import { openFileSource, passingChunks } from "../../../archive/warc/byte-source.ts";
+import { hashFile } from "../../../archive/storage/part-file.ts";
+import { openFileSource, reusedChunks } from "../../../archive/warc/byte-source.ts";
 import type { PieceDigests } from "../../../protocol/piece-list.ts";
 import { DIGEST_BYTES, pieceBytesOf } from "../../../protocol/pieces.ts";
 import type { PieceSet, Run } from "./piece-plan.ts";
@@ -18,12 +18,12 @@ const HERE = Uint8Array.of(1);
 export class PieceFile implements AsyncDisposable {
   readonly path: string;
   readonly #file: FileHandle;
-  readonly #list: VouchedList;
+  readonly #list: SignedList;
   readonly #here: PieceSet;
   #unflushed = 0;
   #flushing: Promise<void> = Promise.resolve();
 
-  private constructor(path: string, file: FileHandle, list: VouchedList, here: PieceSet) {
+  private constructor(path: string, file: FileHandle, list: SignedList, here: PieceSet) {
     this.path = path;
     this.#file = file;
     this.#list = list;
@@ -37,7 +37,7 @@ export class PieceFile implements AsyncDisposable {
    */
   static async open(
     path: string,
-    list: VouchedList,
+    list: SignedList,
     refuted: (piece: number, digest: Uint8Array) => void,
     signal: AbortSignal,
   ): Promise<PieceFile> {
@@ -110,7 +110,7 @@ export class PieceFile implements AsyncDisposable {
     await this.#flushing;
     await this.#file.truncate(this.#list.size);
     await this.#file.sync();
-    return (await hashed(this.#file, signal)).hash.digest("hex");
+    return (await hashFile(this.#file, signal)).hash.digest("hex");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -141,8 +141,8 @@ export class PieceFile implements AsyncDisposable {
 }
 
 /** The pieces that may be present: the marked ones, or in a file without a footer, all that fit in its length. */
-async function marked(path: string, file: FileHandle, { hash: of, size, digests }: VouchedList): Promise<PieceSet> {
-  const kept = await keptPieces(path, of);
+async function marked(path: string, file: FileHandle, { hash: of, size, digests }: SignedList): Promise<PieceSet> {
+  const kept = await storedPieces(path, of);
   if (kept?.list.size === size) return new Uint8Array(kept.marks);
   const count = digests.length / DIGEST_BYTES;
   const { size: length } = await file.stat();
@@ -152,7 +152,7 @@ async function marked(path: string, file: FileHandle, { hash: of, size, digests 
 
 /** Uses a separate file handle, because the transfer may end while a peer is still reading. */
 async function* readChunks(path: string, start: number, end: number): AsyncGenerator<Uint8Array, void> {
-  yield* passingChunks(await openFileSource(path), start, end);
+  yield* reusedChunks(await openFileSource(path), start, end);
 }
 
 async function writeAt(file: FileHandle, content: readonly Uint8Array[], position: number): Promise<void> {
@@ -166,7 +166,7 @@ async function writeAt(file: FileHandle, content: readonly Uint8Array[], positio
 }
 
 /** A piece list and its signer. */
-export interface VouchedList extends PieceDigests {
+export interface SignedList extends PieceDigests {
   /** Node id. */
   readonly voucher: string;
 }
@@ -180,20 +180,20 @@ const END_BYTES = 32 + 8 + 32;
  *
  * @param marks - one byte for each piece
  */
-function footerOf({ size, digests, voucher }: VouchedList, marks: Uint8Array): readonly Uint8Array[] {
+function footerOf({ size, digests, voucher }: SignedList, marks: Uint8Array): readonly Uint8Array[] {
   const sizeBytes = Buffer.alloc(8);
   sizeBytes.writeBigUInt64BE(BigInt(size));
   const checked = [digests, Buffer.from(voucher, "hex"), sizeBytes];
   return [marks, ...checked, hash("sha256", Buffer.concat(checked), "buffer")];
 }
 
-export interface KeptPieces {
-  readonly list: VouchedList;
+export interface StoredPieces {
+  readonly list: SignedList;
   readonly marks: Uint8Array;
 }
 
 /** @returns `undefined` if the file does not exist or has no valid footer */
-export async function keptPieces(path: string, of: string): Promise<KeptPieces | undefined> {
+export async function storedPieces(path: string, of: string): Promise<StoredPieces | undefined> {
   try {
     await using file = await open(path, "r");
     const { size: length } = await file.stat();

@@ -6,7 +6,7 @@
 import { constants, copyFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { partPath } from "../../../archive/storage/part-file.ts";
-import { isSameList, keptPieces, type VouchedList } from "./piece-file.ts";
+import { isSameList, type SignedList, storedPieces } from "./piece-file.ts";
 
 export function piecesPath(folder: string, of: string): string {
   return join(folder, `${of}.pieces`);
@@ -28,16 +28,16 @@ export async function removeParts(folder: string, of: string): Promise<void> {
  * @param checkRoom - called with the size of a copy before it is made
  * @returns the path for pieces of this list
  */
-export async function placeOf(
+export async function choosePiecesPath(
   folder: string,
-  list: VouchedList,
+  list: SignedList,
   checkRoom: (bytes: number) => Promise<void>,
 ): Promise<string> {
   const first = piecesPath(folder, list.hash);
   const second = disputedPath(folder, list.hash);
-  const kept = await keptPieces(first, list.hash);
+  const kept = await storedPieces(first, list.hash);
   if (kept === undefined || isSameList(kept.list, list)) return first;
-  const disputed = await keptPieces(second, list.hash);
+  const disputed = await storedPieces(second, list.hash);
   if (disputed !== undefined && isSameList(disputed.list, list)) return second;
   await checkRoom(kept.list.size);
   await copyFile(first, second, constants.COPYFILE_FICLONE);
@@ -49,5 +49,5 @@ export async function placeOf(
  * complete them may return.
  */
 export async function removeDisproved(path: string, of: string): Promise<void> {
-  if ((await keptPieces(path, of)) === undefined) await rm(path, { force: true });
+  if ((await storedPieces(path, of)) === undefined) await rm(path, { force: true });
 }

@@ -6,7 +6,7 @@ test.each([
   ["alone", undefined],
   ["while other nodes fetch the rest of it", Uint8Array.of(1, 1, 1, 0, 0, 0)],
 ])("a file that is fetched %s: the pieces of a late request are requested from an idle holder", (_, share) => {
-  const plan = new PiecePlan({ count: share === undefined ? 3 : 6, mostPerRun: 1, random: () => 0 });
+  const plan = new PiecePlan({ count: share === undefined ? 3 : 6, maxPerRun: 1, random: () => 0 });
   for (const holder of ["slow", "quick"]) plan.hold(holder, undefined);
   plan.divide(share);
   const late = [plan.next("slow", 1), plan.next("slow", 1)];

@@ -13,7 +13,7 @@ export interface PlanOptions {
   /** Number of pieces in the file. */
   readonly count: number;
   /** Maximum pieces per request. */
-  readonly mostPerRun: number;
+  readonly maxPerRun: number;
   readonly random: () => number;
 }
 
@@ -180,7 +180,7 @@ export class PiecePlan {
     const toCome = Math.ceil(
       (this.#remaining - this.#requested.size) / (RUNS_TO_COME * Math.max(1, this.#holders.size)),
     );
-    return Math.min(this.#options.mostPerRun, Math.max(1, toCome));
+    return Math.min(this.#options.maxPerRun, Math.max(1, toCome));
   }
 
   #countCopies(pieces: PieceSet | undefined, change: 1 | -1): void {

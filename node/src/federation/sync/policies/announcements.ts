@@ -20,7 +20,7 @@ export interface AnnouncementsParts {
   readonly nodeId: () => string;
   readonly calls: Pick<PeerCalls, "json">;
   readonly lists: Pick<PeerLists, "collections">;
-  readonly holdings: Pick<HoldingQueries, "changes" | "lastSequence" | "nextNews">;
+  readonly holdings: Pick<HoldingQueries, "changes" | "lastSequence" | "nextChange">;
   /** Names of the collections whose files trusted peers may copy. */
   readonly shown: readonly string[];
   /** Called with the number of files announced to a peer. */
@@ -81,7 +81,7 @@ class Announcement {
   async run(signal: AbortSignal): Promise<void> {
     const { holdings, random, logger } = this.#parts;
     for (let failures = 0; !signal.aborted; ) {
-      const changed = holdings.nextNews();
+      const changed = holdings.nextChange();
       try {
         await this.#announceNewFiles(signal);
         this.#state = { state: "Synced" };

@@ -11,7 +11,7 @@ import type { Change, CollectionAccess } from "../../../protocol/sync-messages.t
 import { SyncError } from "../errors.ts";
 import type { CopyCounts } from "../replication/placement.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
-import { sortHashes } from "../target/read-list.ts";
+import { classifyHashes } from "../target/read-list.ts";
 import { isWider, type PlannedTarget, planTargets } from "./plan.ts";
 import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
@@ -130,7 +130,7 @@ export class DryRuns implements PolicyRunner {
     for await (const items of lists.pages(peer, collection, signal)) {
       const small = items.filter(({ size }) => size <= sizeLimit);
       const hashes = small.map(({ hash }) => hash);
-      const wanted = new Set((await sortHashes({ holdings, collection }, hashes, signal)).wanted);
+      const wanted = new Set((await classifyHashes({ holdings, collection }, hashes, signal)).wanted);
       yield* small.filter(({ hash }) => wanted.has(hash));
     }
   }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { PolicyEntry } from "../../../contract/documents.ts";
 import { aborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { missingReasonOf } from "../errors.ts";
-import { DayQuota } from "../limits/daily-quota.ts";
+import { DailyQuota } from "../limits/daily-quota.ts";
 import { allOf, Throttle } from "../limits/throttle.ts";
 import { policySpeedAt, speedOf } from "../limits/windows.ts";
 import type { Holder } from "../pieces/list-source.ts";
@@ -28,7 +28,7 @@ export interface PullerDeps extends Omit<TargetDeps, "store" | "throttle" | "quo
 
 interface Running {
   readonly targets: ReadonlyMap<string, Target>;
-  readonly quotas: readonly DayQuota[];
+  readonly quotas: readonly DailyQuota[];
   readonly suspended: readonly ReportedTarget[];
 }
 
@@ -156,7 +156,7 @@ export class Puller implements PolicyRunner {
     );
     const throttle = allOf([own, replication]);
     if (maxBytesPerDay === undefined) return { throttle, quota: undefined };
-    const quota = new DayQuota({ policy: name, maxBytes: maxBytesPerDay, throttle, store, nowMs });
+    const quota = new DailyQuota({ policy: name, maxBytes: maxBytesPerDay, throttle, store, nowMs });
     return { throttle: quota, quota };
   }
 

@@ -5,7 +5,7 @@ import type { HoldingQueries } from "../../../archive/archive.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { WorkerCalls } from "../../../platform/threads/worker-calls.ts";
 import type { Items } from "./item-set.ts";
-import type { Heard } from "./reconcile.ts";
+import type { ReplyResult } from "./reconcile.ts";
 
 /** The worker's interface. */
 export type InventoryCalls = {
@@ -26,11 +26,14 @@ export type InventoryCalls = {
     readonly message: Uint8Array;
   }) => { readonly message: Uint8Array; readonly cpuMs: number } | undefined;
   /** Processes a reply on the initiator's side; `undefined` if the reply is invalid. */
-  readonly processReply: (input: { readonly collection: string; readonly message: Uint8Array }) => Heard | undefined;
+  readonly processReply: (input: {
+    readonly collection: string;
+    readonly message: Uint8Array;
+  }) => ReplyResult | undefined;
 };
 
 /** The position in the change feed up to which a set is complete. */
-export interface Place {
+export interface FeedPosition {
   readonly epoch: string;
   readonly sequence: number;
 }
@@ -41,7 +44,7 @@ const CALL_MS = 60_000;
 
 export class Inventories {
   readonly #holdings: Pick<HoldingQueries, "inventory">;
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, FeedPosition>();
   #calls: WorkerCalls<InventoryCalls> | undefined;
   /** Calls are serialised, because each update must be applied to the set that its position refers to. */
   #last: Promise<unknown> = Promise.resolve();
@@ -62,7 +65,7 @@ export class Inventories {
     collection: string,
     input: Parameters<InventoryCalls[N]>[0],
     signal: AbortSignal,
-  ): Promise<{ readonly value: ReturnType<InventoryCalls[N]>; readonly place: Place }> {
+  ): Promise<{ readonly value: ReturnType<InventoryCalls[N]>; readonly place: FeedPosition }> {
     const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
     const work = this.#last.then(async () => {
       waiting.throwIfAborted();
@@ -87,7 +90,7 @@ export class Inventories {
     await this.#end();
   }
 
-  async #update(collection: string, signal: AbortSignal): Promise<Place> {
+  async #update(collection: string, signal: AbortSignal): Promise<FeedPosition> {
     const before = this.#places.get(collection);
     let place = before;
     const parts: Items[] = [];

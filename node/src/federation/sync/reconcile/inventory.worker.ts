@@ -1,11 +1,11 @@
 /** The reconciliation thread. For a million files it needs one second to prepare, and 72 MB. */
 
-import { answerCalls } from "../../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../../platform/threads/worker-calls.ts";
 import { ReconcileError } from "../../../protocol/errors.ts";
 import { RECONCILE_LIMITS } from "../../../protocol/reconcile-message.ts";
 import type { InventoryCalls } from "./inventories.ts";
 import { ItemSet, type Items } from "./item-set.ts";
-import { answer, firstMessage, hear } from "./reconcile.ts";
+import { answer, firstMessage, processReply } from "./reconcile.ts";
 
 const { messageBytes } = RECONCILE_LIMITS;
 const NOTHING: Items = { times: new Float64Array(0), ids: new Uint8Array(0) };
@@ -38,7 +38,8 @@ const calls: InventoryCalls = {
       const { user, system } = process.threadCpuUsage(before);
       return { message: reply, cpuMs: (user + system) / 1_000 };
     }),
-  processReply: ({ collection, message }) => unlessInvalid(() => hear(setOf(collection), message, messageBytes)),
+  processReply: ({ collection, message }) =>
+    unlessInvalid(() => processReply(setOf(collection), message, messageBytes)),
 };
 
-answerCalls(() => calls, { name: "reconciliation" });
+handleCalls(() => calls, { name: "reconciliation" });

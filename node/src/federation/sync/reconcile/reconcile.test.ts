@@ -5,10 +5,10 @@ import { nip77 } from "nostr-tools";
 import { expect, test } from "vitest";
 import { ID_BYTES, RECONCILE_LIMITS } from "../../../protocol/reconcile-message.ts";
 import { ItemSet } from "./item-set.ts";
-import { answer, firstMessage, hear } from "./reconcile.ts";
+import { answer, firstMessage, processReply } from "./reconcile.ts";
 
 type Item = readonly [time: number, id: string];
-const MOST_BYTES = RECONCILE_LIMITS.messageBytes;
+const MAX_BYTES = RECONCILE_LIMITS.messageBytes;
 
 const setOf = (items: readonly Item[]): ItemSet =>
   ItemSet.of({
@@ -20,12 +20,12 @@ const hex = (bytes: Uint8Array | undefined): string | null =>
   bytes === undefined ? null : Buffer.from(bytes).toString("hex");
 
 /** Exchanges messages until the initiator knows the difference. */
-function reconcile(initiator: ItemSet, responder: ItemSet, maxBytes = MOST_BYTES) {
+function reconcile(initiator: ItemSet, responder: ItemSet, maxBytes = MAX_BYTES) {
   const theirs: string[] = [];
   let ours = 0;
   let rounds = 0;
   for (let message: Uint8Array | undefined = firstMessage(initiator); message !== undefined; rounds += 1) {
-    const result = hear(initiator, answer(responder, message, maxBytes), maxBytes);
+    const result = processReply(initiator, answer(responder, message, maxBytes), maxBytes);
     theirs.push(...result.theirs);
     ours += result.ours;
     message = result.reply;
@@ -45,7 +45,7 @@ const sidesArbitrary = fc.array(
 
 test("whatever both hold, the initiator learns what only the other has, also in small messages", () => {
   fc.assert(
-    fc.property(sidesArbitrary, fc.constantFrom(4_096, MOST_BYTES), (told, maxBytes) => {
+    fc.property(sidesArbitrary, fc.constantFrom(4_096, MAX_BYTES), (told, maxBytes) => {
       const sides = new Map<string, { readonly item: Item; readonly side: string }>();
       for (const { item, side } of told) {
         const id = (item.id[0] + Buffer.from(item.id[1]).toString("hex")).padEnd(ID_BYTES * 2, "0");
@@ -96,7 +96,7 @@ test.each([0, 1, 31, 32, 33, 5_000])("%i items: every message is the one that no
   while (message !== undefined) {
     const told = answer(responder, message, maxBytes);
     expect(told.length).toBeLessThanOrEqual(maxBytes);
-    const result = hear(initiator, told, maxBytes);
+    const result = processReply(initiator, told, maxBytes);
     const expected = reference.reconcile(
       Buffer.from(told).toString("hex"),
       (id) => have.push(id),
@@ -117,8 +117,8 @@ test("responses to fingerprints match those of nostr-tools", () => {
   for (const [time, id] of items("b", 1_200)) storage.insert(time, id);
   storage.seal();
   const message = firstMessage(setOf(items("a", 1_000)));
-  const expected = new nip77.Negentropy(storage, MOST_BYTES).reconcile(Buffer.from(message).toString("hex"));
-  expect(hex(answer(setOf(items("b", 1_200)), message, MOST_BYTES))).toBe(expected);
+  const expected = new nip77.Negentropy(storage, MAX_BYTES).reconcile(Buffer.from(message).toString("hex"));
+  expect(hex(answer(setOf(items("b", 1_200)), message, MAX_BYTES))).toBe(expected);
 });
 
 test("golden bytes: no item, one item beyond 2^32, and an answer to another version", () => {
@@ -127,8 +127,8 @@ test("golden bytes: no item, one item beyond 2^32, and an answer to another vers
   expect(hex(firstMessage(one))).toBe(`6100000201${"11".repeat(ID_BYTES)}`);
   // Everything up to second 2^33 + 1 is skipped and the rest is requested: the bound is 2^33 + 2 as a varint.
   const asked = Uint8Array.from([0x61, 0xa0, 0x80, 0x80, 0x80, 0x02, 0, 0, 0, 0, 2, 0]);
-  expect(hex(answer(one, asked, MOST_BYTES))).toBe("61a080808002000000000200");
-  expect(hex(answer(one, Uint8Array.of(0x62), MOST_BYTES))).toBe("61");
+  expect(hex(answer(one, asked, MAX_BYTES))).toBe("61a080808002000000000200");
+  expect(hex(answer(one, Uint8Array.of(0x62), MAX_BYTES))).toBe("61");
 });
 
 test.each([
@@ -141,7 +141,7 @@ test.each([
   ["more ids than bytes", [0x61, 0, 0, 2, 0xff, 0x7f]],
   ["ranges out of order", [0x61, 9, 1, 5, 0, 1, 1, 4, 0]],
 ])("a message with %s is refused", (_, bytes) => {
-  expect(() => answer(setOf([]), Uint8Array.from(bytes), MOST_BYTES)).toThrow(
+  expect(() => answer(setOf([]), Uint8Array.from(bytes), MAX_BYTES)).toThrow(
     expect.objectContaining({ name: "ReconcileError", code: "BAD_MESSAGE" }) as Error,
   );
 });

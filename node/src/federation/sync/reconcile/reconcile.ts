@@ -19,7 +19,7 @@ const PARTS = 16;
 /** Bytes reserved for what may be appended after a message reaches its size limit. */
 const MARGIN_BYTES = 200;
 
-export interface Heard {
+export interface ReplyResult {
   /** The next message; absent when reconciliation is complete. */
   readonly reply: Uint8Array | undefined;
   /** Ids that only the other side has, hex. */
@@ -43,7 +43,7 @@ export function answer(set: ItemSet, message: Uint8Array, maxBytes: number): Uin
 }
 
 /** @throws {ReconcileError} */
-export function hear(set: ItemSet, message: Uint8Array, maxBytes: number): Heard {
+export function processReply(set: ItemSet, message: Uint8Array, maxBytes: number): ReplyResult {
   const theirs: string[] = [];
   let ours = 0;
   const compare = (ids: Uint8Array, { from, to }: ItemRange): void => {

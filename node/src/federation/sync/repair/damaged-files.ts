@@ -1,7 +1,7 @@
 /** Persists the set of stored files that are damaged and could not be repaired. */
 import { rm } from "node:fs/promises";
 import type { AdminStatus } from "../../../contract/admin-api.ts";
-import { readIfThere, writeDurably } from "../../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 
 export class DamagedFiles {
   readonly #file: string;
@@ -13,7 +13,7 @@ export class DamagedFiles {
   }
 
   async load(): Promise<void> {
-    const text = (await readIfThere(this.#file)) ?? "";
+    const text = (await readIfExists(this.#file)) ?? "";
     for (const hash of text.split("\n")) if (hash !== "") this.#hashes.add(hash);
   }
 

@@ -28,7 +28,7 @@ async function mended(pieces: () => AsyncIterable<Uint8Array>, isHeld = true) {
         return { status: 206, headers: {}, body: chunks(FILE) };
       },
     },
-    stored: { mend: async () => isHeld, pathOf: () => join(folder, "stored") },
+    stored: { repair: async () => isHeld, pathOf: () => join(folder, "stored") },
     checkRoom: async () => {},
     throttle: { pass: async () => {} },
     pace: { windowMs: 60_000, windowBytes: 1 },

@@ -16,7 +16,7 @@ import type { Throttle } from "../limits/throttle.ts";
 
 export interface RepairDeps {
   readonly calls: Pick<PeerCalls, "stream">;
-  readonly stored: Pick<StoredFiles, "mend" | "pathOf">;
+  readonly stored: Pick<StoredFiles, "repair" | "pathOf">;
   readonly checkRoom: (bytes: number) => Promise<void>;
   /** Rate limit shared by all repairs. */
   readonly throttle: Pick<Throttle, "pass">;
@@ -55,7 +55,7 @@ export async function repairFromPeer(
     const digests = await digestsOfPeer(deps, repair, signal);
     await mkdir(dirname(copy), { recursive: true });
     const fetched = await assemble(deps, repair, digests, signal);
-    return (await deps.stored.mend({ path: copy, hash })) ? fetched : undefined;
+    return (await deps.stored.repair({ path: copy, hash })) ? fetched : undefined;
   } finally {
     // Also closes the request if its response was not fully read.
     abort.abort();

@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import type { BlobContents, StoredFiles } from "../../../archive/archive.ts";
-import { AUDIT, AuditAnswerSchema, type AuditChallenge, auditDigest } from "../../../protocol/audit.ts";
+import { AUDIT, type AuditChallenge, AuditResponseSchema, auditDigest } from "../../../protocol/audit.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { isPeerFault } from "../errors.ts";
 
@@ -43,8 +43,8 @@ export async function auditPeer(
   signal: AbortSignal,
 ): Promise<AuditOutcome> {
   const { calls, contents } = parts;
-  const timeout = AbortSignal.timeout(AUDIT.answerMs);
-  const options = { maxBytes: AUDIT.answerBytes, signal: AbortSignal.any([signal, timeout]) };
+  const timeout = AbortSignal.timeout(AUDIT.responseMs);
+  const options = { maxBytes: AUDIT.responseBytes, signal: AbortSignal.any([signal, timeout]) };
   const call = { method: "POST", path: AUDIT.path, body: question } as const;
   const response = await calls.json(peer, call, options).catch((error: unknown) => {
     signal.throwIfAborted();
@@ -54,7 +54,7 @@ export async function auditPeer(
   });
   if (typeof response === "string") return response;
   if (response.status === 404 || response.status === 410) return "absent";
-  if (response.status !== 200 || !Value.Check(AuditAnswerSchema, response.body)) return "unclear";
+  if (response.status !== 200 || !Value.Check(AuditResponseSchema, response.body)) return "unclear";
   const own = await auditDigest(question, (range) => contents.read(file.collection, file.hash, range, signal));
   if (own === undefined) return "unclear";
   if (own === response.body.digest) return "passed";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { AuditFindings } from "../../../protocol/audit.ts";
-import { AuditResults, after, isVetted, UNKNOWN, type Verdict } from "./audit-results.ts";
+import { AuditResults, isVetted, NO_FINDINGS, type Verdict, withVerdict } from "./audit-results.ts";
 
 const PEERS = ["a", "b", "c", "d"];
 
@@ -23,24 +23,24 @@ const DAY_MS = 24 * 3_600_000;
 /** The given number of passed audits, spread over the given number of days. */
 function passing(from: AuditFindings, audits: number, days: number, firstMs: number): AuditFindings {
   return Array.from({ length: audits }, (_, at) => firstMs + (at / (audits - 1)) * days * DAY_MS).reduce(
-    (standing, nowMs) => after(standing, { verdict: "passed", hash: HASH, nowMs }),
+    (standing, nowMs) => withVerdict(standing, { verdict: "passed", hash: HASH, nowMs }),
     from,
   );
 }
 
 test("vetting needs both a hundred passed audits and three weeks", () => {
   const nowMs = 21 * DAY_MS;
-  expect(isVetted(passing(UNKNOWN, 100, 21, 0), nowMs)).toBe(true);
-  expect(isVetted(passing(UNKNOWN, 99, 21, 0), nowMs)).toBe(false);
-  expect(isVetted(passing(UNKNOWN, 500, 20, 0), nowMs - DAY_MS)).toBe(false);
-  expect(isVetted(UNKNOWN, nowMs)).toBe(false);
+  expect(isVetted(passing(NO_FINDINGS, 100, 21, 0), nowMs)).toBe(true);
+  expect(isVetted(passing(NO_FINDINGS, 99, 21, 0), nowMs)).toBe(false);
+  expect(isVetted(passing(NO_FINDINGS, 500, 20, 0), nowMs - DAY_MS)).toBe(false);
+  expect(isVetted(NO_FINDINGS, nowMs)).toBe(false);
 });
 
 test.each(["wrong", "late"] as const satisfies readonly Verdict[])(
   "after %s the peer can see why, and its count restarts",
   (verdict) => {
-    const vetted = passing(UNKNOWN, 100, 21, 0);
-    const fallen = after(vetted, { verdict, hash: HASH, nowMs: 22 * DAY_MS });
+    const vetted = passing(NO_FINDINGS, 100, 21, 0);
+    const fallen = withVerdict(vetted, { verdict, hash: HASH, nowMs: 22 * DAY_MS });
     expect(fallen).toEqual({ passed: 0, faults: [{ hash: HASH, at: 22 * DAY_MS, outcome: verdict }] });
     expect(isVetted(passing(fallen, 100, 20, 23 * DAY_MS), 43 * DAY_MS)).toBe(false);
     expect(isVetted(passing(fallen, 100, 21, 23 * DAY_MS), 44 * DAY_MS)).toBe(true);

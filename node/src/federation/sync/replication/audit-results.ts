@@ -1,7 +1,7 @@
 /** Evaluates the audit results of each peer, and stores them in memory and on disk. */
 import Type from "typebox";
 import Value from "typebox/value";
-import { readIfThere, writeDurably } from "../../../platform/files/durable-file.ts";
+import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import { AUDIT, type AuditFindings, AuditFindingsSchema } from "../../../protocol/audit.ts";
 
 /** `late`: the same challenge timed out twice. */
@@ -10,9 +10,9 @@ export type Verdict = "passed" | "wrong" | "late";
 const VETTED = { days: 21, passed: 100 };
 const DAY_MS = 24 * 3_600_000;
 
-export const UNKNOWN: AuditFindings = { passed: 0, faults: [] };
+export const NO_FINDINGS: AuditFindings = { passed: 0, faults: [] };
 
-export function after(
+export function withVerdict(
   { passed, since, faults }: AuditFindings,
   { verdict, hash, nowMs }: { readonly verdict: Verdict; readonly hash: string; readonly nowMs: number },
 ): AuditFindings {
@@ -49,7 +49,7 @@ export class AuditResults {
 
   /** An invalid file is treated as empty, so the audit history starts over. */
   async load(): Promise<void> {
-    const text = await readIfThere(this.#file);
+    const text = await readIfExists(this.#file);
     if (text === undefined) return;
     try {
       const value: unknown = JSON.parse(text);
@@ -60,7 +60,7 @@ export class AuditResults {
   }
 
   of(nodeId: string): AuditFindings {
-    return this.#known.get(nodeId) ?? UNKNOWN;
+    return this.#known.get(nodeId) ?? NO_FINDINGS;
   }
 
   isVetted(nodeId: string): boolean {
@@ -73,7 +73,7 @@ export class AuditResults {
 
   /** @param peers - the current peers; the results of all others are deleted */
   async note(nodeId: string, verdict: Verdict, hash: string, peers: readonly string[]): Promise<void> {
-    this.#known.set(nodeId, after(this.of(nodeId), { verdict, hash, nowMs: this.#nowMs() }));
+    this.#known.set(nodeId, withVerdict(this.of(nodeId), { verdict, hash, nowMs: this.#nowMs() }));
     for (const known of this.#known.keys()) if (!peers.includes(known)) this.#known.delete(known);
     // Serialised, because a command can audit peers concurrently and all writes use the same temporary file.
     const write = () => writeDurably(this.#file, `${JSON.stringify(Object.fromEntries(this.#known))}\n`);

@@ -72,10 +72,10 @@ export class Audits {
     if (retry !== undefined) return void (await this.#audit(retry, signal));
     // Each wrong response makes this node read its whole copy, so a peer that failed is skipped for a day.
     const eligible = peers().filter((peer) => !auditResults.wasWrong(peer));
-    const asked = shuffled(eligible, random).slice(0, MAX_PEERS_PER_FILE);
-    const file = asked.length === 0 ? undefined : await this.#randomFile(signal);
+    const requested = shuffled(eligible, random).slice(0, MAX_PEERS_PER_FILE);
+    const file = requested.length === 0 ? undefined : await this.#randomFile(signal);
     if (file === undefined) return;
-    for (const peer of asked) if ((await this.ask(peer, file, signal)) !== "absent") return;
+    for (const peer of requested) if ((await this.ask(peer, file, signal)) !== "absent") return;
   }
 
   async #randomFile(signal: AbortSignal): Promise<AuditedFile | undefined> {
@@ -86,15 +86,15 @@ export class Audits {
     return found && { collection, ...found };
   }
 
-  async #audit(asked: Challenge, signal: AbortSignal): Promise<AuditOutcome> {
+  async #audit(requested: Challenge, signal: AbortSignal): Promise<AuditOutcome> {
     const { audited, logger } = this.#parts;
-    const { peer, file } = asked;
-    const isRepeated = this.#timedOut.get(peer) === asked;
+    const { peer, file } = requested;
+    const isRepeated = this.#timedOut.get(peer) === requested;
     // Removed first: if the local file has become unreadable, this challenge would otherwise block all others.
     if (isRepeated) this.#timedOut.delete(peer);
-    const outcome = await auditPeer(this.#parts, asked, signal);
+    const outcome = await auditPeer(this.#parts, requested, signal);
     audited(outcome);
-    if (outcome === "late" && !isRepeated) this.#timedOut.set(peer, asked);
+    if (outcome === "late" && !isRepeated) this.#timedOut.set(peer, requested);
     else if (outcome === "passed" || outcome === "wrong" || outcome === "late") {
       await this.#record(peer, outcome, file.hash);
       if (outcome === "wrong") {

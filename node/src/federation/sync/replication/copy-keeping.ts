@@ -9,8 +9,8 @@ import type {
   WaczReceipt,
   WithdrawalService,
 } from "../../../archive/archive.ts";
-import { isFreed, recordFreed, revokeFreed } from "../../../archive/freed-copies.ts";
-import type { LeftToPeers } from "../../../archive/withheld.ts";
+import { isFreed, recordFreed, revokeFreed } from "../../../archive/withdrawals/freed-copies.ts";
+import type { LeftToPeers } from "../../../archive/withdrawals/withheld.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { AuditFindings } from "../../../protocol/audit.ts";
 import { isPromised, RETAIN, type SignedReceipt, signReceipt } from "../../../protocol/receipt.ts";
@@ -33,7 +33,7 @@ export interface CopyKeepingParts {
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
   };
-  readonly store: Pick<WantedStore, "call" | "isThere">;
+  readonly store: Pick<WantedStore, "call" | "exists">;
   readonly calls: Pick<PeerCalls, "json">;
   readonly signer: () => { readonly nodeId: string; readonly serviceKey: KeyObject };
   readonly serviceKeyOf: (peer: string) => KeyObject | undefined;
@@ -160,7 +160,7 @@ export class CopyKeeping {
     const files: readonly UploadReceipt[] = "files" in receipt ? receipt.files : [receipt];
     // Only files that already existed can be known to policies.
     const hashes = files.flatMap(({ hash, created }) => (created ? [] : hash));
-    if (hashes.length > 0 && store.isThere) await store.call("own", { collection, hashes });
+    if (hashes.length > 0 && store.exists) await store.call("own", { collection, hashes });
     return receipt;
   }
 
@@ -168,7 +168,7 @@ export class CopyKeeping {
   readonly withdraw: WithdrawalService["withdraw"] = async (collection, hash, signal, options) => {
     const { archive, store } = this.#parts;
     // Deleted first: otherwise a crash between the two steps would allow the file to be copied back.
-    if (store.isThere) await store.call("forgetFreed", { collection, hash });
+    if (store.exists) await store.call("forgetFreed", { collection, hash });
     await revokeFreed(archive.edits, { collection, hash });
     const withdrawn = await archive.withdrawals.withdraw(collection, hash, signal, options);
     if (withdrawn !== undefined) this.#parts.left(collection);
@@ -181,7 +181,7 @@ export class CopyKeeping {
   readonly leftToPeers: LeftToPeers = async (collection, hashes) => {
     const { archive, store, logger } = this.#parts;
     try {
-      const listed = store.isThere ? await store.call("freedOf", { collection, hashes }) : [];
+      const listed = store.exists ? await store.call("freedOf", { collection, hashes }) : [];
       const left = new Set(listed.map(({ hash }) => hash));
       for (const hash of hashes) {
         const recorded = await isFreed(archive.edits, { collection, hash });
@@ -215,7 +215,7 @@ export class CopyKeeping {
     if (outcome !== "passed") throw new Error(AUDIT_FAILURES[outcome]);
     const call = { method: "POST", path: `/blob/${file.hash}/retain`, body: { until_days: RETAIN.days } } as const;
     const waiting = AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]);
-    const { status, body } = await calls.json(peer, call, { maxBytes: RETAIN.answerBytes, signal: waiting });
+    const { status, body } = await calls.json(peer, call, { maxBytes: RETAIN.responseBytes, signal: waiting });
     if (status !== 200) throw new Error(`it does not promise to keep it (${status})`);
     const expected = { hash: file.hash, holder: peer, for: signer().nodeId, days: RETAIN.days, nowMs: nowMs() };
     const key = serviceKeyOf(peer);

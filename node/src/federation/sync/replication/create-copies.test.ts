@@ -2,7 +2,7 @@
 import { createHash, generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
-import type { NewEdit } from "../../../archive/edits.ts";
+import type { NewEdit } from "../../../archive/edits/edits.ts";
 import { type AuditChallenge, auditDigest } from "../../../protocol/audit.ts";
 import { signReceipt } from "../../../protocol/receipt.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";

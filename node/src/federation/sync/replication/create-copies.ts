@@ -12,7 +12,7 @@ import type { AuditOutcome } from "./audit-peer.ts";
 import { AuditResults } from "./audit-results.ts";
 import { CopyKeeping, type CopyKeepingParts } from "./copy-keeping.ts";
 import { CopyPlacement, type CopySites } from "./copy-placement.ts";
-import { noteExcess, SpareCopies } from "./spare-copies.ts";
+import { markExcessCopies, SpareCopies } from "./spare-copies.ts";
 
 export interface CopiesParts extends Pick<CopyKeepingParts, "archive" | "calls" | "signer" | "serviceKeyOf"> {
   readonly config: NodeConfig;
@@ -82,7 +82,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     logger,
     lifetime: parts.lifetime,
     random: clocks.random,
-    markExcess: (signal) => noteExcess(excess, signal),
+    markExcess: (signal) => markExcessCopies(excess, signal),
   });
   const placement: CopyPlacement = new CopyPlacement({
     ...clocks,

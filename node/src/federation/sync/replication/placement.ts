@@ -23,7 +23,7 @@ export interface OtherSite extends Site {
   readonly isTrusted: boolean;
 }
 
-export interface FilePlaces {
+export interface FileSites {
   readonly hash: string;
   /** This node, which does not have the file. */
   readonly self: Site;
@@ -56,7 +56,7 @@ export const GRACE_MS = 6 * 3_600_000;
 export const LATE_MS = GRACE_MS / 2;
 
 export function placementOf(
-  { hash, self, others, holders, hasStoodBy, isFreed = false }: FilePlaces,
+  { hash, self, others, holders, hasStoodBy, isFreed = false }: FileSites,
   counts: CopyCounts,
 ): Placement {
   const held = others.filter(({ nodeId, presence }) => holders.has(nodeId) && presence !== "gone");

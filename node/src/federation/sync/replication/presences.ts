@@ -7,7 +7,7 @@ import { GRACE_MS, type Presence } from "./placement.ts";
 export class Presences {
   readonly #nowMs: () => number;
   /** Since when each offline peer has been unreachable. Reset when this node restarts. */
-  readonly #awaySinceMs = new Map<string, number>();
+  readonly #unreachableSinceMs = new Map<string, number>();
   #fingerprint = "";
 
   /** @param nowMs - a monotonic clock */
@@ -16,7 +16,7 @@ export class Presences {
   }
 
   of(nodeId: string): Presence {
-    const sinceMs = this.#awaySinceMs.get(nodeId);
+    const sinceMs = this.#unreachableSinceMs.get(nodeId);
     if (sinceMs === undefined) return "here";
     return this.#nowMs() - sinceMs < GRACE_MS ? "away" : "gone";
   }
@@ -29,8 +29,10 @@ export class Presences {
   observe(peers: Iterable<{ readonly nodeId: string; readonly answers: boolean }>): boolean {
     const absent = new Set<string>();
     for (const { nodeId, answers } of peers) if (!answers) absent.add(nodeId);
-    for (const nodeId of this.#awaySinceMs.keys()) if (!absent.has(nodeId)) this.#awaySinceMs.delete(nodeId);
-    for (const nodeId of absent) if (!this.#awaySinceMs.has(nodeId)) this.#awaySinceMs.set(nodeId, this.#nowMs());
+    for (const nodeId of this.#unreachableSinceMs.keys())
+      if (!absent.has(nodeId)) this.#unreachableSinceMs.delete(nodeId);
+    for (const nodeId of absent)
+      if (!this.#unreachableSinceMs.has(nodeId)) this.#unreachableSinceMs.set(nodeId, this.#nowMs());
     const before = this.#fingerprint;
     this.#fingerprint = [...absent]
       .sort()

@@ -140,7 +140,7 @@ export interface ExcessCopiesParts {
  *
  * @throws {SyncError} {@link StorageError} what the calls throw; the signal's reason
  */
-export async function noteExcess(parts: ExcessCopiesParts, signal: AbortSignal): Promise<void> {
+export async function markExcessCopies(parts: ExcessCopiesParts, signal: AbortSignal): Promise<void> {
   const { store, collections, maxCopiesOf } = parts;
   for (const collection of collections) {
     const before = await store.call("allowance", collection);

@@ -5,11 +5,11 @@ import { RECONCILE_LIMITS, RECONCILE_TYPE } from "../../../protocol/reconcile-me
 import {
   type Change,
   ChangeSchema,
-  type ChangesAnswer,
-  ChangesAnswerSchema,
+  type ChangesResponse,
+  ChangesResponseSchema,
   type CollectionAccess,
-  type CollectionsAnswer,
-  CollectionsAnswerSchema,
+  type CollectionsResponse,
+  CollectionsResponseSchema,
   SYNC_LIMITS,
   WithdrawnChangeSchema,
 } from "../../../protocol/sync-messages.ts";
@@ -64,7 +64,7 @@ export class PeerLists {
     collection: string,
     cursor: string | undefined,
     signal: AbortSignal,
-  ): Promise<ChangesAnswer | undefined> {
+  ): Promise<ChangesResponse | undefined> {
     const query = new URLSearchParams({ collection, limit: String(SYNC_LIMITS.items) });
     if (cursor !== undefined) query.set("since", cursor);
     const { status, headers, body } = await this.#calls.json(
@@ -74,7 +74,7 @@ export class PeerLists {
     );
     if (status === 410) return undefined;
     if (status !== 200) throw statusError(status, headers["retry-after"]);
-    if (!Value.Check(ChangesAnswerSchema, body)) throw badList(ChangesAnswerSchema, body);
+    if (!Value.Check(ChangesResponseSchema, body)) throw badList(ChangesResponseSchema, body);
     const have = body.items.filter(({ op }) => op === "have");
     const bad = have.find((item) => !Value.Check(ChangeSchema, item));
     if (bad !== undefined) throw badList(ChangeSchema, bad);
@@ -116,11 +116,11 @@ export class PeerLists {
     const path = `/sync/reconcile?${new URLSearchParams({ collection }).toString()}`;
     const headers = { "content-type": RECONCILE_TYPE };
     const limit = AbortSignal.any([signal, AbortSignal.timeout(LIST_MS)]);
-    const answer = await this.#calls.stream(peer, { method: "POST", path, headers, body: message }, limit);
-    const reply = await bytesOf(answer.body, RECONCILE_LIMITS.messageBytes);
-    if (UNSUPPORTED.has(answer.status)) return undefined;
-    if (answer.status !== 200) throw statusError(answer.status, answer.headers["retry-after"]);
-    const cursor = answer.headers["asfp-cursor"];
+    const response = await this.#calls.stream(peer, { method: "POST", path, headers, body: message }, limit);
+    const reply = await bytesOf(response.body, RECONCILE_LIMITS.messageBytes);
+    if (UNSUPPORTED.has(response.status)) return undefined;
+    if (response.status !== 200) throw statusError(response.status, response.headers["retry-after"]);
+    const cursor = response.headers["asfp-cursor"];
     if (cursor === undefined || cursor.length > CURSOR_CHARS) {
       throw new SyncError("BAD_LIST", { reason: "the reconciliation response has no valid cursor" });
     }
@@ -138,8 +138,8 @@ export class PeerLists {
     );
     if (status === 404) return undefined;
     if (status !== 200) throw statusError(status, headers["retry-after"]);
-    if (!Value.Check(CollectionsAnswerSchema, body)) throw badList(CollectionsAnswerSchema, body);
-    const { collections }: CollectionsAnswer = body;
+    if (!Value.Check(CollectionsResponseSchema, body)) throw badList(CollectionsResponseSchema, body);
+    const { collections }: CollectionsResponse = body;
     return new Map(collections.map(({ name, access }) => [name, access]));
   }
 }

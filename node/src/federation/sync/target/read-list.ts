@@ -5,8 +5,8 @@
  */
 import type { HoldingQueries } from "../../../archive/archive.ts";
 import { RECONCILE_LIMITS } from "../../../protocol/reconcile-message.ts";
-import { type Change, type ChangesAnswer, SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
-import { nameOf } from "../download/transfer.ts";
+import { type Change, type ChangesResponse, SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
+import { safeFilename } from "../download/transfer.ts";
 import { SyncError } from "../errors.ts";
 import type { Inventories } from "../reconcile/inventories.ts";
 import { MAX_WANTED, type NewItem } from "../wanted/calls.ts";
@@ -14,7 +14,7 @@ import type { PeerLists } from "./peer-lists.ts";
 import type { TargetFiles } from "./target-files.ts";
 
 /** How a peer's files were discovered. `offers` are announcements from the peer. */
-export type ListLayer = "changes" | "comparison" | "whole-list" | "offers";
+export type DiscoveryMethod = "changes" | "comparison" | "whole-list" | "offers";
 
 /** The local side of a target. */
 export interface LocalCollection {
@@ -34,7 +34,7 @@ export interface ListReading extends LocalCollection {
   /** True if changes may have been missed, in which case the collections are reconciled. */
   readonly needsComparison: boolean;
   /** Called with the method by which files were discovered. */
-  readonly discovered: (method: ListLayer) => void;
+  readonly discovered: (method: DiscoveryMethod) => void;
 }
 
 /** @throws {SyncError} those of `PeerLists`; {@link StorageError}; what the calls throw; the signal's reason */
@@ -51,7 +51,7 @@ export async function readList(reading: ListReading, signal: AbortSignal): Promi
 }
 
 /** @returns false if the peer no longer accepts the cursor */
-async function readPages(reading: ListReading, method: ListLayer, signal: AbortSignal): Promise<boolean> {
+async function readPages(reading: ListReading, method: DiscoveryMethod, signal: AbortSignal): Promise<boolean> {
   const { lists, files, peer, collection, discovered } = reading;
   for (;;) {
     const page = await lists.changes(peer, collection, files.cursor, signal);
@@ -77,7 +77,7 @@ async function compare(reading: ListReading, signal: AbortSignal): Promise<boole
   let held = difference.both;
   for (let at = 0; at < theirs.length; at += SYNC_LIMITS.items) {
     // Some of these may be stored here: a file without a known date has a different time on each side.
-    const sorted = await sortHashes(reading, theirs.slice(at, at + SYNC_LIMITS.items), signal);
+    const sorted = await classifyHashes(reading, theirs.slice(at, at + SYNC_LIMITS.items), signal);
     held += sorted.held.size;
     wanted.push(...sorted.wanted);
   }
@@ -140,7 +140,7 @@ async function differenceTo(
  */
 async function applyPage(
   reading: ListReading,
-  { items: changes, withdrawn, next }: ChangesAnswer,
+  { items: changes, withdrawn, next }: ChangesResponse,
   signal: AbortSignal,
 ): Promise<void> {
   const { files, maxBytes } = reading;
@@ -148,7 +148,7 @@ async function applyPage(
   if (next === files.cursor) return;
   if (withdrawn.length > 0) await files.drop(withdrawn, true);
   const byHash = new Map(changes.map((change) => [change.hash, change]));
-  const { held, wanted } = await sortHashes(reading, [...byHash.keys()], signal);
+  const { held, wanted } = await classifyHashes(reading, [...byHash.keys()], signal);
   const isWanted = new Set(wanted);
   const items = [...byHash.values()].filter(({ hash }) => isWanted.has(hash));
   await files.takePage(
@@ -159,16 +159,16 @@ async function applyPage(
 }
 
 /** `held` files are stored here. `wanted` files are neither stored nor withdrawn here. */
-export interface Sorted {
+export interface ClassifiedHashes {
   readonly held: ReadonlySet<string>;
   readonly wanted: readonly string[];
 }
 
-export async function sortHashes(
+export async function classifyHashes(
   { holdings, collection, restorable }: LocalCollection,
   hashes: readonly string[],
   signal: AbortSignal,
-): Promise<Sorted> {
+): Promise<ClassifiedHashes> {
   const held = await holdings.heldOf(collection, hashes, signal);
   const withdrawn = await holdings.withdrawnOf(collection, hashes, signal);
   const restored = await restorable?.([...withdrawn]);
@@ -177,5 +177,5 @@ export async function sortHashes(
 }
 
 function newItemOf({ hash, size, filename }: Change, maxBytes: number): NewItem {
-  return { hash, size, filename: nameOf(filename), reason: size > maxBytes ? "too-large" : "queued" };
+  return { hash, size, filename: safeFilename(filename), reason: size > maxBytes ? "too-large" : "queued" };
 }

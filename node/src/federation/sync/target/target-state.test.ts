@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
 import { Tally } from "./target-files.ts";
-import { shownCounts, shownReason, stateOf, type TargetView } from "./target-state.ts";
+import { reportedCounts, reportedReason, stateOf, type TargetView } from "./target-state.ts";
 
 const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
 const viewOf = (counts: Partial<Record<MissingReason, number>>, rest: Partial<TargetView> = {}): TargetView => ({
@@ -16,24 +16,24 @@ const viewOf = (counts: Partial<Record<MissingReason, number>>, rest: Partial<Ta
 test("every file has one reason: its transfer phase, what blocks the target, or the stored reason", () => {
   const active = [{ storedReason: "queued", phase: "transferring" }] as const;
   const view = viewOf({ queued: 3, corrupt: 1 }, { active, blocked: "holder-offline" });
-  const shown = shownCounts(view);
+  const shown = reportedCounts(view);
   expect(Object.fromEntries(shown.counts)).toEqual({ "holder-offline": 2, corrupt: 1, transferring: 1 });
   expect(shown.total).toBe(4);
 });
 
 test("wider access and a policy that never runs block all files, whatever their own reasons", () => {
   for (const blocked of ["access-wider", "bad-schedule"] as const) {
-    for (const reason of REASONS) expect(shownReason(reason, blocked)).toBe(blocked);
+    for (const reason of REASONS) expect(reportedReason(reason, blocked)).toBe(blocked);
   }
-  expect([shownReason("too-large", "holder-offline"), shownReason("queued", "refused")]).toEqual([
+  expect([reportedReason("too-large", "holder-offline"), reportedReason("queued", "refused")]).toEqual([
     "too-large",
     "refused",
   ]);
 });
 
 test("a file whose transfer was cut off shows that its peer refuses, once the peer says so", () => {
-  expect(shownReason("holder-offline", "refused")).toBe("refused");
-  expect(shownReason("holder-offline", undefined)).toBe("holder-offline");
+  expect(reportedReason("holder-offline", "refused")).toBe("refused");
+  expect(reportedReason("holder-offline", undefined)).toBe("holder-offline");
 });
 
 test.each([

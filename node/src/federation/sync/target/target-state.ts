@@ -49,21 +49,21 @@ export function blocksAllFiles(blocked: MissingReason | undefined): boolean {
 }
 
 /** The reason to report for a file that is not in transfer. */
-export function shownReason(storedReason: MissingReason, blocked: MissingReason | undefined): MissingReason {
+export function reportedReason(storedReason: MissingReason, blocked: MissingReason | undefined): MissingReason {
   return blocked !== undefined && (blocksAllFiles(blocked) || WAITING.has(storedReason)) ? blocked : storedReason;
 }
 
-export function shownCounts({ counts, active, blocked }: Pick<TargetView, "counts" | "active" | "blocked">): Tally {
+export function reportedCounts({ counts, active, blocked }: Pick<TargetView, "counts" | "active" | "blocked">): Tally {
   const waiting = new Tally(Object.fromEntries(counts));
   for (const { storedReason } of active) waiting.move(storedReason, undefined);
   const shown = new Tally({});
-  for (const [reason, count] of waiting.counts) shown.change(shownReason(reason, blocked), count);
+  for (const [reason, count] of waiting.counts) shown.change(reportedReason(reason, blocked), count);
   for (const { phase } of active) shown.change(phase, 1);
   return shown;
 }
 
 export function stateOf(view: TargetView): Pick<SyncTarget, "state" | "reason"> {
-  const shown = shownCounts(view);
+  const shown = reportedCounts(view);
   const mostSevere = BY_SEVERITY.find((reason) => (shown.counts.get(reason) ?? 0) > 0);
   if (view.active.length > 0) return { state: "Syncing", ...(mostSevere && { reason: mostSevere }) };
   if (view.listFailed) return { state: "Failed", reason: view.blocked ?? mostSevere ?? "failed" };

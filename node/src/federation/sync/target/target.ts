@@ -12,7 +12,7 @@ import type { BatchFetch } from "../download/batch-fetch.ts";
 import type { ItemFetch, ItemOutcome } from "../download/item-fetch.ts";
 import { isPeerFault, missingReasonOf, retryAfterMsOf } from "../errors.ts";
 import { peerRetryMs } from "../limits/backoff.ts";
-import type { DayQuota } from "../limits/daily-quota.ts";
+import type { DailyQuota } from "../limits/daily-quota.ts";
 import type { Throttle } from "../limits/throttle.ts";
 import type { RunResult } from "../metrics.ts";
 import { isWider, type PlannedTarget } from "../policies/plan.ts";
@@ -22,10 +22,10 @@ import type { ReportedTarget } from "../report.ts";
 import { type DueItem, MAX_WANTED, type NewItem, type StoredPair } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { PeerLists } from "./peer-lists.ts";
-import { type ListLayer, type LocalCollection, readList, sortHashes } from "./read-list.ts";
+import { classifyHashes, type DiscoveryMethod, type LocalCollection, readList } from "./read-list.ts";
 import { RunClock } from "./run-clock.ts";
 import { DueFiles, TargetFiles } from "./target-files.ts";
-import { blocksAllFiles, shownCounts, shownReason, stateOf, type TargetView } from "./target-state.ts";
+import { blocksAllFiles, reportedCounts, reportedReason, stateOf, type TargetView } from "./target-state.ts";
 
 export interface TargetDeps extends Placing {
   readonly store: Pick<WantedStore, "call" | "restorable">;
@@ -40,11 +40,11 @@ export interface TargetDeps extends Placing {
   readonly logger: Logger;
   readonly ran: (result: RunResult) => void;
   readonly inventories: Pick<Inventories, "ask">;
-  readonly discovered: (layer: ListLayer) => void;
+  readonly discovered: (layer: DiscoveryMethod) => void;
   /** Rate limit of the policy's transfers; absent while the peer is suspended. */
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   /** The policy's daily quota, if it has one. */
-  readonly quota: Pick<DayQuota, "isExhausted" | "renewedMs"> | undefined;
+  readonly quota: Pick<DailyQuota, "isExhausted" | "renewedMs"> | undefined;
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
   readonly random: () => number;
@@ -172,7 +172,7 @@ export class Target implements ReportedTarget {
    */
   async offered(hashes: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
     if (blocksAllFiles(this.#blocked) || this.#isBanned || this.#files.missing >= MAX_WANTED) return [];
-    const { wanted } = await sortHashes(this.#local, hashes, signal);
+    const { wanted } = await classifyHashes(this.#local, hashes, signal);
     if (wanted.length === 0) return [];
     const items = wanted.map((hash): NewItem => ({ hash, size: undefined, filename: undefined, reason: "queued" }));
     if (this.#hasFeed === true) this.#clock.runEarly();
@@ -195,7 +195,7 @@ export class Target implements ReportedTarget {
   }
 
   get counts(): ReportedTarget["counts"] {
-    const shown = shownCounts(this.#view);
+    const shown = reportedCounts(this.#view);
     return { held: this.#files.held, missing: shown.counts, total: shown.total };
   }
 
@@ -203,7 +203,7 @@ export class Target implements ReportedTarget {
     const rows = await this.#files.listMissing(limit);
     return rows.map(({ hash, reason }) => ({
       hash,
-      reason: this.#active.get(hash)?.phase ?? shownReason(reason, this.#view.blocked),
+      reason: this.#active.get(hash)?.phase ?? reportedReason(reason, this.#view.blocked),
     }));
   }
 

@@ -61,7 +61,7 @@ export function copiedQueries(
 }
 
 /** A file that was uploaded while a policy was copying it remains owned by the archive. */
-export function noteCopied(
+export function recordCopied(
   database: DatabaseSync,
   { collection, copied, spare }: Pick<CopyName, "collection"> & Pick<DoneItems, "copied" | "spare">,
 ): void {

@@ -13,9 +13,9 @@ import {
 import {
   COPIED_MIGRATION,
   copiedQueries,
-  noteCopied,
   PROMISES_MIGRATION,
   promiseQueries,
+  recordCopied,
   removeHolder,
   SPARE_MIGRATION,
 } from "./copy-queries.ts";
@@ -210,7 +210,7 @@ function done(database: DatabaseSync, { pair, hashes, copied, spare }: Parameter
   if (row === undefined) return;
   const collection = String(row["collection"]);
   database.prepare(`DELETE FROM freed WHERE collection = ? AND ${named}`).run(collection, JSON.stringify(hashes));
-  noteCopied(database, { collection, copied, spare });
+  recordCopied(database, { collection, copied, spare });
 }
 
 function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<WantedCalls["drop"]>[0]): ReasonCounts {

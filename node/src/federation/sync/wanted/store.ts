@@ -23,7 +23,7 @@ export class WantedStore {
   }
 
   /** False if nothing was ever stored, in which case a query need not start the thread. */
-  get isThere(): boolean {
+  get exists(): boolean {
     return existsSync(this.#file);
   }
 

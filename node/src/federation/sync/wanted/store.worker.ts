@@ -3,7 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { workerData } from "node:worker_threads";
 import { openForWriting } from "../../../archive/storage/database.ts";
 import { storageErrorOf } from "../../../archive/storage/errors.ts";
-import { answerCalls } from "../../../platform/threads/worker-calls.ts";
+import { handleCalls } from "../../../platform/threads/worker-calls.ts";
 import type { WantedCalls } from "./calls.ts";
 import { MIGRATIONS, wantedQueries } from "./queries.ts";
 
@@ -18,7 +18,7 @@ function open(): WantedCalls {
   return opened.calls;
 }
 
-answerCalls(open, {
+handleCalls(open, {
   name: "sync",
   errorOf: (error) => storageErrorOf(error, file),
   close: () => opened?.database.close(),

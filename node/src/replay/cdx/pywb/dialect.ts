@@ -21,7 +21,7 @@ import { createSelection, type RowBatches, type Selection } from "./selection.ts
 /** pywb's own default for `limit`; more requires paging. */
 const MAX_ROWS = 100_000;
 
-export interface CdxAnswer {
+export interface CdxResponse {
   readonly contentType: string;
   /** Each text is one or more whole lines. */
   readonly lines: AsyncIterable<string>;
@@ -33,7 +33,7 @@ export interface CdxService {
    *
    * @throws {CdxError} `BAD_QUERY` names the parameter, `COLLECTION_UNKNOWN`
    */
-  query(collection: string, params: URLSearchParams, signal: AbortSignal): Promise<CdxAnswer>;
+  query(collection: string, params: URLSearchParams, signal: AbortSignal): Promise<CdxResponse>;
 }
 
 export interface CdxServiceDeps {
@@ -84,7 +84,7 @@ async function* resumed(first: readonly PywbRow[], rest: RowBatches): RowBatches
 }
 
 /** Reads all rows to count the pages. With an estimate, clients could ask for pages that do not exist. */
-async function countPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxAnswer> {
+async function countPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxResponse> {
   let rows = 0;
   for await (const batch of selection.rows({})) rows += batch.length;
   const blocks = Math.ceil(rows / BLOCK_ROWS);

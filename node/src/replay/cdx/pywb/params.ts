@@ -5,7 +5,7 @@
  * `filter`.
  */
 
-import { earliestMoment, latestMoment, timestampOf } from "../../../archive/captures/timestamp.ts";
+import { earliestTimestamp, latestTimestamp, timestampOf } from "../../../archive/captures/timestamp.ts";
 import { badQuery } from "../errors.ts";
 import { type KeyRange, keyRange } from "./range.ts";
 
@@ -66,8 +66,8 @@ export function parseQuery(params: URLSearchParams, limits: PywbLimits): PywbQue
   const collapse = one("collapseTime");
   return {
     range: keyRange(url, one("matchType")),
-    from: bound("from", one("from") ?? one("from_ts"), earliestMoment),
-    to: bound("to", one("to"), latestMoment),
+    from: bound("from", one("from") ?? one("from_ts"), earliestTimestamp),
+    to: bound("to", one("to"), latestTimestamp),
     filters: params.getAll("filter").filter((text) => text !== ""),
     collapseTime: collapse === undefined ? undefined : wholeNumber("collapseTime", collapse),
     resolveRevisits: yes("resolveRevisits"),
@@ -110,15 +110,15 @@ function fieldsOf(value: string | undefined): readonly string[] | undefined {
 
 /** In pywb, `0` asks for all rows; here it asks for as many as one response may have. */
 function limitOf(value: string | undefined, maxRows: number): number {
-  const asked = value === undefined ? maxRows : wholeNumber("limit", value);
-  return asked === 0 ? maxRows : Math.min(asked, maxRows);
+  const requested = value === undefined ? maxRows : wholeNumber("limit", value);
+  return requested === 0 ? maxRows : Math.min(requested, maxRows);
 }
 
 function pagingOf(
-  asked: { readonly page: string | undefined; readonly pageSize: string | undefined; readonly countPages: boolean },
+  requested: { readonly page: string | undefined; readonly pageSize: string | undefined; readonly countPages: boolean },
   maxRows: number,
 ): PageChoice | undefined {
-  const { page, pageSize, countPages } = asked;
+  const { page, pageSize, countPages } = requested;
   if (page === undefined && pageSize === undefined && !countPages) return undefined;
   const maxBlocks = Math.max(1, Math.floor(maxRows / BLOCK_ROWS));
   const blocks = pageSize === undefined ? Math.min(PAGE_BLOCKS, maxBlocks) : wholeNumber("pageSize", pageSize);
@@ -145,5 +145,5 @@ function closestTime(value: string, now: Date): string {
   if (!/^\d{1,14}$/.test(value)) throw badQuery("closest", "1 to 14 digits, such as 20140126 for a day, or now");
   const month = value.length >= 6 ? value : value + MONTH_FILL.slice(value.length);
   const year = Math.max(1900, Math.min(Number(month.slice(0, 4)), 2999));
-  return latestMoment(year + month.slice(4, month.length - (month.length % 2)));
+  return latestTimestamp(year + month.slice(4, month.length - (month.length % 2)));
 }

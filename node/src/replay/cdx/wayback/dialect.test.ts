@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { captureOf, memoryCaptures } from "../../../../../test/testkit/memory-captures.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import { openScope } from "../joined-captures.ts";
-import { waybackAnswer } from "./dialect.ts";
+import { waybackResponse } from "./dialect.ts";
 
 const at = (timestamp: string, fields: Partial<StoredCapture> = {}) =>
   captureOf({ urlkey: "com,example)/", timestamp, ...fields });
@@ -11,7 +11,7 @@ const at = (timestamp: string, fields: Partial<StoredCapture> = {}) =>
 function setUp(captures: readonly StoredCapture[], maxRows = 100) {
   const deps = { captures: memoryCaptures(captures), scope: openScope("cdx"), now: new Date(0), maxRows };
   const ask = async (query: string) => {
-    const answer = await waybackAnswer(deps, new URLSearchParams(query), AbortSignal.timeout(20_000));
+    const answer = await waybackResponse(deps, new URLSearchParams(query), AbortSignal.timeout(20_000));
     return text(answer.lines);
   };
   const times = async (query: string) => (await ask(`${query}&fl=timestamp`)).split("\n").slice(0, -1);

@@ -8,7 +8,7 @@
 import type { AccessScope } from "../../../archive/catalog/access.ts";
 import type { CaptureReader } from "../../../archive/catalog/stored-capture.ts";
 import { compareLines } from "../cdxj.ts";
-import type { CdxAnswer } from "../pywb/dialect.ts";
+import type { CdxResponse } from "../pywb/dialect.ts";
 import { chosenRows, rowsBetween } from "../pywb/order.ts";
 import { BLOCK_ROWS, type PageChoice } from "../pywb/params.ts";
 import { fieldValue, type PywbRow, statusOf } from "../pywb/row.ts";
@@ -29,11 +29,11 @@ export interface WaybackDeps {
 }
 
 /** @throws {CdxError} `BAD_QUERY` names the parameter */
-export async function waybackAnswer(
+export async function waybackResponse(
   { captures, scope, now, maxRows = MAX_ROWS }: WaybackDeps,
   params: URLSearchParams,
   signal: AbortSignal,
-): Promise<CdxAnswer> {
+): Promise<CdxResponse> {
   const query = parseWaybackQuery(params, { maxRows, now });
   const selection = collapsed(createSelection({ captures, scope, query: narrowed(query), lineOf, signal }), query);
   const { countPages, paging } = query.select;
@@ -65,7 +65,7 @@ function pageOf(selection: Selection, { select }: WaybackQuery, { page, pageSize
   return rowsBetween(selection.rows({}), start, start + Math.min(pageSize * BLOCK_ROWS, select.limit));
 }
 
-async function countedPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxAnswer> {
+async function countedPages(selection: Selection, { pageSize }: PageChoice): Promise<CdxResponse> {
   let rows = 0;
   for await (const batch of selection.rows({})) rows += batch.length;
   const lines = (async function* () {

@@ -124,12 +124,12 @@ function wholeNumber(parameter: string, value: string, absent: number): number {
 
 /** Negative for the last rows. */
 function limitOf(params: URLSearchParams, maxRows: number): number {
-  const asked = params.get("limit") ?? "";
+  const requested = params.get("limit") ?? "";
   if (isTrue(params.get("last"))) return -1;
   // With this parameter the Wayback Machine returns a few of the newest captures, at least one.
-  if (asked === "" && isTrue(params.get("fastLatest"))) return -1;
-  const isLast = asked.startsWith("-");
-  const rows = wholeNumber("limit", isLast ? asked.slice(1) : asked, maxRows);
+  if (requested === "" && isTrue(params.get("fastLatest"))) return -1;
+  const isLast = requested.startsWith("-");
+  const rows = wholeNumber("limit", isLast ? requested.slice(1) : requested, maxRows);
   return Math.min(rows === 0 ? maxRows : rows, maxRows) * (isLast ? -1 : 1);
 }
 
@@ -169,9 +169,9 @@ function filteredField(given: string): string {
 }
 
 function collapsesOf(values: readonly string[]): readonly Collapse[] {
-  const asked = values.filter((value) => value !== "");
-  if (asked.length > MAX_COLLAPSES) throw badQuery("collapse", `at most ${MAX_COLLAPSES} of them`);
-  return asked.map((value) => {
+  const requested = values.filter((value) => value !== "");
+  if (requested.length > MAX_COLLAPSES) throw badQuery("collapse", `at most ${MAX_COLLAPSES} of them`);
+  return requested.map((value) => {
     const [, field, length] = /^([\w.]+)(?::(\d{1,5}))?$/.exec(value) ?? [];
     if (field === undefined) throw badQuery("collapse", "write it as digest or timestamp:8");
     return { field: named("collapse", field), length: length === undefined ? undefined : Number(length) };

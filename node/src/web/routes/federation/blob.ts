@@ -35,7 +35,7 @@ const PiecesReply = {
 const Params = Type.Object({ hash: Hash });
 
 export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (app, options) => {
-  const slots = { peers: new CallerSlots(SYNC_LIMITS.blobsPerPeer), strangers: options.strangers.files };
+  const slots = { peers: new CallerSlots(SYNC_LIMITS.blobsPerPeer), untrusted: options.untrusted.files };
   await app.register(piecesRoute, options);
   await app.register(availabilityRoute, options);
   await app.register(blobBatchRoute, { ...options, slots });
@@ -85,10 +85,10 @@ export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (ap
  * file at a time unless the result is cached.
  */
 const piecesRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (app, options) => {
-  const strangers = options.strangers.files;
-  const slots = { peers: new CallerSlots(1), strangers };
+  const untrusted = options.untrusted.files;
+  const slots = { peers: new CallerSlots(1), untrusted };
   // Signed lists are cached and built one at a time, so a peer may wait for the lists of all files that it is fetching.
-  const listSlots = { peers: new CallerSlots(SYNC_LIMITS.blobsPerPeer), strangers };
+  const listSlots = { peers: new CallerSlots(SYNC_LIMITS.blobsPerPeer), untrusted };
   app.get(
     `${FEDERATION_PATH}/blob/:hash/pieces`,
     {
@@ -168,7 +168,7 @@ async function heldBlobs(
   caller: Caller,
   { access, holdings }: Pick<SyncRoutesOptions, "access" | "holdings">,
 ): Promise<readonly HeldFile[]> {
-  const readable = new Set(access.allReadableWhole(caller).map(({ name }) => name));
+  const readable = new Set(access.allDownloadable(caller).map(({ name }) => name));
   const holders = await holdings.holders(hash, requestSignal(request));
   return holders.filter(({ collection }) => readable.has(collection));
 }

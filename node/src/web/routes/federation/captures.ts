@@ -3,7 +3,7 @@
  * users. It uses the local index and is never forwarded.
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { CaptureListService, ListedCapture } from "../../../archive/raw-capture-service.ts";
+import type { CaptureListService, ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { CAPTURE_LIST, CaptureListQuery, CaptureListSchema } from "../../../protocol/capture-messages.ts";

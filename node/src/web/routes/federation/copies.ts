@@ -9,10 +9,10 @@ import Type from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import {
   AUDIT,
-  AuditAnswerSchema,
   type AuditFindings,
   AuditFindingsSchema,
-  AuditQuestionSchema,
+  AuditRequestSchema,
+  AuditResponseSchema,
   auditDigest,
 } from "../../../protocol/audit.ts";
 import { RetainRequestSchema, type SignedReceipt, SignedReceiptSchema } from "../../../protocol/receipt.ts";
@@ -42,7 +42,7 @@ export interface CopiesRoutesOptions
 /** An audit reads 256 KiB at most. */
 const AUDITS = { perSecond: 1, burst: 10 };
 /** Untrusted peers share one rate limit, so that creating many keys gains nothing. */
-const UNTRUSTED = "strangers";
+const UNTRUSTED = "untrusted";
 const RETAINS = { perSecond: 20, burst: 200 };
 const Params = Type.Object({ hash: Hash });
 
@@ -54,14 +54,14 @@ export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = asyn
   app.post(
     `${FEDERATION_PATH}${AUDIT.path}`,
     {
-      bodyLimit: AUDIT.answerBytes,
+      bodyLimit: AUDIT.responseBytes,
       validatorCompiler: strictBody,
       schema: {
         summary: "Prove that a file is here, by a digest of some of its bytes",
         description:
           "SHA-256 of `asfp-v1/audit` and a line feed, the nonce, the file's hash, and the bytes of all ranges.",
-        body: AuditQuestionSchema,
-        response: { 200: AuditAnswerSchema, ...ProblemReplies },
+        body: AuditRequestSchema,
+        response: { 200: AuditResponseSchema, ...ProblemReplies },
       },
     },
     async (request) => {
@@ -90,7 +90,7 @@ export const copiesRoutes: FastifyPluginAsyncTypebox<CopiesRoutesOptions> = asyn
   app.post(
     `${FEDERATION_PATH}/blob/:hash/retain`,
     {
-      bodyLimit: AUDIT.answerBytes,
+      bodyLimit: AUDIT.responseBytes,
       schema: {
         summary: "Promise the caller to keep a file; for trusted peers",
         params: Params,

@@ -12,7 +12,7 @@ import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
 import { FEDERATION_PATH } from "./sync-options.ts";
 
-export interface HandshakeAnswers {
+export interface HandshakeResponder {
   /** @throws {HandshakeError} */
   answer(call: {
     readonly body: unknown;
@@ -23,7 +23,7 @@ export interface HandshakeAnswers {
 }
 
 export interface HandshakeRoutesOptions {
-  readonly handshakes: HandshakeAnswers;
+  readonly handshakes: HandshakeResponder;
 }
 
 const Reply = Type.Object({ status: Type.String(), challenge: Type.String() }, { additionalProperties: true });

@@ -4,7 +4,7 @@
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
-import { PROBE, ProbeAnswerSchema, ProbeRequestSchema } from "../../../protocol/probe.ts";
+import { PROBE, ProbeRequestSchema, ProbeResponseSchema } from "../../../protocol/probe.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -19,14 +19,14 @@ export const probeRoutes: FastifyPluginAsyncTypebox<PeersRoutesOptions> = async 
   app.post(
     `${FEDERATION_PATH}${PROBE.path}`,
     {
-      bodyLimit: PROBE.answerBytes,
+      bodyLimit: PROBE.responseBytes,
       schema: {
         summary: "Whether this node can currently reach another node",
         description:
           "A caller that asks about itself, and was not found at the address in its record, gets 422 with the " +
           "code `endpoint-unreachable` or `endpoint-forbidden`.",
         body: ProbeRequestSchema,
-        response: { 200: ProbeAnswerSchema, ...ProblemReplies },
+        response: { 200: ProbeResponseSchema, ...ProblemReplies },
       },
       validatorCompiler: strictBody,
     },

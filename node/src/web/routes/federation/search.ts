@@ -10,10 +10,10 @@ import { ANONYMOUS, type Caller, isKnown } from "../../../archive/caller.ts";
 import {
   LOAD_HEADER,
   SEARCH_LIMITS,
-  type SearchAnswerMessage,
-  SearchAnswerSchema,
   type SearchRequestMessage,
   SearchRequestSchema,
+  type SearchResponseMessage,
+  SearchResponseSchema,
 } from "../../../protocol/search-messages.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
@@ -21,7 +21,7 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
-import { SharedAnswers } from "../../responses/shared-answers.ts";
+import { SharedResponses } from "../../responses/shared-responses.ts";
 import { FEDERATION_PATH } from "./sync-options.ts";
 
 export interface LeafSearchRoutesOptions {
@@ -41,7 +41,7 @@ const BUSY_RETRY_MS = 1_000;
 export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> = async (app, options) => {
   const forUntrusted = new TokenBuckets(SEARCH_LIMITS, options.monotonicMs);
   const forTrusted = new TokenBuckets(SEARCH_LIMITS.trusted, options.monotonicMs);
-  const shared = new SharedAnswers<SearchAnswerMessage>();
+  const shared = new SharedResponses<SearchResponseMessage>();
   let running = 0;
   app.post(
     `${FEDERATION_PATH}/search`,
@@ -51,7 +51,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       schema: {
         summary: "Search this node's own index, for another node",
         body: SearchRequestSchema,
-        response: { 200: SearchAnswerSchema, ...ProblemReplies },
+        response: { 200: SearchResponseSchema, ...ProblemReplies },
       },
       onRequest: async (request) => {
         admitSearch(request, options);
@@ -162,7 +162,7 @@ const FORMER_RULES = { analyzer: "archivestream-1", scorer: "archivestream-1" } 
  * Earlier versions send no `languages`. They treat a response with other rule names as a failure, and soon stop
  * querying.
  */
-function forCallerVersion({ languages }: SearchRequestMessage, response: SearchAnswerMessage): SearchAnswerMessage {
+function forCallerVersion({ languages }: SearchRequestMessage, response: SearchResponseMessage): SearchResponseMessage {
   if (languages !== undefined || response.stats === undefined) return response;
   return { ...response, stats: { ...response.stats, ...FORMER_RULES } };
 }

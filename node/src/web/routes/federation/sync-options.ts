@@ -2,9 +2,9 @@
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { BlobContents, HoldingQueries } from "../../../archive/archive.ts";
-import type { PageWithdrawalService } from "../../../archive/withdrawals.ts";
+import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { SignedPieceList } from "../../../protocol/piece-list.ts";
-import type { StrangerReads } from "../../limits/stranger-slots.ts";
+import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 
@@ -19,7 +19,7 @@ export interface OfferService {
 }
 
 /** Compares what a caller has of a collection with what is here. */
-export interface ComparingService {
+export interface ReconcileService {
   /** `answer` is absent if the message is invalid. */
   compare(
     collection: string,
@@ -33,7 +33,7 @@ export interface ComparingService {
 }
 
 /** Signs the piece lists of stored files. */
-export interface VouchingService {
+export interface PieceListSigner {
   /** @returns `damaged`: the stored file no longer matches its hash; `busy`: the list is not ready yet */
   pieceList(file: { readonly hash: string; readonly size: number }): Promise<SignedPieceList | "damaged" | "busy">;
 }
@@ -65,11 +65,11 @@ export interface SyncRoutesOptions {
   /** Whether the node keeps files for others at all. */
   readonly hasStore: boolean;
   readonly offers: OfferService;
-  readonly comparing: ComparingService;
-  readonly vouching: VouchingService;
+  readonly comparing: ReconcileService;
+  readonly vouching: PieceListSigner;
   readonly partial: { readonly get: (hash: string) => PartialFile | undefined };
   readonly sent: SentFiles;
-  readonly strangers: StrangerReads;
+  readonly untrusted: UntrustedLimits;
   /** Throttles the bytes of a response to the bandwidth limit for peers; absent: unlimited. */
   readonly slowed?: (bytes: AsyncIterable<Uint8Array>, signal: AbortSignal) => AsyncIterable<Uint8Array>;
 }

@@ -81,7 +81,7 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
       },
     },
     (request) => ({
-      collections: access.allReadableWhole(listReader(request, options)).map(({ name, access: who }) => ({
+      collections: access.allDownloadable(listReader(request, options)).map(({ name, access: who }) => ({
         name,
         access: who,
       })),
@@ -135,7 +135,7 @@ function listReader(request: FastifyRequest, { callerOf, isPrivate }: SyncRoutes
 
 /** A collection that the caller may not copy gets the same response as one that does not exist. */
 function collectionFor(caller: Caller, name: string, access: AccessPolicy): CollectionConfig {
-  const found = access.allReadableWhole(caller).find((collection) => collection.name === name);
+  const found = access.allDownloadable(caller).find((collection) => collection.name === name);
   if (found === undefined) throw new HttpProblem("collection-unknown", `no collection "${name}" to copy here`);
   return found;
 }
@@ -181,7 +181,7 @@ async function wanted(
     const detail = `send at most ${SYNC_LIMITS.items} hashes at once`;
     throw new HttpProblem("too-many-items", detail, { members: { limit: SYNC_LIMITS.items } });
   }
-  const name = collection ?? access.allReadableWhole(caller)[0]?.name;
+  const name = collection ?? access.allDownloadable(caller)[0]?.name;
   if (caller.kind !== "peer" || name === undefined) return [];
   return offers.offered(caller.nodeId, { collection: name, hashes: [...new Set(have.map(bareHash))] }, signal);
 }

@@ -5,8 +5,8 @@ import {
   type SignedWithdrawalRequest,
   SignedWithdrawalRequestSchema,
   WITHDRAWAL_REQUESTS,
-  type WithdrawalAnswer,
-  WithdrawalAnswerSchema,
+  type WithdrawalResponse,
+  WithdrawalResponseSchema,
 } from "../../../protocol/withdrawal-request.ts";
 import { type CallerOf, requireKnownCaller } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
@@ -21,7 +21,7 @@ export interface WithdrawalRequestRoutesOptions {
     peer: string,
     signed: SignedWithdrawalRequest,
     signal: AbortSignal,
-  ) => Promise<WithdrawalAnswer | "not-for-us" | "bad-signature" | "too-many">;
+  ) => Promise<WithdrawalResponse | "not-for-us" | "bad-signature" | "too-many">;
   /** Monotonic clock. */
   readonly monotonicMs: () => number;
 }
@@ -43,7 +43,7 @@ export const withdrawalRequestRoutes: FastifyPluginAsyncTypebox<WithdrawalReques
         summary: "Ask this archive to withdraw a file or a page; for trusted peers",
         description: "An administrator decides on it. Repeat the request later to get the decision.",
         body: SignedWithdrawalRequestSchema,
-        response: { 200: WithdrawalAnswerSchema, ...ProblemReplies },
+        response: { 200: WithdrawalResponseSchema, ...ProblemReplies },
       },
     },
     async (request) => {

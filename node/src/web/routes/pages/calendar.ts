@@ -1,6 +1,6 @@
 /** Shows the captures of a URL in a calendar, or lists all URLs with a prefix if it ends with `*`. */
 import type { FastifyReply } from "fastify";
-import type { View } from "../../../archive/view.ts";
+import type { View } from "../../../archive/services/view.ts";
 import { addressesPage } from "../../pages/addresses-page.ts";
 import { calendarPage, type ListedCapture } from "../../pages/calendar-page.ts";
 import { listAddresses } from "../../responses/listed-addresses.ts";
@@ -109,7 +109,7 @@ async function listAll(
 }
 
 /** The requested day or year, if it has captures. */
-function periodOf(asked: string, timestamps: readonly string[]): string | undefined {
-  const day = asked.length >= 8 ? asked.slice(0, 8) : asked.slice(0, 4);
-  return asked.length >= 4 && timestamps.some((timestamp) => timestamp.startsWith(day)) ? day : undefined;
+function periodOf(requested: string, timestamps: readonly string[]): string | undefined {
+  const day = requested.length >= 8 ? requested.slice(0, 8) : requested.slice(0, 4);
+  return requested.length >= 4 && timestamps.some((timestamp) => timestamp.startsWith(day)) ? day : undefined;
 }

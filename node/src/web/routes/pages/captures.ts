@@ -25,11 +25,11 @@ export const capturePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
     async (request, reply) => {
       const view = options.access.view(options.callerOf(request), request.params.collection);
       const { time } = request.params;
-      const asked = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
+      const requested = { view, url: archivedUrl(request.originalUrl, 3), asked: time.replace("*", "") };
       const signal = deadlineSignal(request, options.deadlineMs);
       return isList(request.params)
-        ? sendCaptures(reply, asked, options, signal)
-        : sendFramed(reply, asked, options, signal);
+        ? sendCaptures(reply, requested, options, signal)
+        : sendFramed(reply, requested, options, signal);
     },
   );
 };

@@ -1,7 +1,7 @@
 /** `/changes`: the audit log; `/changes.csv` for spreadsheets. */
 import { Readable } from "node:stream";
 import type { FastifyPluginAsync } from "fastify";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
 import type { Logins } from "../../login/logins.ts";
 import { changesPage } from "../../pages/changes-page.ts";
 import { csvLine } from "../../responses/csv.ts";

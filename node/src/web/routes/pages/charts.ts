@@ -2,10 +2,10 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Facet } from "../../../archive/archive.ts";
-import { COSTLY } from "../../limits/limit-strangers.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { CHARTS_PATH, chartsPage } from "../../pages/charts-page.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
-import { questionOf } from "../../requests/search-question.ts";
+import { searchRequestOf } from "../../requests/search-request.ts";
 import { CollectionName } from "../../responses/schemas.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
@@ -27,10 +27,10 @@ export const chartRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = asyn
       const caller = callerOf(request);
       const { name } = access.readable(caller, request.query.collection);
       const signal = deadlineSignal(request, deadlineMs);
-      const asked = { q: EVERYTHING, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
-      const isWhole = access.allReadableWhole(caller).some((collection) => collection.name === name);
+      const requested = { q: EVERYTHING, limit: 1, offset: 0, scope: "local", collapse: "none" } as const;
+      const isWhole = access.allDownloadable(caller).some((collection) => collection.name === name);
       const [{ facets }, growth] = await Promise.all([
-        federated.search(questionOf({ ...asked, collection: [name] }, caller, access), signal),
+        federated.search(searchRequestOf({ ...requested, collection: [name] }, caller, access), signal),
         isWhole ? growthOf(name, options, signal) : undefined,
       ]);
       const { year, type, host } = facets;

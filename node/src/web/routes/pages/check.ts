@@ -4,14 +4,14 @@
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import type { Comparison, ComparisonService } from "../../../collect/quality/comparisons.ts";
 import type { MissingFetchService } from "../../../collect/quality/missing-fetches.ts";
 import type { Review, ReviewService } from "../../../collect/quality/reviews.ts";
-import { COSTLY } from "../../limits/limit-strangers.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
 import type { Logins } from "../../login/logins.ts";
 import { type CheckedPage, type ChecksPage, checkPage, checksPage } from "../../pages/check-page.ts";
 import { checkPath } from "../../pages/paths.ts";
@@ -152,7 +152,7 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = asy
       const caller = callerOf(request);
       const { name: collection } = access.writable(caller, request.body.collection);
       // Otherwise a contributor could read what is inside the archive's own network.
-      if (isPrivate !== undefined) mustHaveRole(caller, "administrator");
+      if (isPrivate !== undefined) requireRole(caller, "administrator");
       try {
         missingFetches.fetch({ collection, url, timestamp }, isPrivate === undefined ? "public" : "private");
       } catch (error) {

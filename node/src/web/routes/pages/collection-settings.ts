@@ -2,11 +2,11 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
-import type { CollectionList } from "../../../archive/collection-list.ts";
-import type { PageWithdrawalService } from "../../../archive/withdrawals.ts";
+import type { CollectionList } from "../../../archive/collections/collection-list.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import {
   CollectionDescriptionSchema,
   type CollectionRules,
@@ -82,7 +82,7 @@ export const collectionSettingsRoutes: FastifyPluginAsyncTypebox<CollectionSetti
     async (request, reply) => {
       const caller = callerOf(request);
       const name = request.body.name.trim();
-      mustHaveRole(caller, "administrator", access.has(name) ? name : undefined);
+      requireRole(caller, "administrator", access.has(name) ? name : undefined);
       const rules = rulesOf(request.body);
       const isNew = request.body.new || !access.has(name);
       const error =

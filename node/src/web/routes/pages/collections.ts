@@ -38,7 +38,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const lookUps = readable.map(({ name }) => `/${name}/cdx?url=example.org`);
       return reply.send({ title: "A web archive", ...CALLS, lookUps });
     }
-    const whole = new Set(access.allReadableWhole(caller));
+    const whole = new Set(access.allDownloadable(caller));
     const totals = await services.collections.totals();
     const shown = readable.map((collection) => ({
       name: collection.name,
@@ -65,7 +65,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const collection = access.readable(caller, name);
       const isWritable = access.isWritable(caller, name);
       const isManageable = access.isManageable(caller, name);
-      const isWhole = access.allReadableWhole(caller).includes(collection);
+      const isWhole = access.allDownloadable(caller).includes(collection);
       const description = services.collectionList.descriptionOf(name);
       const imageHash = services.collectionList.images.hashOf(name);
       const isFirst = after === undefined;

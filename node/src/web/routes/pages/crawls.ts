@@ -2,9 +2,9 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import { mustHaveRole } from "../../../archive/access.ts";
+import { requireRole } from "../../../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../../../archive/caller.ts";
-import type { ChangeAction } from "../../../archive/change-log.ts";
+import type { ChangeAction } from "../../../archive/edits/change-log.ts";
 import type { CrawlChange, CrawlService, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "../../pages/crawl-page.ts";
@@ -122,7 +122,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
 /** Crawls of the configuration are shown to contributors of the whole archive. */
 async function visibleCrawl(crawls: CrawlService, id: string, caller: Caller): Promise<AnyCrawl> {
   const started = await crawls.status(id);
-  mustHaveRole(caller, "contributor", started?.collection);
+  requireRole(caller, "contributor", started?.collection);
   const crawl = started ?? (await crawls.all()).configured.find(({ name }) => name === id);
   if (crawl === undefined) throw new HttpProblem("not-found", "there is no such crawl; it may have ended long ago");
   return crawl;
@@ -139,7 +139,7 @@ async function changeableCrawl(
   if (!("id" in crawl)) throw new HttpProblem("bad-request", "the configuration defines this crawl: change it there");
   access.writable(caller, crawl.collection);
   const role = action === "pause" || action === "stop" ? undefined : roleFor(crawl.settings);
-  if (role !== undefined) mustHaveRole(caller, role);
+  if (role !== undefined) requireRole(caller, role);
   return crawl;
 }
 

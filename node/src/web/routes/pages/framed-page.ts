@@ -1,8 +1,8 @@
 /** Shows an archived page in a frame, with a toolbar that describes it. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
-import type { CdxService } from "../../../archive/cdx-service.ts";
-import type { View } from "../../../archive/view.ts";
+import type { CdxService } from "../../../archive/services/cdx-service.ts";
+import type { View } from "../../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { pagePath } from "../../pages/paths.ts";
 import { replayPage, type SiteHost } from "../../pages/replay-page.ts";

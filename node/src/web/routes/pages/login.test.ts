@@ -15,7 +15,7 @@ type Send = PrimaryForwarding["send"];
 async function logOut(send: Send, site = "same-origin") {
   const metrics = createHttpMetrics(new Registry());
   await using replica = createApp({ logger: createLogger("error", "test"), metrics, listener: "web" });
-  addPrimaryForwarding(replica, { isAway: () => false, queryTimeoutMs: () => 50, send });
+  addPrimaryForwarding(replica, { isUnreachable: () => false, queryTimeoutMs: () => 50, send });
   const logins: Pick<Logins, "sessionOf"> = { sessionOf: () => ({ name: "Ada", formToken: "token" }) };
   await replica.register(loginRoutes, { logins: logins as Logins });
   const headers = { host: "localhost", "sec-fetch-site": site, "content-type": "application/x-www-form-urlencoded" };

@@ -1,7 +1,7 @@
 /** `/manage`: the start page for the archive's staff. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { hasRole, hasRoleSomewhere, ROLES } from "../../../archive/caller.ts";
+import { hasRole, hasRoleInAnyCollection, ROLES } from "../../../archive/caller.ts";
 import { managePage } from "../../pages/manage-page.ts";
 import { attentionItems } from "../../pages/state-page.ts";
 import { uploadPage } from "../../pages/upload-page.ts";
@@ -21,7 +21,7 @@ export const manageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = asy
       logins,
       async ({ name, formToken, tokenId }) => {
         const caller = callerOf(request);
-        const role = ROLES.findLast((one) => hasRoleSomewhere(caller, one)) ?? "reader";
+        const role = ROLES.findLast((one) => hasRoleInAnyCollection(caller, one)) ?? "reader";
         const isAdministrator = hasRole(caller, "administrator");
         const state =
           isAdministrator && primaryOnly !== undefined

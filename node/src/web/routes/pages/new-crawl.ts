@@ -2,7 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static, type TObject } from "typebox";
-import { mustHaveRole } from "../../../archive/access.ts";
+import { requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { CrawlRequest } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
@@ -92,7 +92,7 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
   const authorize = (request: FastifyRequest, wanted: CrawlRequest): void => {
     access.writable(callerOf(request), wanted.collection ?? "");
     const role = roleFor(wanted);
-    if (role !== undefined) mustHaveRole(callerOf(request), role);
+    if (role !== undefined) requireRole(callerOf(request), role);
   };
 
   const start = async (request: FastifyRequest, wanted: CrawlRequest): Promise<string> => {

@@ -1,6 +1,6 @@
 /** Sends the page for a URL that is not in a collection, with the other collections that have it. */
 import type { FastifyReply } from "fastify";
-import type { View } from "../../../archive/view.ts";
+import type { View } from "../../../archive/services/view.ts";
 import { excludedNotice, notArchivedPage, withdrawnNotice } from "../../pages/problem-page.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { HttpProblem } from "../../responses/problem.ts";

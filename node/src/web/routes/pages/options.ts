@@ -1,7 +1,7 @@
 /** Dependencies of the web page routes. */
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices, CaptureSearchService, FederatedSearchService } from "../../../archive/archive.ts";
-import type { StrangerReads } from "../../limits/stranger-slots.ts";
+import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { OpenIdLogin } from "../../login/openid-login.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
@@ -50,5 +50,5 @@ export interface ConsoleRoutesOptions {
 
 /** The options of all page routes together. */
 export interface PageRoutesOptions extends ConsoleRoutesOptions, Pick<CheckPagesOptions, "missingResources"> {
-  readonly strangers: Pick<StrangerReads, "lookUps" | "packages">;
+  readonly untrusted: Pick<UntrustedLimits, "lookUps" | "packages">;
 }

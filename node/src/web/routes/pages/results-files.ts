@@ -5,19 +5,19 @@ import Type, { type Static } from "typebox";
 import type { FederatedHit } from "../../../archive/archive.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
 import { CallerSlots, takeSlot } from "../../limits/caller-slots.ts";
-import { COSTLY } from "../../limits/limit-strangers.ts";
-import type { StrangerReads } from "../../limits/stranger-slots.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
+import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
 import { pagePath } from "../../pages/paths.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
-import { questionOf, SearchQuery, searchArchives } from "../../requests/search-question.ts";
+import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
 import { csvLine } from "../../responses/csv.ts";
 import { PAGE_ROUTE } from "../../responses/send-page.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
 
 export interface ResultsFilesOptions extends ConsoleRoutesOptions {
-  readonly strangers: Pick<StrangerReads, "packages">;
+  readonly untrusted: Pick<UntrustedLimits, "packages">;
 }
 
 const { limit: _limit, offset: _offset, ...Asked } = SearchQuery.properties;
@@ -28,7 +28,7 @@ const BATCH_SIZE = 100;
 const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
 
 export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> = async (app, options) => {
-  const slots = { peers: new CallerSlots(1), strangers: options.strangers.packages };
+  const slots = { peers: new CallerSlots(1), untrusted: options.untrusted.packages };
   const route = { config: COSTLY, schema: { ...PAGE_ROUTE.schema, querystring: Query } } as const;
 
   app.get("/search.csv", route, async (request, reply) => {
@@ -64,7 +64,7 @@ async function allHits(
   const hits: FederatedHit[] = [];
   for (let snapshot = query.snapshot; ; ) {
     const more = { limit: BATCH_SIZE, offset: hits.length, ...(snapshot === undefined ? {} : { snapshot }) };
-    const searchQuery = questionOf({ ...query, ...more, collapse: "none" }, callerOf(request), access);
+    const searchQuery = searchRequestOf({ ...query, ...more, collapse: "none" }, callerOf(request), access);
     const result = await searchArchives(federated, searchQuery, access, signal);
     hits.push(...result.hits);
     const most = searchQuery.scope === "local" ? MAX_HITS : SEARCH_LIMITS.size;

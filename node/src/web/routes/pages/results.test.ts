@@ -1,7 +1,12 @@
 /** The results page of a federated search. For a single archive, see `test/node/web/console.test.ts`. */
 import { expect, test } from "vitest";
 import { type FederationOptions, federationOf, SELF } from "../../../../../test/testkit/federation-in-process.ts";
-import { answerWith, failing, own, quick } from "../../../../../test/testkit/one-page-archives.ts";
+import {
+  failingPeer,
+  fastPeer,
+  localServices,
+  onePageResponse,
+} from "../../../../../test/testkit/one-page-archives.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
 import { ANONYMOUS } from "../../../archive/caller.ts";
 import { createLogger } from "../../../platform/observability/logging.ts";
@@ -19,7 +24,7 @@ async function ask(path: string, options: FederationOptions): Promise<string> {
   } as unknown as ConsoleRoutesOptions["services"];
   await app.register(resultsRoutes, {
     services,
-    federated: federationOf(own, options),
+    federated: federationOf(localServices, options),
     nodeId: () => SELF,
     mementos: {} as ConsoleRoutesOptions["mementos"],
     callerOf: () => ANONYMOUS,
@@ -31,7 +36,9 @@ async function ask(path: string, options: FederationOptions): Promise<string> {
 }
 
 test("one line shows which archives responded and which are missing, with the reason below", async () => {
-  const page = await ask("/search?q=word", { peers: { quick, gone: failing(new Error("no way there")) } });
+  const page = await ask("/search?q=word", {
+    peers: { quick: fastPeer, gone: failingPeer(new Error("no way there")) },
+  });
   expect(page).toMatch(/At least 2 pages<\/strong> · searched this archive and 1 other archive; missing: 1 archive</);
   expect(page).toMatch(
     /<li class="away"><span title="gone">Archive gone<\/span>: <span lang="en">there is no connection to it now</,
@@ -39,7 +46,7 @@ test("one line shows which archives responded and which are missing, with the re
 });
 
 test("a page that only another archive has is shown as that one has it", async () => {
-  const page = await ask("/search?q=word", { peers: { quick } });
+  const page = await ask("/search?q=word", { peers: { quick: fastPeer } });
   expect(page).toContain('<h2><a href="/web/20240101000000/https://own.example/">own</a></h2>');
   expect(page).toMatch(
     /<h2><a href="\/memento\/20240101000000\/https:\/\/quick\.example\/">quick<\/a><\/h2>[\s\S]*held by <span title="quick">/,
@@ -47,7 +54,7 @@ test("a page that only another archive has is shown as that one has it", async (
 });
 
 test("a page of an archive that does not show its pages to others has no dead link", async () => {
-  const { results, ...answer } = answerWith("former");
+  const { results, ...answer } = onePageResponse("former");
   const former = async () => ({
     status: 200,
     body: { ...answer, results: results.map((result) => ({ ...result, captures: undefined })) },

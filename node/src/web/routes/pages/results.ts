@@ -1,15 +1,15 @@
 /** `GET /search`: full-text results from the archive and its peers, and this archive's captures of a URL. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { FederatedAnswer, FederatedRequest } from "../../../archive/archive.ts";
+import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
-import { COSTLY } from "../../limits/limit-strangers.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { type AddressFound, HITS, searchPage } from "../../pages/search-page.ts";
 import type { TaggedFile } from "../../pages/tags-page.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
-import { questionOf, SearchQuery, searchArchives } from "../../requests/search-question.ts";
+import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
 import { toProblem } from "../../responses/error-mapping.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
@@ -36,7 +36,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       const { collection, ...asked } = request.query;
       if (asked.q.trim() === "") return reply.redirect("/");
       const signal = deadlineSignal(request, options.deadlineMs);
-      const searchQuery = questionOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
+      const searchQuery = searchRequestOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
       const [found, addresses, files] = await Promise.all([
         runSearch(searchQuery, options, signal),
         addressesOf(searchQuery, options, signal),
@@ -56,7 +56,7 @@ async function runSearch(
   searchQuery: FederatedRequest,
   { federated, access }: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<{ readonly answer: FederatedAnswer | undefined; readonly refusal?: string }> {
+): Promise<{ readonly answer: FederatedResponse | undefined; readonly refusal?: string }> {
   try {
     return { answer: await searchArchives(federated, searchQuery, access, signal) };
   } catch (error) {
@@ -96,19 +96,19 @@ async function filesOf(
 ): Promise<readonly TaggedFile[]> {
   const [, quoted, tag = quoted] = SINGLE_TAG.exec(q.trim()) ?? [];
   if (tag === undefined) return [];
-  const whole = access.allReadableWhole(caller).flatMap(({ name }) => (collections.includes(name) ? name : []));
+  const whole = access.allDownloadable(caller).flatMap(({ name }) => (collections.includes(name) ? name : []));
   const files = services.tags.having(whole, tag).filter(({ file }) => file !== undefined);
   return taggedFiles(files.slice(0, LISTED_FILES), services.blobs, signal);
 }
 
 async function timesOf(
-  answer: FederatedAnswer | undefined,
+  response: FederatedResponse | undefined,
   { services, nodeId }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<readonly (readonly string[])[]> {
   const self = nodeId();
   return Promise.all(
-    (answer?.hits ?? []).map(async (hit) => {
+    (response?.hits ?? []).map(async (hit) => {
       if (!hit.sources.includes(self) || hit.captures.count < 2) return [];
       const { collection, url } = hit.here ?? hit;
       const query = { url, matchType: "exact", fields: "timestamp", collapseTime: MONTH_DIGITS, limit: TICKS } as const;

@@ -1,7 +1,7 @@
 /** `/crawls/sessions`: saves logins for crawls, lists and deletes them. No response contains a cookie. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { mustHaveRole } from "../../../archive/access.ts";
+import { requireRole } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import { sessionsPage } from "../../pages/sessions-page.ts";
@@ -22,7 +22,7 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
 
   app.get(PATH, PAGE_ROUTE, async (request, reply) =>
     withSession(request, reply, logins, async ({ formToken }) => {
-      mustHaveRole(callerOf(request), LOGIN_ROLE);
+      requireRole(callerOf(request), LOGIN_ROLE);
       const page = { sessions: await sessions.list(), formToken };
       return sendPage(reply, (language) => sessionsPage(page, language));
     }),
@@ -30,7 +30,7 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
 
   app.post(PATH, { ...FORM_ROUTE, schema: { ...PAGE_ROUTE.schema, body: Wanted } }, async (request, reply) => {
     const caller = callerOf(request);
-    mustHaveRole(caller, LOGIN_ROLE);
+    requireRole(caller, LOGIN_ROLE);
     const author = authorOf(caller);
     const { body } = request;
     if ("remove" in body) {

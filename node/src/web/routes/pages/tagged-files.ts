@@ -1,6 +1,6 @@
 /** Looks up the files that have a tag. */
 import type { BlobQueries } from "../../../archive/archive.ts";
-import type { Tagged } from "../../../archive/tags.ts";
+import type { Tagged } from "../../../archive/edits/tags.ts";
 import type { TaggedFile } from "../../pages/tags-page.ts";
 
 /**

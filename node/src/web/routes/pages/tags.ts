@@ -4,10 +4,10 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { authorOf } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
-import type { Tagged, TagSubject, Tags } from "../../../archive/tags.ts";
-import type { View } from "../../../archive/view.ts";
-import { COSTLY } from "../../limits/limit-strangers.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { Tagged, TagSubject, Tags } from "../../../archive/edits/tags.ts";
+import type { View } from "../../../archive/services/view.ts";
+import { COSTLY } from "../../limits/limit-untrusted.ts";
 import type { Logins } from "../../login/logins.ts";
 import { editTagsPage, TAG_LIMITS, TAGS_PATH, type TaggedItems, tagsPage, tagsPath } from "../../pages/tags-page.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
@@ -58,7 +58,7 @@ export const tagPageRoutes: FastifyPluginAsyncTypebox<TagPagesOptions> = async (
         const { tag } = request.query;
         const view = access.view(caller, collection);
         const signal = deadlineSignal(request, options.deadlineMs);
-        const isWhole = access.allReadableWhole(caller).some(({ name }) => name === collection);
+        const isWhole = access.allDownloadable(caller).some(({ name }) => name === collection);
         const shown = async (all: readonly Tagged[]): Promise<TaggedItems> => ({
           pages: await visiblePages(all, view, services, signal),
           files: isWhole ? await taggedFiles(all, services.blobs, signal) : [],

@@ -5,17 +5,17 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole, mustHaveRoleSomewhere } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole, requireRoleInAnyCollection } from "../../../archive/access.ts";
 import {
   authorOf,
   type Caller,
   grantsOf,
   hasRole,
-  hasRoleSomewhere,
+  hasRoleInAnyCollection,
   identityOf,
   ROLES,
 } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
 import type { Logins, Session } from "../../login/logins.ts";
 import type { PersonalToken } from "../../login/personal-tokens.ts";
 import { type ListedToken, SHARED_PATH, type TokensPage, tokensPage } from "../../pages/tokens-page.ts";
@@ -57,7 +57,7 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<TokenPagesOptions> = asy
         .map(listed),
       collections: access.allReadable(caller).flatMap(({ name }) => (hasRole(caller, "reader", name) ? name : [])),
       isForAll: hasRole(caller, "reader"),
-      roles: ROLES.filter((role) => hasRoleSomewhere(caller, role)),
+      roles: ROLES.filter((role) => hasRoleInAnyCollection(caller, role)),
       formToken,
       made,
     };
@@ -77,7 +77,7 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<TokenPagesOptions> = asy
         const { name, role, collection, days } = request.body;
         const caller = callerOf(request);
         const place = collection === "" ? undefined : collection;
-        mustHaveRole(caller, role, place);
+        requireRole(caller, role, place);
         // It would outlive the token that was used. With `Authorization`, the role is not that of the session.
         if (session.tokenId !== undefined || request.headers.authorization !== undefined) {
           throw new HttpProblem("role-too-low", "personal tokens cannot make other tokens: log in without one");
@@ -106,8 +106,8 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<TokenPagesOptions> = asy
       const caller = callerOf(request);
       const { id } = request.body;
       const token = tokens.all().find((one) => one.id === id);
-      mustHaveRoleSomewhere(caller, "reader");
-      if (token !== undefined && !isOwner(caller, token)) mustHaveRole(caller, "administrator");
+      requireRoleInAnyCollection(caller, "reader");
+      if (token !== undefined && !isOwner(caller, token)) requireRole(caller, "administrator");
       if (token !== undefined && (await tokens.revoke(id, authorOf(caller)))) {
         await changes?.record(authorOf(caller), { action: "revoke-token", subject: token.name });
       }
@@ -118,12 +118,12 @@ export const tokenPageRoutes: FastifyPluginAsyncTypebox<TokenPagesOptions> = asy
   app.post("/logins/end", { ...FORM_ROUTE, schema: { ...PAGE_ROUTE.schema, body: Ended } }, async (request, reply) => {
     const caller = callerOf(request);
     const { name } = request.body;
-    mustHaveRoleSomewhere(caller, "reader");
+    requireRoleInAnyCollection(caller, "reader");
     // Several people can share a token, as with a link to a collection. Revoking the token ends their logins.
     const hasToken = logins.sessionOf(request)?.tokenId !== undefined;
     const own = name === authorOf(caller) && !hasToken ? identityOf(caller) : undefined;
     if (own === undefined || hasRole(caller, "administrator")) {
-      mustHaveRole(caller, "administrator");
+      requireRole(caller, "administrator");
       await ended.endAllNamed(name, authorOf(caller));
     } else {
       await ended.endAllOf(own, authorOf(caller));

@@ -1,6 +1,6 @@
 /** Pages for logged-in users. */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { mustHaveRole, mustHaveRoleSomewhere } from "../../../archive/access.ts";
+import { requireRole, requireRoleInAnyCollection } from "../../../archive/access.ts";
 import type { Role } from "../../../archive/caller.ts";
 import type { Logins, Session } from "../../login/logins.ts";
 
@@ -21,7 +21,7 @@ export function withSession(
   const session = logins.sessionOf(request);
   if (session === undefined) return reply.redirect(`/login?next=${encodeURIComponent(request.originalUrl)}`, 303);
   const caller = { kind: "token", grants: session.grants } as const;
-  if (role === "administrator") mustHaveRole(caller, role);
-  else mustHaveRoleSomewhere(caller, role);
+  if (role === "administrator") requireRole(caller, role);
+  else requireRoleInAnyCollection(caller, role);
   return respond(session);
 }

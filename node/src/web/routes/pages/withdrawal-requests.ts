@@ -1,9 +1,9 @@
 /** `/withdrawal-requests`: withdrawal requests from peers, and their responses to this archive's requests. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
 import type { ReceivedRequests } from "../../../federation/withdrawals/received-requests.ts";
 import type { SentRequests } from "../../../federation/withdrawals/sent-requests.ts";
 import type { Logins } from "../../login/logins.ts";
@@ -21,7 +21,7 @@ export interface WithdrawalRequestPagesOptions {
   readonly changes: ChangeLogService;
   readonly withdrawalRequests: {
     readonly received: Pick<ReceivedRequests, "all" | "decide">;
-    readonly sent: Pick<SentRequests, "all" | "send" | "askAll">;
+    readonly sent: Pick<SentRequests, "all" | "send" | "sendAll">;
   };
 }
 
@@ -53,8 +53,8 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
   );
 
   app.post(`${WITHDRAWAL_REQUESTS_PATH}/ask`, FORM_ROUTE, async (request, reply) => {
-    mustHaveRole(callerOf(request), "administrator");
-    sent.askAll();
+    requireRole(callerOf(request), "administrator");
+    sent.sendAll();
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });
 
@@ -65,7 +65,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
       const { peer, id, note, decision } = request.body;
       const caller = callerOf(request);
       // It may concern every collection.
-      mustHaveRole(caller, "administrator");
+      requireRole(caller, "administrator");
       const author = authorOf(caller);
       const isAccepted = decision === "accept";
       const decided = await withoutIdleLimit(request, () =>

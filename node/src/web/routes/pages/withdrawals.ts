@@ -1,11 +1,11 @@
 /** `/withdraw`: withdraws a file from a collection, with a reason. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import type { BlobQueries } from "../../../archive/archive.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
-import type { WithdrawalService } from "../../../archive/withdrawals.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { Logins } from "../../login/logins.ts";
 import { withdrawPage } from "../../pages/withdraw-page.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
@@ -60,7 +60,7 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<WithdrawPagesOptions>
       const caller = callerOf(request);
       const { name: collection } = access.manageable(caller, request.body.collection);
       // Peers treat the request as coming from the whole archive.
-      if (ask !== undefined) mustHaveRole(caller, "administrator");
+      if (ask !== undefined) requireRole(caller, "administrator");
       const signal = requestSignal(request);
       const file = await services.blobs.blob(collection, hash, signal);
       const withdrawn = await withoutIdleLimit(request, () => services.withdrawals.withdraw(collection, hash, signal));

@@ -1,10 +1,10 @@
 /** `/withdraw-page`: hides captures by their address, with a reason, and shows them again. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import { type AccessPolicy, mustHaveRole } from "../../../archive/access.ts";
+import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/change-log.ts";
-import type { PageWithdrawal, PageWithdrawalService } from "../../../archive/withdrawals.ts";
+import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { PageWithdrawal, PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { addressProblem } from "../../../contract/address-in-time.ts";
 import type { Logins } from "../../login/logins.ts";
 import {
@@ -60,12 +60,12 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
         const caller = callerOf(request);
         const { name: collection } = access.manageable(caller, request.query.collection);
         const typed = request.query;
-        const asked = typed.address === "" ? undefined : withdrawnBy(typed);
-        const refusal = asked && refusalOf(asked);
+        const requested = typed.address === "" ? undefined : withdrawnBy(typed);
+        const refusal = requested && refusalOf(requested);
         const preview =
-          asked === undefined || refusal !== undefined
+          requested === undefined || refusal !== undefined
             ? undefined
-            : await withdrawnPages.preview(collection, asked, requestSignal(request));
+            : await withdrawnPages.preview(collection, requested, requestSignal(request));
         const withdrawn = withdrawnPages.of(collection);
         const mayAskPeers = hasRole(caller, "administrator");
         const page = { collection, typed, preview, refusal, withdrawn, mayAskPeers, formToken };
@@ -81,15 +81,16 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
       const caller = callerOf(request);
       const { name: collection } = access.manageable(caller, request.body.collection);
       // Peers treat the request as coming from the whole archive.
-      if (ask !== undefined) mustHaveRole(caller, "administrator");
-      const asked = withdrawnBy(request.body);
-      const problem = refusalOf(asked) === "time" ? "from, to: write a year, month or day" : addressProblem(asked);
+      if (ask !== undefined) requireRole(caller, "administrator");
+      const requested = withdrawnBy(request.body);
+      const problem =
+        refusalOf(requested) === "time" ? "from, to: write a year, month or day" : addressProblem(requested);
       if (problem !== undefined) throw new HttpProblem("bad-query", problem);
       const author = authorOf(caller);
-      await withdrawnPages.withdraw(collection, { ...asked, reason, tellReaders: tell !== undefined }, author);
-      const subject = `${subjectOf(asked)}: ${reason}${ask === undefined ? "" : PEERS_ASKED}`;
+      await withdrawnPages.withdraw(collection, { ...requested, reason, tellReaders: tell !== undefined }, author);
+      const subject = `${subjectOf(requested)}: ${reason}${ask === undefined ? "" : PEERS_ASKED}`;
       await changes.record(author, { action: "withdraw", collection, subject });
-      if (ask !== undefined) await withdrawalRequests.sent.send(requestFor({ ...asked, reason }), author);
+      if (ask !== undefined) await withdrawalRequests.sent.send(requestFor({ ...requested, reason }), author);
       return reply.redirect(withdrawnPagesPath(collection), 303);
     },
   );
@@ -125,8 +126,8 @@ function boundOf<const N extends "from" | "to">(name: N, typed: string): { reado
 /** Year first. Months above 12 are rejected, because they come from dates such as 31.05.2014. */
 const TIME = /^\d{4}(?:(?:0[1-9]|1[0-2])(?:\d\d){0,4})?$/;
 
-function refusalOf(asked: Withdrawn): WithdrawnPagesPage["refusal"] {
-  if ([asked.from, asked.to].some((time) => time !== undefined && !TIME.test(time))) return "time";
-  if (addressProblem({ address: asked.address }) !== undefined) return "url";
-  return addressProblem(asked) === undefined ? undefined : "order";
+function refusalOf(requested: Withdrawn): WithdrawnPagesPage["refusal"] {
+  if ([requested.from, requested.to].some((time) => time !== undefined && !TIME.test(time))) return "time";
+  if (addressProblem({ address: requested.address }) !== undefined) return "url";
+  return addressProblem(requested) === undefined ? undefined : "order";
 }

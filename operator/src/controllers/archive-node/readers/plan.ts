@@ -5,10 +5,10 @@
 import { ANNOTATIONS } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { type Child, childMetadata } from "../../../cluster/ownership.ts";
-import { type EffectiveNode, LEAST_STORAGE_SIZE } from "../effective.ts";
+import { type EffectiveNode, MIN_STORAGE_SIZE } from "../effective.ts";
 import type { ClaimTemplate, ObservedState, ObservedStatefulSet } from "../observed.ts";
 import type { Plan } from "../plan.ts";
-import { answers } from "../pod-reports.ts";
+import { podResponses } from "../pod-reports.ts";
 import { readersStatefulSet } from "../resources/readers.ts";
 import { readersName, readersOf } from "./reader-names.ts";
 
@@ -61,7 +61,7 @@ export function planCacheResize({ node, observed: { readers } }: Archive): Cache
 function cacheTemplate({ spec, storage: { size: ofPrimary, className, accessMode } }: EffectiveNode): ClaimTemplate {
   const size = String(spec.readers?.cacheSize ?? ofPrimary);
   return {
-    size: quantityBytes(size) < quantityBytes(LEAST_STORAGE_SIZE) ? LEAST_STORAGE_SIZE : size,
+    size: quantityBytes(size) < quantityBytes(MIN_STORAGE_SIZE) ? MIN_STORAGE_SIZE : size,
     className,
     accessMode,
   };
@@ -87,5 +87,5 @@ function untilReadersServe(primary: Child, { node, observed }: Archive): Child |
 }
 
 function primaryStatus(observed: ObservedState) {
-  return answers(observed).find(({ report }) => report.status.member === "primary")?.report.status;
+  return podResponses(observed).find(({ report }) => report.status.member === "primary")?.report.status;
 }

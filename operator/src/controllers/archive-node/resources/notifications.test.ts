@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
-import { NOTHING, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
+import { NEW_NODE_FACTS, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
 import { DocumentIssuer } from "../documents.ts";
 import { type EffectiveNode, effectiveNode } from "../effective.ts";
 import { plan } from "../plan.ts";
@@ -13,7 +13,7 @@ function planned(notifications: NonNullable<EffectiveNode["spec"]["notifications
   const stored = { trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 };
   const createdAt = "2026-11-24T00:00:00Z";
   const documents = new DocumentIssuer().issue({ node, stored, createdAt, now: new Date(createdAt) });
-  const { apply, pods } = plan({ node, observed: NOTHING, documents, settings: SETTINGS });
+  const { apply, pods } = plan({ node, observed: NEW_NODE_FACTS, documents, settings: SETTINGS });
   const data = apply.find(({ metadata }) => metadata.name === "alpha-config")?.["data"] as Record<string, string>;
   return {
     config: JSON.parse(Object.values(data)[0] ?? "") as { readonly notifications?: object },

@@ -5,7 +5,7 @@
  */
 import { childNames } from "../../../cluster/names.ts";
 import type { EffectiveNode } from "../effective.ts";
-import { redisKeys } from "../redis-secrets.ts";
+import { redisKeys } from "../references/redis-secrets.ts";
 import {
   MOUNTS,
   NOTIFICATION_FILE,

@@ -1,0 +1,53 @@
+/** How much each collection holds. Adding it up reads the list of all files, so the result is cached for up to a minute. */
+import type { CatalogTotals } from "../catalog/calls.ts";
+
+export interface CollectionTotals {
+  readonly files: number;
+  readonly captures: number;
+  readonly bytes: number;
+  /** Years of the oldest and the newest capture; absent when none has a date. */
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+}
+
+export interface TotalsService {
+  /** By the name of the collection; those without a file are missing. Up to a minute old. */
+  totals(): Promise<ReadonlyMap<string, CollectionTotals>>;
+}
+
+const KEPT_MS = 60_000;
+/** Small archives show new files almost at once, and the reads of any archive take about 1 % of the time. */
+const KEPT_PER_READ_MS = 100;
+const READ_MS = 20_000;
+
+export function createTotals(
+  read: (signal: AbortSignal) => Promise<readonly CatalogTotals[]>,
+  monotonicMs: () => number,
+): TotalsService {
+  let kept: { readonly answer: ReturnType<TotalsService["totals"]>; untilMs: number } | undefined;
+  const readAll = async () =>
+    new Map((await read(AbortSignal.timeout(READ_MS))).map((each) => [each.collection, totalsOf(each)]));
+  return {
+    totals: async () => {
+      if (kept !== undefined && monotonicMs() < kept.untilMs) return kept.answer;
+      const answer = readAll();
+      const startMs = monotonicMs();
+      const fresh = { answer, untilMs: startMs + KEPT_MS };
+      kept = fresh;
+      answer.then(
+        () => {
+          fresh.untilMs = startMs + Math.min(KEPT_MS, KEPT_PER_READ_MS * (monotonicMs() - startMs));
+        },
+        // The next request reads again.
+        () => {
+          if (kept === fresh) kept = undefined;
+        },
+      );
+      return answer;
+    },
+  };
+}
+
+function totalsOf({ files, captures, bytes, firstTime, lastTime }: CatalogTotals): CollectionTotals {
+  return { files, captures, bytes, from: firstTime?.slice(0, 4), to: lastTime?.slice(0, 4) };
+}

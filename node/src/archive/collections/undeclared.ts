@@ -1,0 +1,17 @@
+/** Reports files in collections that the configuration does not list. They are stored but not visible. Pure. */
+import type { FileCount } from "../catalog/calls.ts";
+
+const MAX_LISTED = 10;
+
+/** @returns `undefined` when there are none */
+export function undeclaredMessage(
+  counts: readonly FileCount[],
+  declared: readonly { readonly name: string }[],
+): string | undefined {
+  const names = new Set(declared.map(({ name }) => name));
+  const hidden = counts.filter(({ collection, files }) => files > 0 && !names.has(collection));
+  if (hidden.length === 0) return undefined;
+  const named = hidden.slice(0, MAX_LISTED).map(({ collection, files }) => `"${collection}" (${files})`);
+  const all = `${named.join(", ")}${hidden.length > MAX_LISTED ? " and others" : ""}`;
+  return `some files are not visible, because their collections are not in the configuration: ${all}. Add these collections to it; if you renamed one, add its old name`;
+}

@@ -1,0 +1,176 @@
+/**
+ * The log of what users changed in the archive: who, when and what. Its entries are lines of the journal (`edits.ts`),
+ * so that read replicas, backups and a rebuild have them.
+ */
+import { createHash, randomBytes } from "node:crypto";
+import { open, rm } from "node:fs/promises";
+import { readIfExists } from "../../platform/files/durable-file.ts";
+import type { Component } from "../../platform/lifecycle/component.ts";
+import type { Edit, EditService, NewEdit } from "./edits.ts";
+
+export interface Change {
+  /** RFC 3339. */
+  readonly at: string;
+  /** As entered at the login; empty for a request with only the access token. */
+  readonly author: string;
+  readonly action: ChangeAction;
+  /** Absent for changes to the whole archive. */
+  readonly collection?: string | undefined;
+  /** What was changed, such as the name of a file. */
+  readonly subject: string;
+}
+
+/** `command`: by the command line, on the machine of the archive. */
+export type ChangeAction =
+  | "upload"
+  | "withdraw"
+  | "restore"
+  | "reject-withdrawal"
+  | "tag"
+  | "make-collection"
+  | "change-collection"
+  | "start-crawl"
+  | "stop-crawl"
+  | "pause-crawl"
+  | "resume-crawl"
+  | "repeat-crawl"
+  | "schedule-crawl"
+  | "exclude-from-crawl"
+  | "delete-crawl"
+  | "review-capture"
+  | "fetch-missing"
+  | "save-session"
+  | "remove-session"
+  | "create-token"
+  | "revoke-token"
+  | "end-logins"
+  | "command";
+
+type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;
+
+export interface ChangeLogService {
+  /**
+   * Never throws, because the change itself has already been made. If the node is killed, the changes of the last tenth
+   * of a second may be missing.
+   */
+  record(author: string, change: ChangeDetails): Promise<void>;
+  /** The newest first. */
+  latest(): Promise<readonly Change[]>;
+  /** The oldest first. */
+  all(): AsyncIterable<Change>;
+}
+
+const KIND = "change";
+const LATEST = 500;
+const PER_PAGE = 1_000;
+/** Changes are batched for this long, so that a client that uploads many files does not wait for the log. */
+const BATCH_MS = 100;
+
+interface ChangeLogParts {
+  readonly edits: Pick<EditService, "write" | "list">;
+  /**
+   * The file in which commands record changes while no node runs, and in which earlier versions recorded all changes.
+   * It is imported into the journal at startup.
+   */
+  readonly file: string;
+  readonly now: () => Date;
+  /** Called when changes cannot be stored. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class ChangeLog implements ChangeLogService, Component {
+  readonly name = "log of changes";
+  readonly #parts: ChangeLogParts;
+  #batch: readonly NewEdit[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  /** Resolves when the previous batch is stored. */
+  #storing: Promise<void> = Promise.resolve();
+
+  constructor(parts: ChangeLogParts) {
+    this.#parts = parts;
+  }
+
+  async start(): Promise<void> {
+    const { edits, file, failed } = this.#parts;
+    try {
+      const noted = changesIn(await readIfExists(file));
+      for (let at = 0; at < noted.length; at += PER_PAGE) await edits.write(...noted.slice(at, at + PER_PAGE));
+      await rm(file, { force: true });
+    } catch (error) {
+      // The file stays for the next start.
+      failed(error);
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#store();
+  }
+
+  async record(author: string, change: ChangeDetails): Promise<void> {
+    const at = this.#parts.now().toISOString();
+    this.#batch = [...this.#batch, editOf({ at, author, ...change }, randomBytes(8).toString("hex"))];
+    this.#timer ??= setTimeout(() => void this.#store(), BATCH_MS);
+  }
+
+  async #store(): Promise<void> {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const batch = this.#batch;
+    this.#batch = [];
+    const { edits, failed } = this.#parts;
+    if (batch.length > 0) this.#storing = this.#storing.then(() => edits.write(...batch).catch(failed));
+    await this.#storing;
+  }
+
+  async latest(): Promise<readonly Change[]> {
+    await this.#store();
+    const found = await this.#parts.edits.list({ kind: KIND, limit: LATEST, descending: true });
+    return found.map(changeOf);
+  }
+
+  async *all(): AsyncGenerator<Change, void> {
+    await this.#store();
+    for (let after: string | undefined; ; ) {
+      const page = await this.#parts.edits.list({ kind: KIND, after, limit: PER_PAGE });
+      yield* page.map(changeOf);
+      if (page.length < PER_PAGE) return;
+      after = page.at(-1)?.key;
+    }
+  }
+}
+
+/** Records a change while no node runs on the folder. */
+export async function recordOfflineChange(file: string, change: Change): Promise<void> {
+  await using opened = await open(file, "a", 0o600);
+  // Starts with a newline, because a full volume may have truncated the previous line.
+  await opened.appendFile(`\n${JSON.stringify(change)}`);
+}
+
+/** Keys sort by time. */
+function editOf({ at, author, action, collection, subject }: Change, id: string): NewEdit {
+  return { kind: KIND, key: `${at} ${id}`, value: { action, subject }, collection, author, editedAt: at };
+}
+
+function changeOf({ editedAt, author, collection, value }: Edit): Change {
+  const { action, subject } = value as Pick<Change, "action" | "subject">;
+  return { at: editedAt, author, action, collection, subject };
+}
+
+/** The same lines always get the same keys, because the node may stop before the file is deleted. */
+function changesIn(text = ""): readonly NewEdit[] {
+  return text.split("\n").flatMap((line, at) => {
+    const change = parsed(line);
+    const id = createHash("sha256").update(`${at} ${line}`).digest("hex").slice(0, 16);
+    return change === undefined ? [] : [editOf(change, id)];
+  });
+}
+
+/** @returns `undefined` for a truncated line */
+function parsed(line: string): Change | undefined {
+  try {
+    const change = JSON.parse(line) as Change | null;
+    return typeof change?.at === "string" && typeof change.author === "string" ? change : undefined;
+  } catch {
+    return undefined;
+  }
+}

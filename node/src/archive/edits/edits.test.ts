@@ -1,0 +1,143 @@
+/** Values that people set, in an archive of the test's own: where they can be read, and what keeps them. */
+import { appendFile, readFile, rm } from "node:fs/promises";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { configOf, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { sampleFile } from "../../../../test/testkit/uploads.ts";
+import type { NodeConfig } from "../../contract/config-schema.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import { catalogFiles } from "../catalog/calls.ts";
+import { PreviousCatalog } from "../catalog/previous-catalog.ts";
+import { MIGRATIONS } from "../catalog/schema.ts";
+import { openForWriting } from "../storage/database.ts";
+
+const signal = AbortSignal.timeout(60_000);
+const WEB: NodeConfig["collections"] = [{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }];
+
+let dir: TempDir;
+beforeEach(async () => {
+  dir = await tempDir("edits");
+});
+afterEach(() => dir.remove());
+
+async function opened(dataDir = dir.path) {
+  const archive = await startedArchive(configOf(dataDir, WEB));
+  return { archive, ...archive.services, [Symbol.asyncDispose]: () => archive.stop(signal) };
+}
+
+const note = (key: string, value: unknown) => ({ kind: "note", key, value, collection: "web", author: "Ada" });
+
+test("the last value of a key wins, also after a restart and without the catalog", async () => {
+  {
+    await using archive = await opened();
+    const { edits } = archive;
+    await Promise.all([edits.write(note("a/1", { text: "first" })), edits.write(note("a/2", 2), note("b/1", [3]))]);
+    await edits.write(note("a/1", { text: "second" }), note("a/2", null));
+    await edits.write({ ...note("a/1", "of another kind"), kind: "title" });
+  }
+  const check = async () => {
+    await using archive = await opened();
+    const { edits } = archive;
+    expect(await edits.get("note", "a/1")).toMatchObject({
+      value: { text: "second" },
+      author: "Ada",
+      collection: "web",
+    });
+    expect(await edits.get("note", "a/2")).toBeUndefined();
+    const keys = async (input: object) =>
+      (await edits.list({ kind: "note", limit: 9, ...input })).map(({ key }) => key);
+    expect(await keys({})).toEqual(["a/1", "b/1"]);
+    expect(await keys({ prefix: "b/" })).toEqual(["b/1"]);
+    expect(await keys({ descending: true })).toEqual(["b/1", "a/1"]);
+    expect(await keys({ after: "a/1" })).toEqual(["b/1"]);
+    expect(await keys({ after: "b/1", descending: true })).toEqual(["a/1"]);
+  };
+  await check();
+  const { catalog } = dataFiles(dir.path);
+  for (const suffix of ["", "-wal", "-shm"]) await rm(`${catalog}${suffix}`, { force: true });
+  await check();
+});
+
+test("cached values follow writes, on the primary and on a read replica", async () => {
+  await using primary = await opened();
+  await using others = await tempDir("replica");
+  await primary.edits.write(note("a", 1));
+  const { openArchive } = await import("../../start/archive/open-archive.ts");
+  const { createLogger } = await import("../../platform/observability/logging.ts");
+  const { NodeState } = await import("../../platform/lifecycle/node-state.ts");
+  const { Registry } = await import("prom-client");
+  const replica = openArchive({
+    config: configOf(others.path, WEB),
+    logger: createLogger("error", "test"),
+    registry: new Registry(),
+    state: new NodeState(),
+    isReplica: true,
+  });
+  const kept = replica.services.edits.kept("note");
+  let changes = 0;
+  kept.onChange(() => {
+    changes += 1;
+  });
+  await replica.start(signal);
+  await using _stopped = { [Symbol.asyncDispose]: () => replica.stop(signal) };
+  const follow = async () => {
+    const place = await replica.services.journal.place(signal);
+    const page = await primary.journal.page(place, signal);
+    await replica.services.journal.take({ start: place.bytes, lines: page?.lines ?? new Uint8Array() }, noFile, signal);
+  };
+  await follow();
+  expect(kept.all()).toMatchObject([{ key: "a", value: 1 }]);
+  await primary.edits.write(note("a", null), note("b", 2));
+  await follow();
+  expect(kept.all()).toMatchObject([{ key: "b", value: 2 }]);
+  expect(kept.get("a")).toBeUndefined();
+  expect(changes).toBe(3);
+  await expect(replica.services.edits.write(note("c", 3))).rejects.toThrow("read replica");
+});
+const noFile = async () => undefined;
+
+test("values that an earlier version skipped are there after an upgrade, and files stay readable", async () => {
+  const files = catalogFiles(dir.path);
+  const file = sampleFile({ name: "page", pages: 1 });
+  {
+    await using archive = await opened();
+    await storeFile(archive.archive, "web", file.bytes);
+  }
+  const line = { ...note("a", "skipped"), editedAt: "2026-01-02T03:04:05Z" };
+  await appendFile(files.journal, `${JSON.stringify(line)}\n`);
+  {
+    // As the version before this table leaves it: it skips a line that it cannot read, and goes on behind it.
+    using database = openForWriting(files.database, MIGRATIONS);
+    const { length } = await readFile(files.journal);
+    database.exec("DROP TABLE edits; DELETE FROM meta WHERE name = 'skipped_edits'");
+    database.exec(`UPDATE meta SET value = '${length}' WHERE name = 'journal_bytes'; PRAGMA user_version = 8`);
+  }
+  await using archive = await opened();
+  expect(await archive.edits.get("note", "a")).toMatchObject({ value: "skipped" });
+  expect((await archive.holdings.heldOf("web", [file.sha256], signal)).size).toBe(1);
+});
+
+test("a rebuild reads values that the journal lost from the previous catalog", async () => {
+  const files = catalogFiles(dir.path);
+  {
+    await using archive = await opened();
+    await archive.edits.write(note("a", 1), note("b", 2), { ...note("a", 3), kind: "title" });
+  }
+  using former = new PreviousCatalog(files.database);
+  expect([...former.edits()].map(({ kind, key, value }) => [kind, key, value])).toEqual([
+    ["note", "a", 1],
+    ["note", "b", 2],
+    ["title", "a", 3],
+  ]);
+  using none = new PreviousCatalog(`${files.database}.none`);
+  expect([...none.edits()]).toEqual([]);
+});
+
+test("a value that is too large is refused, and others are stored", async () => {
+  await using archive = await opened();
+  const { edits } = archive;
+  await expect(edits.write(note("a", "x".repeat(256 * 1024)))).rejects.toMatchObject({ code: "TOO_LARGE" });
+  await expect(edits.write(note("x".repeat(1_025), 1))).rejects.toMatchObject({ code: "TOO_LARGE" });
+  await edits.write(note("a", "x".repeat(255 * 1024)));
+  expect(await edits.get("note", "a")).toMatchObject({ value: expect.stringMatching(/^x{261120}$/) as string });
+});

@@ -1,0 +1,91 @@
+/**
+ * Tags that people gave to pages and files. A tag such as `author: Jane Smith` is a field with a value, and is found by either. A page is an
+ * address: all its captures have the same tags.
+ */
+import { createHash } from "node:crypto";
+import Type, { type Static } from "typebox";
+import { Compile } from "typebox/compile";
+import { surt } from "../captures/surt.ts";
+import type { CachedEdits, Edit, EditService } from "./edits.ts";
+
+const StoredSchema = Type.Object({
+  /** The address of a page, or the hash of a file. */
+  url: Type.Optional(Type.String()),
+  file: Type.Optional(Type.String()),
+  tags: Type.Array(Type.String()),
+});
+
+export interface Tagged extends Static<typeof StoredSchema> {
+  readonly collection: string;
+}
+
+/** A page by its address, or a file by its hash. */
+export type TagSubject = { readonly url: string } | { readonly file: string };
+
+const KIND = "tags";
+const stored = Compile(StoredSchema);
+
+export class Tags {
+  readonly #edits: Pick<EditService, "write">;
+  readonly #kept: CachedEdits;
+
+  /** @param edits - of an archive that has not started */
+  constructor(edits: Pick<EditService, "write" | "kept">) {
+    this.#edits = edits;
+    this.#kept = edits.kept(KIND);
+  }
+
+  of(collection: string, subject: TagSubject): readonly string[] {
+    const edit = this.#kept.get(keyOf(collection, subject));
+    return edit === undefined ? [] : taggedIn(edit).flatMap(({ tags }) => tags);
+  }
+
+  /** Replaces the tags. @throws {StorageError} */
+  async set(collection: string, subject: TagSubject, tags: readonly string[], author: string): Promise<void> {
+    const value = tags.length === 0 ? null : { ...subject, tags: tags.map(cleanTag) };
+    await this.#edits.write({ kind: KIND, key: keyOf(collection, subject), value, collection, author });
+  }
+
+  /** What has a tag, or a field of this name. Letter case makes no difference. */
+  having(collections: readonly string[], tag: string): readonly Tagged[] {
+    const wanted = cleanTag(tag).toLowerCase();
+    const isWanted = (own: string): boolean => {
+      const text = own.toLowerCase();
+      return text === wanted || text.startsWith(`${wanted}: `);
+    };
+    return this.all(collections).filter(({ tags }) => tags.some(isWanted));
+  }
+
+  /** Keys of the pages that have a tag. */
+  keysOf(collections: readonly string[], tag: string): readonly string[] {
+    return this.having(collections, tag).flatMap(({ url }) => (url === undefined ? [] : [surt(url)]));
+  }
+
+  /** Everything that has tags, also pages that the collections do not show. */
+  all(collections: readonly string[]): readonly Tagged[] {
+    const names = new Set(collections);
+    return this.#kept
+      .all()
+      .flatMap(taggedIn)
+      .filter(({ collection }) => names.has(collection));
+  }
+}
+
+/** With single spaces, and `name: value` for fields. */
+export function cleanTag(text: string): string {
+  return text
+    .trim()
+    .replace(/\s+/g, " ")
+    .replace(/^([^:]*[^:\s]) ?: ?(?=\S)/, "$1: ");
+}
+
+/** Addresses may be longer than a key. */
+function keyOf(collection: string, subject: TagSubject): string {
+  const id = "file" in subject ? subject.file : createHash("sha256").update(surt(subject.url)).digest("hex");
+  return `${collection}/${"file" in subject ? "file" : "page"}/${id}`;
+}
+
+function taggedIn({ key, value }: Edit): readonly Tagged[] {
+  const [collection = ""] = key.split("/");
+  return stored.Check(value) ? [{ ...value, collection }] : [];
+}

@@ -1,0 +1,38 @@
+/** The operations that apply journal lines which the catalog lacks: at startup, and in a read replica. */
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { Edit } from "../catalog/journal.ts";
+import type { BlobStore } from "../storage/blob-store.ts";
+import type { IngestService } from "./ingest-service.ts";
+import type { RecoveryDeps, RecoveryEvent } from "./recovery.ts";
+
+export interface RecoveryParts {
+  readonly blobs: BlobStore;
+  readonly index: CaptureIndex;
+  readonly ingest: IngestService;
+  readonly edited: (edits: readonly Edit[]) => void;
+  readonly report: (event: RecoveryEvent) => void;
+}
+
+const UNREAD_PER_CALL = 100;
+
+export function recoveryDeps(
+  { blobs, index, ingest, edited, report }: RecoveryParts,
+  signal: AbortSignal,
+): RecoveryDeps {
+  return {
+    unsettled: () => blobs.unsettled(),
+    holds: (hash) => index.read("holds", hash, signal),
+    unread: () => index.unread(UNREAD_PER_CALL, signal),
+    withdraw: async (withdrawal, journalEnd) => {
+      await index.withdraw({ withdrawal, journalEnd });
+    },
+    edit: async (edits, journalEnd) => {
+      await index.edit({ edits, journalEnd });
+      edited(edits);
+    },
+    restore: (entry, journalEnd) => ingest.restore(entry, journalEnd),
+    skip: (journalEnd) => index.skip(journalEnd, signal),
+    exists: (hash) => blobs.has(hash),
+    report,
+  };
+}

@@ -1,0 +1,32 @@
+/** The interface for moving archive files from the volume into a bucket. */
+
+import type { LostObjects } from "../storage/lost-objects.ts";
+import type { OffloadMark } from "../storage/offload-mark.ts";
+
+export interface OffloadService {
+  /** Files that could not be read out of the bucket. */
+  readonly lost: Pick<LostObjects, "waiting" | "markChecked">;
+  /** Identifies the order of commits. It changes when the index is rebuilt. */
+  epoch(signal: AbortSignal): Promise<string>;
+  /** Files of all collections after a position in the commit order, oldest first. */
+  filesAfter(
+    sequence: number,
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<readonly { readonly sequence: number; readonly hash: string; readonly size: number }[]>;
+  /** Withdrawals in the same order. The file may still be in another collection, or may have been added again. */
+  withdrawnAfter(
+    sequence: number,
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<readonly { readonly sequence: number; readonly hash: string }[]>;
+  /** The location of an offloaded file; `undefined` if the file is on the volume. */
+  markOf(hash: string): Promise<OffloadMark | undefined>;
+  /**
+   * Deletes the local copy of a file that is in a bucket. From then on it is read from there.
+   *
+   * @returns false if no collection holds it
+   * @throws {StorageError} the file stays
+   */
+  offload(hash: string, mark: OffloadMark): Promise<boolean>;
+}

@@ -1,0 +1,34 @@
+/** The interface for showing captures in a browser. It is a part of `archive.ts`. */
+import type { Purpose } from "../../contract/replay-path.ts";
+import type { SiteView } from "../../contract/site-host.ts";
+import type { RawCapture } from "./raw-capture-service.ts";
+
+/** The parts of an archived page's request that identify the recorded response. */
+export interface PageRequest {
+  readonly method: string;
+  readonly contentType: string | undefined;
+  readonly body: Uint8Array | undefined;
+}
+
+export interface PageService {
+  /**
+   * The URL under which the response to a request is indexed. For a form, the submitted data is appended as a query.
+   */
+  requestUrl(url: string, request: PageRequest): string;
+
+  /**
+   * Rewrites a capture so that its URLs point into the archive. Consumes or disposes of the given capture.
+   *
+   * @param signal - aborts the rewriting; the body remains readable afterwards
+   */
+  browsable(
+    capture: RawCapture,
+    options: {
+      readonly collection: string;
+      readonly purpose: Purpose;
+      /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
+      readonly site?: SiteView;
+    },
+    signal: AbortSignal,
+  ): Promise<RawCapture>;
+}

@@ -1,0 +1,98 @@
+/** The interface for listing the captures of a URL and reading them as they were recorded. It is a part of `archive.ts`. */
+
+import type { View } from "./view.ts";
+
+/**
+ * The archived response as it was recorded, transfer encoding removed, content encoding kept. It holds an open file until
+ * its body was read to the end, or it is disposed of.
+ */
+export interface RawCapture extends AsyncDisposable {
+  readonly url: string;
+  readonly timestamp: string;
+  readonly status: number;
+  /** Recorded HTTP headers in order, as name and value. */
+  readonly headers: readonly (readonly [string, string])[];
+  /** Length of the body in bytes; `undefined` if it is only known after reading. */
+  readonly length: number | undefined;
+  readonly body: AsyncIterable<Uint8Array>;
+  /** Id of the node that it comes from; absent: this one. */
+  readonly heldBy?: string;
+  /** Bytes of the body that stay in memory until it is sent; absent: the body is streamed. */
+  readonly bytesInMemory?: number;
+}
+
+export interface RawCaptureService {
+  /**
+   * The capture nearest to `timestamp` (1 to 14 digits); `undefined` when the URL is not held.
+   *
+   * @param where - a collection's name, or a view of all that the caller may read
+   */
+  nearest(where: string | View, timestamp: string, url: string, signal: AbortSignal): Promise<RawCapture | undefined>;
+}
+
+/** A capture in a list of those of one URL. */
+export interface ListedCapture {
+  readonly collection: string;
+  /** 14 digits. */
+  readonly timestamp: string;
+  readonly url: string;
+  readonly mime: string;
+  readonly status: number | undefined;
+  readonly digest: string;
+  /** Hash of the archive file that holds it. Peers of earlier versions do not send it. */
+  readonly file?: string | undefined;
+}
+
+export interface CaptureListService {
+  /** The capture of a URL that replay would choose for this time (1 to 14 digits). */
+  best(view: View, url: string, timestamp: string, signal: AbortSignal): Promise<ListedCapture | undefined>;
+  /** All captures of a URL, oldest first. */
+  list(view: View, url: string, page: ListPage, signal: AbortSignal): Promise<readonly ListedCapture[]>;
+}
+
+export interface FileCaptureService {
+  /** The captures of a stored file, in its order. */
+  of(collection: string, hash: string, signal: AbortSignal): AsyncIterable<ListedCapture>;
+}
+
+export interface ListPage {
+  /** Inclusive, 14 digits; absent: from the first. */
+  readonly from: string | undefined;
+  readonly limit: number;
+}
+
+/** The outcome of asking one archive for captures. */
+export interface CaptureQueryOutcome {
+  /** Absent: this node. */
+  readonly nodeId: string | undefined;
+  readonly hasAnswered: boolean;
+}
+
+/** The same over several archives. */
+export interface CaptureSearchService extends RawCaptureService {
+  /** Captures of a URL in this archive and, if the view says so, in its peers, without duplicates. */
+  listAll(view: View, url: string, page: ListPage, signal: AbortSignal): Promise<CaptureSearch>;
+}
+
+export interface CaptureSearch {
+  readonly captures: readonly ListedCapture[];
+  /** Timestamp at which the next page starts, 14 digits. */
+  readonly next: string | undefined;
+  readonly archives: readonly CaptureQueryOutcome[];
+}
+
+/** Identifies a capture in lists and search results. */
+export interface NamedCapture {
+  readonly collection: string;
+  readonly url: string;
+  /** 14 digits. */
+  readonly timestamp: string;
+}
+
+export interface CaptureRecords {
+  /**
+   * Records of the captures as they were recorded, each compressed by itself: together they are a WARC file. Those of ARC and Zstandard files,
+   * and those that share a compressed member with others, are left out.
+   */
+  copy(captures: readonly NamedCapture[], signal: AbortSignal): AsyncIterable<Uint8Array>;
+}

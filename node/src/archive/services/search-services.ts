@@ -1,0 +1,203 @@
+/** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
+import type { SearchFilters, SearchResponseMessage } from "../../protocol/search-messages.ts";
+
+export interface Clause {
+  /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
+  readonly kind: "words" | "prefix";
+  readonly field: "any" | "title";
+  readonly text: string;
+  /** True when the user asked for exactly this sequence: it is never relaxed. */
+  readonly exact: boolean;
+}
+
+export interface FacetFilter {
+  /**
+   * `urlkey`: one page, by its key (`captures/surt.ts`). `tag`: the key of a tagged page; tags of other archives match
+   * no page.
+   */
+  readonly field: "host" | "type" | "language" | "urlkey" | "tag";
+  readonly value: string;
+}
+
+/** The text and the time bounds of a search, as `search/query-parser.ts` parses them. */
+export interface ParsedQuery {
+  /** All groups must match; a group matches when any of its clauses does. */
+  readonly groups: readonly (readonly Clause[])[];
+  readonly excluded: readonly Clause[];
+  /** Filters of the same field are alternatives; filters of different fields must all match. */
+  readonly filters: readonly FacetFilter[];
+  readonly excludedFilters: readonly FacetFilter[];
+  /** Inclusive capture times, 14 digits as numbers. */
+  readonly from: number | undefined;
+  readonly to: number | undefined;
+}
+
+export interface SearchRequest {
+  /** The user's words, phrases, prefixes and fields (`host:`, `title:`, `type:`, `lang:`). */
+  readonly q: string;
+  readonly collections: readonly string[];
+  readonly limit: number;
+  readonly offset: number;
+  /** Inclusive bounds, 4 to 14 digits. */
+  readonly from: string | undefined;
+  readonly to: string | undefined;
+  /** `q`, `from` and `to`, if the caller has already parsed them. */
+  readonly parsed?: ParsedQuery | undefined;
+  /** From an earlier result for the same query. Excludes pages that were added since. */
+  readonly snapshot?: string | undefined;
+  /** Remaining time for the search, in milliseconds. Absent: the index's default limit. */
+  readonly budgetMs?: number;
+}
+
+export interface SearchHit {
+  readonly url: string;
+  readonly collection: string;
+  /** Newest matching capture. */
+  readonly timestamp: string;
+  readonly title: string;
+  /** HTML: escaped text with `<mark>` around matches, nothing else. */
+  readonly snippet: string;
+  readonly host: string;
+  readonly mime: string;
+  readonly language: string | undefined;
+  readonly score: number;
+  /** 64-bit SimHash of the text, in two halves; absent if unknown. */
+  readonly simhash?: readonly [number, number] | undefined;
+  /** All captures of the page in the index. */
+  readonly captures: { readonly count: number; readonly first: string; readonly last: string };
+}
+
+export interface Facet {
+  readonly value: string;
+  readonly count: number;
+}
+
+export interface SearchResult {
+  readonly total: number;
+  /** True when `total` is a lower bound. */
+  readonly totalIsLowerBound: boolean;
+  readonly hits: readonly SearchHit[];
+  readonly facets: {
+    readonly host: readonly Facet[];
+    readonly type: readonly Facet[];
+    readonly language: readonly Facet[];
+    readonly year: readonly Facet[];
+    /** Only if no other archive responded. */
+    readonly collection?: readonly Facet[];
+  };
+  /** For further pages of the same result; absent if several archives responded. */
+  readonly snapshot?: string;
+  /** The query with spelling corrections for words that occur in no page; absent if all words were found. */
+  readonly suggestion?: string;
+  /** Words of the query that were ignored because they occur in too many pages. */
+  readonly leftOut?: readonly string[];
+  /** True if time ran out before all matching pages were found and scored. */
+  readonly isCut?: boolean;
+  readonly tookMs: number;
+}
+
+/** Throws `SearchError` (`BAD_QUERY` says what to change). */
+export interface SearchService {
+  /** @returns the result, and the number of documents searched: all that are visible in the requested collections */
+  search(request: SearchRequest, signal: AbortSignal): Promise<SearchResult & { readonly documents: number }>;
+}
+
+/** A search as the HTTP layer receives it: of this archive, or of the federation. */
+export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
+  readonly scope: "federation" | "local";
+  /** Time limit in milliseconds; absent: as set in the federation document. */
+  readonly timeoutMs: number | undefined;
+  /** On whose behalf peers are queried: `member` may also see hits of Federation collections. */
+  readonly audience: "public" | "member";
+  /** `similar`: pages with nearly the same text are shown once. */
+  readonly collapse?: "similar" | "none";
+  /** Collections that the user named. Peers search their collections of the same names. */
+  readonly named: readonly string[] | undefined;
+}
+
+/** The outcome of querying one archive. */
+export interface ArchiveReport {
+  readonly node_id: string;
+  readonly status: string;
+  readonly took_ms: number;
+  /** Hits that it sent. */
+  readonly returned: number;
+  /** Hits in this result that it has. */
+  readonly used: number;
+  /** The number of documents visible to the caller, as it last reported; absent if it never did. */
+  readonly documents?: number;
+  /** Human-readable reason for a status other than `ok`. */
+  readonly reason?: string;
+}
+
+/** A hit of one or several archives. */
+export interface FederatedHit extends SearchHit {
+  /** Ids of the nodes that have the page. */
+  readonly sources: readonly string[];
+  /** Number of near-duplicate hits on this result page that were collapsed into this one. */
+  readonly similar?: number;
+  /** This archive's own capture, if the hit shows another archive's. */
+  readonly here?: Pick<SearchHit, "collection" | "timestamp" | "url">;
+  /** The page is only in archives that do not serve their captures to this one. */
+  readonly isOutOfReach?: boolean;
+}
+
+export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut" | "isCut"> {
+  readonly hits: readonly FederatedHit[];
+  readonly coverage: {
+    /** Documents of the archives that responded, as a share of those of all archives whose number is known: 0 to 1. */
+    readonly documents: number;
+    /** This archive. */
+    readonly local: ArchiveReport;
+    readonly peers: {
+      readonly selected: number;
+      readonly answered: number;
+      readonly partial: number;
+      readonly failed: number;
+    };
+  };
+  /** `exact`: the hits and their order are the same as from a single index of all archives. */
+  readonly ranking: "exact" | "approximate";
+  /** All peers that could have been queried, including those that were not. */
+  readonly peers: readonly ArchiveReport[];
+  /** Human-readable reason why the result is incomplete. */
+  readonly notice?: string;
+}
+
+/** Throws `SearchError` (`BAD_QUERY` says what to change). */
+export interface FederatedSearchService {
+  search(request: FederatedRequest, signal: AbortSignal): Promise<FederatedResponse>;
+}
+
+/** A query for this node's own index, as part of a federated search. */
+export interface LeafQuery {
+  /** The text that a peer sent, or the query that this node has already parsed. */
+  readonly query: string | ParsedQuery;
+  /** The collections that the caller may read. */
+  readonly collections: readonly string[];
+  /** The filters that a peer sent with the text. A parsed query includes its own. */
+  readonly filters?: Omit<SearchFilters, "collections">;
+  /** Number of results to return. */
+  readonly size: number;
+  readonly budgetMs: number;
+  /** Whether to return ranking features, and statistics. */
+  readonly features: boolean;
+  readonly stats: boolean;
+  /** Languages of the pages of all queried archives. */
+  readonly languages?: readonly string[];
+}
+
+/** A summary of what collections hold, for peers (`protocol/profile.ts`). */
+export interface ProfileDocument {
+  /** JSON. */
+  readonly text: string;
+  /** Changes with the text. */
+  readonly etag: string;
+}
+
+/** Throws `SearchError` (`BAD_QUERY`, `OVERLOADED`). */
+export interface LeafSearchService {
+  ask(query: LeafQuery, signal: AbortSignal): Promise<SearchResponseMessage>;
+  /** @param collections - those that the caller may read */
+  profile(collections: readonly string[], signal: AbortSignal): Promise<ProfileDocument>;
+}

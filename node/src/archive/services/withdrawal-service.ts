@@ -1,0 +1,55 @@
+/** The interfaces for withdrawing stored files and pages. They are a part of `archive.ts`. */
+import type { AddressInTime } from "../../contract/address-in-time.ts";
+import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
+import type { HiddenPreview } from "../withdrawals/hidden-preview.ts";
+import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
+
+export type { AddressInTime, HiddenPreview, PageWithdrawal, WithdrawnPage };
+
+export interface PageWithdrawalService
+  extends Pick<WithdrawnPages, "of" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {
+  /** The currently visible captures that a withdrawal would hide. */
+  preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
+  /** What exclusions would hide. */
+  previewExcluded(collection: string, exclude: readonly string[], signal: AbortSignal): Promise<HiddenPreview>;
+  /**
+   * Returns those of the files that contain withdrawn captures. Only token holders can download them, because the
+   * captures are still in them.
+   */
+  restrictedOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+}
+
+export interface WithdrawOptions {
+  /** Also records the withdrawal of a file that the collection never held, so that it does not accept the file later. */
+  readonly evenIfUnknown?: boolean;
+}
+
+export interface WithdrawalService {
+  /** RFC 3339; `undefined` when it was not withdrawn, or is held again. */
+  withdrawnAt(collection: string, hash: string, signal: AbortSignal): Promise<string | undefined>;
+  /** The same for the last file of these collections that had a capture of the URL. */
+  urlWithdrawnAt(collections: readonly string[], url: string, signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * Removes a file from a collection: its captures, its text, and its bytes if no other collection holds them. The
+   * withdrawal is recorded, so that sync from peers does not restore the file. Idempotent. Throws `StorageError`, in
+   * which case the file may be gone.
+   *
+   * @param signal - aborts only the wait for the text to be removed, not the withdrawal
+   * @returns `undefined` if the collection never held the file, unless `evenIfUnknown` is set
+   */
+  withdraw(
+    collection: string,
+    hash: string,
+    signal: AbortSignal,
+    options?: WithdrawOptions,
+  ): Promise<WithdrawnBlob | undefined>;
+  /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */
+  textOutUpTo(): number;
+}
+
+export interface WithdrawnBlob {
+  /** RFC 3339. */
+  readonly withdrawnAt: string;
+  /** False if the wait for the indexer ended early. Searches find the text until the indexer removes it. */
+  readonly isTextOut: boolean;
+}

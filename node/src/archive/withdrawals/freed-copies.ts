@@ -1,0 +1,43 @@
+/**
+ * Records in the journal which withdrawals only freed a copy that peers keep, so that a promoted replica knows it, too. The
+ * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
+ */
+import type { Edit, EditService } from "../edits/edits.ts";
+
+type Edits = Pick<EditService, "get" | "write">;
+
+interface FileName {
+  readonly collection: string;
+  readonly hash: string;
+}
+
+export const FREED_COPY = "freed-copy";
+
+export const freedKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
+
+export const isFreeing = ({ kind, value }: Edit): boolean => kind === FREED_COPY && value === true;
+
+/** @returns `undefined` if the journal does not say, as for copies that an earlier version freed */
+export async function isFreed(edits: Edits, file: FileName): Promise<boolean | undefined> {
+  const edit = await edits.get(FREED_COPY, freedKey(file));
+  return edit && isFreeing(edit);
+}
+
+/** Comes before the withdrawal that frees the copy. @throws {StorageError} */
+export function recordFreed(edits: Edits, file: FileName): Promise<void> {
+  return write(edits, file, true);
+}
+
+/**
+ * Comes before a withdrawal for good. The value is not deleted, because it has to overrule the list of freed copies on the
+ * volume of a former primary.
+ *
+ * @throws {StorageError}
+ */
+export async function revokeFreed(edits: Edits, file: FileName): Promise<void> {
+  if ((await isFreed(edits, file)) === true) await write(edits, file, false);
+}
+
+function write(edits: Edits, file: FileName, value: boolean): Promise<void> {
+  return edits.write({ kind: FREED_COPY, key: freedKey(file), value, collection: file.collection, author: "" });
+}

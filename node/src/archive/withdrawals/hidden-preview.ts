@@ -1,0 +1,62 @@
+/** Previews what a withdrawal or an exclusion would hide. */
+import type { CaptureReader, StoredCapture } from "../catalog/stored-capture.ts";
+import { type HiddenCaptures, isHidden } from "./hidden-captures.ts";
+
+export interface HiddenPreview {
+  /** Captures that can be seen now and would be hidden. */
+  readonly captures: number;
+  /** Whether there are more than were counted. */
+  readonly isCut: boolean;
+  /** The first addresses, in the order of the index. */
+  readonly addresses: readonly string[];
+  /** Times of the oldest and newest of these captures, 14 digits. */
+  readonly first: string | undefined;
+  readonly last: string | undefined;
+}
+
+/** Counting this many takes a few tenths of a second. */
+const MAX_COUNTED = 50_000;
+const MAX_SHOWN = 20;
+
+export interface HiddenRanges {
+  readonly collection: string;
+  readonly ranges: readonly HiddenCaptures[];
+  /** What is hidden already. */
+  readonly before: readonly HiddenCaptures[];
+}
+
+export async function previewHidden(
+  captures: CaptureReader,
+  hidden: HiddenRanges,
+  signal: AbortSignal,
+): Promise<HiddenPreview> {
+  const addresses = new Set<string>();
+  const times = { first: "", last: "" };
+  let count = 0;
+  for await (const { url, timestamp } of shownCaptures(captures, hidden, signal)) {
+    count += 1;
+    if (addresses.size < MAX_SHOWN) addresses.add(url);
+    if (times.first === "" || timestamp < times.first) times.first = timestamp;
+    if (timestamp > times.last) times.last = timestamp;
+    if (count >= MAX_COUNTED) break;
+  }
+  return {
+    captures: count,
+    isCut: count >= MAX_COUNTED,
+    addresses: [...addresses],
+    first: count === 0 ? undefined : times.first,
+    last: count === 0 ? undefined : times.last,
+  };
+}
+
+async function* shownCaptures(
+  captures: CaptureReader,
+  { collection, ranges, before }: HiddenRanges,
+  signal: AbortSignal,
+): AsyncGenerator<StoredCapture, void> {
+  for (const range of ranges) {
+    for await (const batch of captures.scan(collection, { ...range, descending: false }, signal)) {
+      yield* batch.filter(({ urlkey, timestamp }) => !isHidden(before, urlkey, timestamp));
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { HostThrottle } from "./host-throttle.ts";
+
+const POLITE = { delayMs: 1_000, perHost: 2 };
+
+test("requests to a host obey its delay and concurrency limit", () => {
+  let nowMs = 0;
+  const turns = new HostThrottle(() => nowMs);
+  turns.start("a", POLITE);
+  expect([turns.mayStart("a", POLITE), turns.mayStart("b", POLITE)]).toEqual([false, true]);
+  nowMs = 1_000;
+  expect(turns.mayStart("a", POLITE)).toBe(true);
+  turns.start("a", POLITE);
+  nowMs = 5_000;
+  expect(turns.mayStart("a", POLITE)).toBe(false);
+  turns.succeeded("a", 3_000);
+  expect(turns.mayStart("a", POLITE)).toBe(false);
+  nowMs = 8_000;
+  expect(turns.mayStart("a", POLITE)).toBe(true);
+});
+
+test("a failing host gets an increasing backoff of at least its Retry-After, and is finally given up", () => {
+  let nowMs = 0;
+  const turns = new HostThrottle(() => nowMs);
+  const fail = (retryAfterMs?: number) => {
+    turns.start("a", POLITE);
+    return turns.failed("a", retryAfterMs);
+  };
+  fail(60_000);
+  nowMs = 59_999;
+  expect(turns.mayStart("a", POLITE)).toBe(false);
+  nowMs = 60_000;
+  expect(turns.mayStart("a", POLITE)).toBe(true);
+  const given = Array.from({ length: 9 }, () => fail());
+  expect(given).toEqual([...Array.from({ length: 8 }, () => false), true]);
+});
+
+test("the backoff limit does not shorten a delay that the host or the crawl requests", () => {
+  let nowMs = 0;
+  const turns = new HostThrottle(() => nowMs);
+  turns.start("a", POLITE);
+  turns.failed("a", 3_600_000);
+  nowMs = 3_599_999;
+  expect(turns.mayStart("a", POLITE)).toBe(false);
+  nowMs = 3_600_000;
+  turns.start("a", POLITE);
+  turns.unused("a");
+  expect(turns.mayStart("a", POLITE)).toBe(true);
+});

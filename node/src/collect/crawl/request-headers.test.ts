@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { crawlHeaders, robotNameOf } from "./request-headers.ts";
+
+test("the contact is part of the user agent", () => {
+  const agents = [
+    {},
+    { contact: "https://example.org/crawler" },
+    { contact: "crawler@example.org" },
+    { userAgent: "museum-bot/2.0", contact: "crawler@example.org" },
+  ].map((settings) => crawlHeaders(settings, [])("https://example.com/").sent["user-agent"]);
+  expect(agents).toEqual([
+    "archive-node/1.0 (web archive)",
+    "archive-node/1.0 (web archive; +https://example.org/crawler)",
+    "archive-node/1.0 (web archive; crawler@example.org)",
+    "museum-bot/2.0 (crawler@example.org)",
+  ]);
+});
+
+test("configured headers go to the domains of the seeds only, and those that may be secret are not stored", () => {
+  const headers = { "Accept-Language": "de", Authorization: "Bearer secret" };
+  const headersFor = crawlHeaders({ headers }, ["https://example.org/"]);
+  expect(headersFor("https://www.example.org/").sent).toMatchObject({
+    "accept-language": "de",
+    authorization: "Bearer secret",
+  });
+  expect(headersFor("https://www.example.org/").stored).toMatchObject({ "accept-language": "de" });
+  expect(
+    JSON.stringify([headersFor("https://www.example.org/").stored, headersFor("https://example.com/")]),
+  ).not.toContain("secret");
+});
+
+test("headers that may be secret need a verified server, unless a seed uses plain HTTP", () => {
+  const headers = { "Accept-Language": "de", Authorization: "Bearer secret" };
+  const headersFor = crawlHeaders({ headers }, ["https://example.org/", "http://archive.example/"]);
+  expect(headersFor("https://example.org/").isSecret).toBe(true);
+  expect(headersFor("http://example.org/")).toMatchObject({ sent: { "accept-language": "de" }, isSecret: false });
+  expect(headersFor("http://example.org/").sent).not.toHaveProperty("authorization");
+  expect(headersFor("http://archive.example/").sent).toHaveProperty("authorization");
+});
+
+test.each([
+  [undefined, "archive-node"],
+  ["Museum-Bot/2.0", "museum-bot"],
+  ["Mozilla/5.0 (compatible; museum-bot/2.0; +https://example.org)", "museum-bot"],
+  ["Mozilla/5.0 (X11; Linux x86_64)", "archive-node"],
+])("user agent %s has the robots.txt name %s", (userAgent, name) => {
+  expect(robotNameOf(userAgent === undefined ? {} : { userAgent })).toBe(name);
+});

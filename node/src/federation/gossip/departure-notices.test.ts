@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { recordSigner } from "../../../../test/testkit/signed-records.ts";
+import { SYSTEM_CLOCK } from "./clock.ts";
+import { DepartureNotices, type DepartureNoticesParts } from "./departure-notices.ts";
+
+test("before its deletion a node notifies all peers, and later only those that missed it", async () => {
+  const called: string[] = [];
+  const away = new Set(["b"]);
+  const links: DepartureNoticesParts["links"] = {
+    isConnected: () => false,
+    json: async (nodeId) => {
+      called.push(nodeId);
+      if (away.has(nodeId)) throw new Error("away");
+      return { status: 200, headers: {}, body: {} };
+    },
+  };
+  const own = { leave: async () => recordSigner(0).record(1, { leaving: true }) };
+  const farewell = new DepartureNotices({ links, own, clock: SYSTEM_CLOCK, present: () => ["a", "b", "c"] });
+  // A node that merely stops has no time to open connections.
+  await farewell.stopping();
+  expect(called.splice(0)).toEqual([]);
+  expect([await farewell.depart(), called.splice(0)]).toEqual([{ peers: 3, told: 2 }, ["a", "b", "c"]]);
+  away.clear();
+  expect([await farewell.depart(), called]).toEqual([{ peers: 3, told: 3 }, ["b"]]);
+});

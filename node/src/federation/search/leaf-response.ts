@@ -1,0 +1,261 @@
+/**
+ * Validates a peer's response before anything in it is used. Texts are shortened and escaped again, URLs must be web
+ * addresses, and the features of a hit must fit the query. Hits that do not pass are dropped, and so are those that this
+ * archive withholds.
+ */
+import { Compile } from "typebox/compile";
+import { surt } from "../../archive/captures/surt.ts";
+import type { Withheld } from "../../archive/withdrawals/withheld.ts";
+import {
+  type FeaturesMessage,
+  type LevelMessage,
+  type OtherHitMessage,
+  SEARCH_LIMITS,
+  type SearchResponseMessage,
+  SearchResponseSchema,
+  type SearchResultMessage,
+  type StatsMessage,
+} from "../../protocol/search-messages.ts";
+import { SCORER } from "../../search/query/ranking.ts";
+import { MIN_MATCHES } from "../../search/query/relaxation.ts";
+import { escapeHtml } from "../../search/query/snippet.ts";
+import { ANALYZER } from "../../search/text/analyzer.ts";
+
+/** When a page was captured, 14 digits. */
+export interface LeafCaptures {
+  readonly count: number;
+  readonly first: string;
+  readonly last: string;
+  /** All of them; absent when they are not known. */
+  readonly times?: readonly string[] | undefined;
+}
+
+/** How a hit is displayed. */
+export interface LeafPresentation {
+  readonly url: string;
+  readonly timestamp: string;
+  readonly title: string;
+  /** HTML that is safe to show. */
+  readonly snippet: string;
+  readonly mime: string;
+  readonly language: string | undefined;
+  readonly collection: string;
+  readonly captures: LeafCaptures;
+}
+
+export interface LeafHit {
+  readonly urlkey: string;
+  readonly digest: string;
+  readonly host: string;
+  /** Absent when the hits cannot be ranked together with those of others. */
+  readonly features: FeaturesMessage | undefined;
+  /** Hash of the archive file that holds the capture; absent when its node does not report it. */
+  readonly file?: string | undefined;
+  /** Rank in its node's own order. */
+  readonly rank: number;
+  /** Absent for hits that were only sent to be ranked. */
+  readonly shown: LeafPresentation | undefined;
+}
+
+/** A validated response of one index. */
+export interface Leaf {
+  readonly nodeId: string;
+  readonly hits: readonly LeafHit[];
+  /** Absent when the hits cannot be ranked together with those of others. */
+  readonly stats: StatsMessage | undefined;
+  readonly levels: readonly LevelMessage[];
+  readonly total: { readonly value: number; readonly relation: "eq" | "gte" } | undefined;
+  /**
+   * Highest rough score, by its own statistics, that a match can have which it left out; 0 when it left out none.
+   * Absent when not known.
+   */
+  readonly rest?: number | undefined;
+  /** False when it does not serve its captures to other archives, as with earlier versions. */
+  readonly showsCaptures: boolean;
+  /** Parts of the query that it did not search for. */
+  readonly leftOut?: readonly string[] | undefined;
+}
+
+const ResponseValidator = Compile(SearchResponseSchema);
+const TITLE_CHARS = 300;
+const SNIPPET_CHARS = 600;
+const DEFAULT_COLLECTION = "default";
+
+export interface Expected {
+  readonly nodeId: string;
+  /** Number of results that were requested. */
+  readonly size: number;
+  /** Number of words in the query. */
+  readonly units: number;
+}
+
+export interface ValidatedResponse {
+  readonly leaf: Leaf;
+  /** Number of hits dropped as invalid. */
+  readonly dropped: number;
+  readonly timedOut: boolean;
+}
+
+/** Returns `undefined` when the body is not a search response. */
+export function validateResponse(body: unknown, expected: Expected): ValidatedResponse | undefined {
+  if (!ResponseValidator.Check(body)) return undefined;
+  const response: SearchResponseMessage = body;
+  const { nodeId, size } = expected;
+  // A peer sends all hits of stricter levels, even if fewer were requested. They are always fewer than
+  // `MIN_MATCHES`.
+  const results = response.results.slice(0, Math.max(size, MIN_MATCHES));
+  const others = (response.others ?? []).slice(0, SEARCH_LIMITS.hits - results.length);
+  const isComparable = isRankable(response, expected.units);
+  const hits = [
+    ...results.map((result, rank) => resultHit(result, rank, isComparable ? expected.units : undefined)),
+    ...(isComparable ? others.map((other) => otherHit(other, expected.units)) : []),
+  ];
+  const kept = hits.filter((hit) => hit !== undefined);
+  return {
+    leaf: {
+      nodeId,
+      hits: kept,
+      stats: isComparable ? response.stats : undefined,
+      levels: response.levels ?? [],
+      total: response.total,
+      showsCaptures: showsCaptures(response),
+      leftOut: response.left_out,
+      // Hits that were left out could have had any rank, so the order is not known to be exact.
+      rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
+    },
+    dropped: hits.length - kept.length,
+    timedOut: response.timed_out === true,
+  };
+}
+
+/** Archives that serve captures to others list all capture times of a page, unless there are too many. */
+function showsCaptures({ results }: SearchResponseMessage): boolean {
+  return results.some(
+    ({ captures }) =>
+      captures !== undefined && (captures.times !== undefined || captures.count > SEARCH_LIMITS.captureTimes),
+  );
+}
+
+/** Whether its hits can be put in one order with ours: by the same rules, with features and statistics. */
+function isRankable({ stats, results }: SearchResponseMessage, units: number): boolean {
+  if (stats === undefined || stats.analyzer !== ANALYZER || stats.scorer !== SCORER) return false;
+  if (results.some(({ features }) => features === undefined)) return false;
+  const fits = stats.units.length === units && stats.units.flat().every(({ df }) => df <= stats.docs);
+  return fits || (stats.docs === 0 && results.length === 0);
+}
+
+function resultHit(result: SearchResultMessage, rank: number, units: number | undefined): LeafHit | undefined {
+  const url = webUrl(result.url);
+  if (url === undefined) return undefined;
+  const { urlkey, digest, file } = result;
+  const shown = presentationOf(result);
+  const base = { urlkey, digest, file, host: url.hostname, rank, shown };
+  if (units === undefined || result.features === undefined) return { ...base, features: undefined };
+  // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
+  const isOfPage = hostKey(surt(result.url)) === hostKey(urlkey);
+  return isOfPage && isPlausible(result.features, units) ? { ...base, features: result.features } : undefined;
+}
+
+/** The host in a key, whether or not `www.` is dropped there. */
+function hostKey(urlkey: string): string {
+  return (urlkey.split(")", 1)[0] ?? "").replace(/,www\d*(?=:|$)/, "");
+}
+
+function otherHit({ urlkey, digest, host, features }: OtherHitMessage, units: number): LeafHit | undefined {
+  if (!isPlausible(features, units)) return undefined;
+  return { urlkey, digest, host, features, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
+}
+
+function isPlausible({ impacts, title }: FeaturesMessage, units: number): boolean {
+  if (impacts.length !== units || (units > 0 && impacts.every((impact) => impact === 0))) return false;
+  return title === undefined || (title.units.length <= title.length && title.units.every((unit) => unit < units));
+}
+
+/** Protocols of the pages in full-text indexes. */
+const PROTOCOLS: ReadonlySet<string> = new Set(["http:", "https:", "ftp:"]);
+
+function webUrl(text: string): URL | undefined {
+  const url = URL.parse(text);
+  return url !== null && PROTOCOLS.has(url.protocol) ? url : undefined;
+}
+
+function presentationOf(result: SearchResultMessage): LeafPresentation {
+  const { url, timestamp, title, mime, language, collection, captures } = result;
+  return {
+    url,
+    timestamp,
+    title: titleOf(title),
+    snippet: cleanSnippet(result.snippet),
+    mime: mime ?? "",
+    language: language === undefined ? undefined : truncate(language, TITLE_CHARS),
+    collection: collection ?? DEFAULT_COLLECTION,
+    captures: captures ?? { count: 1, first: timestamp, last: timestamp, times: [timestamp] },
+  };
+}
+
+/** A page's title, truncated for display. */
+export function titleOf(title: string): string {
+  return truncate(title, TITLE_CHARS);
+}
+
+function truncate(text: string, chars: number): string {
+  return text.slice(0, chars).toWellFormed();
+}
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  "&amp;": "&",
+  "&lt;": "<",
+  "&gt;": ">",
+  "&quot;": '"',
+  "&#39;": "'",
+};
+
+/** HTML in which the only markup is `<mark>`, whatever it was before. */
+export function cleanSnippet(html: string): string {
+  let left = SNIPPET_CHARS;
+  return html
+    .split(/(<mark>[^<]*<\/mark>)/)
+    .map((part, index) => {
+      const isMark = index % 2 === 1;
+      const inner = isMark ? part.slice("<mark>".length, -"</mark>".length) : part;
+      const text = truncate(
+        inner.replace(/&(?:amp|lt|gt|quot|#39);/g, (entity) => ENTITIES[entity] ?? entity),
+        left,
+      );
+      left -= text.length;
+      if (text === "") return "";
+      return isMark ? `<mark>${escapeHtml(text)}</mark>` : escapeHtml(text);
+    })
+    .join("");
+}
+
+/** Removes the hits that this archive does not show from a peer's response and its counts. */
+export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: AbortSignal): Promise<Leaf> {
+  // The peer may have given the hit the key of another page.
+  const pages = leaf.hits.map((hit) => ({
+    hit,
+    file: hit.file,
+    timestamp: hit.shown?.timestamp,
+    urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
+  }));
+  const found = await withheld(pages, signal);
+  if (found.size === 0) return leaf;
+  const removed = new Set([...found].map(({ hit }) => hit));
+  return {
+    ...leaf,
+    hits: leaf.hits.filter((hit) => !removed.has(hit)),
+    levels: leaf.levels.map((entry) => withoutHits(entry, [...removed])),
+    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - removed.size) },
+  };
+}
+
+/** Subtracts the withheld hits from this level, so that neither totals nor the list of sites reveal them. */
+function withoutHits(entry: LevelMessage, removed: readonly LeafHit[]): LevelMessage {
+  const counted = removed.filter(({ features }) => (features?.level ?? 0) <= entry.level);
+  const host = entry.facets.host.flatMap(({ value, count }) => {
+    const left = count - counted.filter((hit) => hit.host === value).length;
+    return left > 0 ? { value, count: left } : [];
+  });
+  const value = Math.max(0, entry.total.value - counted.length);
+  return { ...entry, total: { ...entry.total, value }, facets: { ...entry.facets, host } };
+}

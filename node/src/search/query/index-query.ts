@@ -1,0 +1,170 @@
+/** Queries and results of a full-text index. They are plain data, because they are sent between threads. */
+import type { ParsedQuery } from "../../archive/archive.ts";
+import type { PositionFeatures } from "./ranking.ts";
+
+export type { Clause, FacetFilter } from "../../archive/archive.ts";
+
+/** Captures of a collection that are hidden: keys from the first to before the second, and times as 14 digits, both inclusive. */
+export interface HiddenRange {
+  readonly keyFrom: string;
+  readonly keyTo: string;
+  readonly timeFrom: string;
+  readonly timeTo: string;
+}
+
+/** The visibility rules of one collection. */
+export interface CollectionScope {
+  readonly name: string;
+  /** Captures after this are under embargo; 14 digits as a number. Absent: no embargo. */
+  readonly cutoff: number | undefined;
+  /** SURT prefixes that are never shown. */
+  readonly exclude: readonly string[];
+  /** Captures that were withdrawn by their address. */
+  readonly withdrawn?: readonly HiddenRange[];
+  /** Hashes of withdrawn files whose text OpenSearch may still have. The embedded index needs none: it removes text at once. */
+  readonly withdrawnFiles?: readonly string[];
+}
+
+/** A parsed query, with the access rules of the collections that it searches. */
+export interface IndexQuery extends ParsedQuery {
+  readonly scopes: readonly CollectionScope[];
+  /** Languages whose word forms are searched for in addition to those of this index. */
+  readonly languages?: readonly string[];
+  /** Id of the last document to include. Later ones are left out, so that further pages continue the same list. */
+  readonly upTo?: number;
+}
+
+/** A matching document in ranking order. */
+export interface RankedDocument {
+  readonly doc: number;
+  readonly host: string;
+  readonly score: number;
+  readonly simhash: readonly [number, number];
+}
+
+export interface FacetCount {
+  readonly value: string;
+  readonly count: number;
+}
+
+export interface Facets {
+  readonly host: readonly FacetCount[];
+  readonly type: readonly FacetCount[];
+  readonly language: readonly FacetCount[];
+  readonly year: readonly FacetCount[];
+  readonly collection: readonly FacetCount[];
+}
+
+/** 0: the whole query matches. 1: all plain words but one. 2: any plain word. Phrases, prefixes and fields always match. */
+export type Level = 0 | 1 | 2;
+
+export interface UnitFrequencies {
+  readonly documents: number;
+  /** Terms of each unit with the documents that have them. */
+  readonly units: readonly (readonly { readonly term: string; readonly df: number }[])[];
+  /** Languages of these documents, at most 64. */
+  readonly languages: readonly string[];
+  /**
+   * Samples of these documents, and of those with any term of each unit, from which ranking estimates how common each
+   * unit is. See `protocol/document-samples.ts`.
+   */
+  readonly samples: { readonly documents: Uint32Array; readonly units: readonly Uint32Array[] };
+  /** True if a limit forced some of them to be estimates. */
+  readonly estimated: boolean;
+}
+
+/** Matches of one level, counted as pages. */
+export interface MatchCounts {
+  readonly total: number;
+  readonly totalIsLowerBound: boolean;
+  readonly facets: Facets;
+}
+
+/** A document with all its ranking features, so that it can be ranked among those of other indexes. */
+export interface Candidate extends RankedDocument {
+  readonly page: number;
+  readonly urlkey: string;
+  readonly digest: string;
+  readonly level: Level;
+  /** Best impact of each unit, 0 to 255. */
+  readonly impacts: Uint8Array;
+  /** Path segments of its URL. */
+  readonly depth: number;
+  /** Absent for documents ranked far below the best. */
+  readonly look: PositionFeatures | undefined;
+}
+
+export interface CandidateRange {
+  /** Number of documents to rank. */
+  readonly limit: number;
+  /** How many of them are presented. */
+  readonly shown: number;
+  /** Whether the caller merges them with those of other indexes. Then all hits of stricter levels are presented. */
+  readonly isRankedAgain: boolean;
+}
+
+export interface CandidateResult {
+  /** Ready for display, in display order. */
+  readonly shown: readonly PresentedDocument[];
+  /** Best first; a page may have several. Matches of stricter levels than the last one are all included. */
+  readonly candidates: readonly Candidate[];
+  /** The counts of each level that was tried, strictest first. */
+  readonly levels: readonly (MatchCounts & { readonly level: Level })[];
+  readonly statistics: UnitFrequencies;
+  /**
+   * Highest rough score that any other match can have; 0 when there is none. `undefined`: not all matches were found.
+   */
+  readonly rest: number | undefined;
+  /** True when time ran out before every match was found and scored. */
+  readonly isCut: boolean;
+  /** Parts of the query that were dropped, because they are on too many pages. */
+  readonly leftOut: readonly string[];
+}
+
+/** Which hits are shown, in the order in which they are shown. */
+export interface PageRange {
+  readonly offset: number;
+  readonly limit: number;
+}
+
+/** A page of hits, with what was counted for all. */
+export interface MatchResult extends MatchCounts {
+  readonly hits: readonly (PresentedDocument & Pick<RankedDocument, "score" | "simhash">)[];
+  /** Number of documents that the caller may see. */
+  readonly documents: number;
+  /** The value for `upTo` in queries for further pages, so that they continue the same list. */
+  readonly lastDocument: number;
+  /** Query words that are on no page, each with a similarly spelt word. */
+  readonly corrections: readonly Correction[];
+  /** As in {@link CandidateResult}. */
+  readonly isCut: boolean;
+  /** As in {@link CandidateResult}. */
+  readonly leftOut: readonly string[];
+}
+
+export interface Correction {
+  readonly word: string;
+  readonly instead: string;
+}
+
+/** A hit ready for display. Times are 14 digits as numbers. */
+export interface PresentedDocument {
+  readonly doc: number;
+  readonly url: string;
+  readonly collection: string;
+  readonly title: string;
+  readonly host: string;
+  readonly mime: string;
+  readonly language: string | undefined;
+  readonly snippet: string;
+  /** Hash of the archive file that holds the capture of this time. */
+  readonly file: string | undefined;
+  readonly timestamp: number;
+  readonly captures: {
+    readonly count: number;
+    readonly first: number;
+    readonly last: number;
+    /** All capture times, unless there are too many. */
+    readonly times: readonly number[] | undefined;
+  };
+}

@@ -1,0 +1,118 @@
+/**
+ * Limits how many files untrusted callers read at once, per address group and in total. A slow reader keeps its slot
+ * until another caller needs it; its connection is then closed, and it can resume with a range request.
+ */
+import { addressGroup } from "../../protocol/address-group.ts";
+import { FairShare, type ShareLimits } from "./fair-share.ts";
+import { RequestCounts, type SharedCounter } from "./request-counts.ts";
+
+export interface SlotLimits {
+  readonly perGroup: number;
+  readonly total: number;
+}
+
+/** The connection that files are sent over. */
+export interface SlotConnection {
+  /** Total since it was opened, including buffered bytes. */
+  readonly bytesWritten: number;
+  destroy(): unknown;
+}
+
+interface Slot {
+  readonly group: string;
+  readonly connection: SlotConnection;
+  /** When its transfer rate was last checked. */
+  since: { readonly atMs: number; readonly bytes: number };
+}
+
+/** The limits for untrusted callers, across all listeners. */
+export interface UntrustedLimits {
+  /** Held until the response starts. */
+  readonly share: FairShare;
+  /** Expensive requests, by address. */
+  readonly costly: RequestCounts;
+  readonly files: UntrustedSlots;
+  /** Exports of whole collections: each takes about 2 KB of memory per file until it is sent. */
+  readonly packages: UntrustedSlots;
+  /** Captures being relayed from peers. */
+  readonly peerCaptures: UntrustedSlots;
+  /** Captures that are in memory until they are sent. */
+  readonly longPages: UntrustedSlots;
+  /** Look-ups of missing resources. The scripts of archived pages can trigger them from readers' browsers. */
+  readonly lookUps: FairShare;
+}
+
+/** Enough to use the disk while some wait for peers. A browser with an old HTTP version requests six files at once. */
+const SHARE: ShareLimits = { total: 64, perGroup: 48, waiting: 1_000 };
+const FILES: SlotLimits = { perGroup: 16, total: 64 };
+const PACKAGES: SlotLimits = { perGroup: 2, total: 8 };
+/** Fewer than `peer-capture.ts` relays at once, so that the next one can be opened and displace a slow reader. */
+const PEER_CAPTURES: SlotLimits = { perGroup: 32, total: 48 };
+/** Each slot covers 16 MB. A browser requests six files at once. */
+const LONG_PAGES: SlotLimits = { perGroup: 8, total: 24 };
+/** Each reads up to 4 MB of text on the main thread. */
+const LOOK_UPS: ShareLimits = { total: 2, perGroup: 1, waiting: 16 };
+
+/** The transfer rate is evaluated only after this long, because the first bytes just fill buffers. */
+const RATE_WINDOW_MS = 60_000;
+const MIN_BYTES_PER_SECOND = 32 * 1024;
+
+export class UntrustedSlots {
+  readonly #limits: SlotLimits;
+  readonly #monotonicMs: () => number;
+  readonly #slots = new Set<Slot>();
+
+  constructor(limits: SlotLimits, monotonicMs: () => number) {
+    this.#limits = limits;
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** @returns a function to call when the response ends; `undefined` if all slots are taken */
+  tryTake(address: string, connection: SlotConnection): (() => void) | undefined {
+    const group = addressGroup(address);
+    const competing = this.#competingSlots(group);
+    if (competing.length > 0 && !this.#evictSlow(competing)) return undefined;
+    const slot: Slot = { group, connection, since: { atMs: this.#monotonicMs(), bytes: connection.bytesWritten } };
+    this.#slots.add(slot);
+    return () => void this.#slots.delete(slot);
+  }
+
+  /** The slots of which one must be freed first; empty if there is room. */
+  #competingSlots(group: string): readonly Slot[] {
+    const all = [...this.#slots];
+    const ofGroup = all.filter((slot) => slot.group === group);
+    if (ofGroup.length >= this.#limits.perGroup) return ofGroup;
+    return all.length >= this.#limits.total ? all : [];
+  }
+
+  /** @returns whether a slot is free now */
+  #evictSlow(competing: readonly Slot[]): boolean {
+    const slow = competing.find((slot) => this.#isSlow(slot));
+    if (slow === undefined) return false;
+    this.#slots.delete(slow);
+    slow.connection.destroy();
+    return true;
+  }
+
+  #isSlow(slot: Slot): boolean {
+    const now = { atMs: this.#monotonicMs(), bytes: slot.connection.bytesWritten };
+    const passedMs = now.atMs - slot.since.atMs;
+    if (passedMs < RATE_WINDOW_MS) return false;
+    const perSecond = (1000 * (now.bytes - slot.since.bytes)) / passedMs;
+    slot.since = now;
+    return perSecond < MIN_BYTES_PER_SECOND;
+  }
+}
+
+/** @param counter - shared by all pods of the archive */
+export function createUntrustedLimits(monotonicMs: () => number, counter?: SharedCounter): UntrustedLimits {
+  return {
+    costly: new RequestCounts(() => Date.now(), counter),
+    share: new FairShare(SHARE),
+    files: new UntrustedSlots(FILES, monotonicMs),
+    packages: new UntrustedSlots(PACKAGES, monotonicMs),
+    peerCaptures: new UntrustedSlots(PEER_CAPTURES, monotonicMs),
+    longPages: new UntrustedSlots(LONG_PAGES, monotonicMs),
+    lookUps: new FairShare(LOOK_UPS),
+  };
+}

@@ -1,0 +1,105 @@
+/** The parameters of a search, and the query built from them for a caller. Used by the API and the results page. */
+import Type, { type Static } from "typebox";
+import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
+import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
+import type { Caller } from "../../archive/caller.ts";
+import { AccessError } from "../../archive/errors.ts";
+import { CollectionName, partialTimestamp } from "../responses/schemas.ts";
+
+export const SearchQuery = Type.Object(
+  {
+    q: Type.String({
+      minLength: 1,
+      maxLength: 1024,
+      description:
+        'Words, "phrases", prefix*, -without, this OR that; host: (or site:) url: title: type: lang: tag: year:2010-2014',
+    }),
+    collection: Type.Optional(
+      Type.Array(CollectionName, {
+        maxItems: 64,
+        description: "Collections to search; may be repeated. Absent: all that the caller may read",
+      }),
+    ),
+    limit: Type.Integer({ minimum: 1, maximum: 100, default: 20, description: "Number of hits" }),
+    /** With the largest `limit`, the thousandth hit is the last that can be paged to. */
+    offset: Type.Integer({ minimum: 0, maximum: 900, default: 0, description: "Hits to skip" }),
+    from: Type.Optional(partialTimestamp("Only captures from this time on")),
+    to: Type.Optional(partialTimestamp("Only captures up to this time, inclusive")),
+    snapshot: Type.Optional(
+      Type.String({
+        maxLength: 64,
+        description:
+          "From the response for the first page. Excludes pages archived since then from later result pages. " +
+          "Ignored after a restart of the archive",
+      }),
+    ),
+    scope: Type.Unsafe<"federation" | "local">({
+      type: "string",
+      enum: ["federation", "local"],
+      default: "federation",
+      description: "`federation` also queries the node's peers; `offset` plus `limit` may then be at most 100",
+    }),
+    collapse: Type.Unsafe<"similar" | "none">({
+      type: "string",
+      enum: ["similar", "none"],
+      default: "similar",
+      description: "`similar` shows hits with the same title and nearly the same text once; `none` shows each",
+    }),
+    timeout_ms: Type.Optional(
+      Type.Integer({
+        minimum: 50,
+        maximum: 10_000,
+        description: "Time limit; peers that take longer are omitted. Default: 2000, or as configured",
+      }),
+    ),
+  },
+  { additionalProperties: false },
+);
+
+const HAS_TAG = /(?:^|\s)-?tag:/i;
+
+/**
+ * Peers may have collections that this archive does not have, so only a local query is refused for them.
+ *
+ * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
+ */
+export function searchRequestOf(
+  { collection: named, timeout_ms: timeoutMs, ...query }: Static<typeof SearchQuery>,
+  caller: Caller,
+  access: AccessPolicy,
+): FederatedRequest {
+  // Tags exist only in this archive.
+  const params = { ...query, scope: HAS_TAG.test(query.q) ? ("local" as const) : query.scope };
+  const held = params.scope === "local" ? named : named?.filter((name) => access.has(name));
+  const readable = held === undefined ? access.allReadable(caller) : held.map((name) => access.readable(caller, name));
+  return {
+    ...params,
+    from: params.from,
+    to: params.to,
+    collections: readable.map(({ name }) => name),
+    timeoutMs,
+    named,
+    audience: audienceOf(caller) ?? "public",
+  };
+}
+
+/**
+ * Searches this archive and its peers, and reports which of the named collections this archive does not have.
+ *
+ * @throws {AccessError} `COLLECTION_UNKNOWN` when there is no peer that could have them; whatever the search throws
+ */
+export async function searchArchives(
+  federated: FederatedSearchService,
+  search: FederatedRequest,
+  access: AccessPolicy,
+  signal: AbortSignal,
+): Promise<FederatedResponse> {
+  const result = await federated.search(search, signal);
+  const [first, ...others] = search.named?.filter((name) => !access.has(name)) ?? [];
+  if (first === undefined) return result;
+  if (result.coverage.peers.selected === 0 && result.peers.length === 0) {
+    throw new AccessError("COLLECTION_UNKNOWN", { collection: first });
+  }
+  const names = [first, ...others].map((name) => `"${name}"`).join(", ");
+  return { ...result, notice: result.notice ?? `not in this archive, so only peers were asked for them: ${names}` };
+}

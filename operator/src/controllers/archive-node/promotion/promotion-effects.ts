@@ -1,0 +1,51 @@
+/**
+ * Records the primary. The annotation of the ArchiveNode is authoritative, and is written only if the object has not
+ * changed since it was read. The claims carry a copy, because they outlive the ArchiveNode.
+ */
+import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
+import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
+import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
+import { MERGE_PATCH } from "../../../cluster/ownership.ts";
+import { RESOURCES } from "../../../cluster/resource-types.ts";
+import type { PrimaryRecord } from "../../../model/primary-record.ts";
+import type { EffectiveNode } from "../effective.ts";
+import type { ObservedState } from "../observed.ts";
+
+const annotationsOf = (record: PrimaryRecord) => ({ [ANNOTATIONS.primary]: JSON.stringify(record) });
+
+/** Does nothing when the object has changed; the caller has to recheck in any case. */
+export async function recordPrimary(
+  client: KubeClient,
+  { metadata: { namespace, name, resourceVersion } }: ArchiveNode,
+  next: PrimaryRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const body = { metadata: { resourceVersion, annotations: annotationsOf(next) } };
+  try {
+    await client.patch({ resource: RESOURCES.ArchiveNode, key: { namespace, name } }, body, MERGE_PATCH, signal);
+  } catch (error) {
+    if (!(error instanceof KubeError && error.code === "CONFLICT")) throw error;
+  }
+}
+
+/** Makes no request for claims that have the current term. */
+export async function copyPrimaryToClaims(
+  client: KubeClient,
+  { namespace, primary: { term, ordinal } }: EffectiveNode,
+  { claims }: ObservedState,
+  signal: AbortSignal,
+): Promise<void> {
+  const body = { metadata: { annotations: annotationsOf({ term, state: "Active", ordinal }) } };
+  for (const { name } of claims.filter(({ primary }) => (primary?.term ?? 0) < term)) {
+    const target = { resource: RESOURCES.PersistentVolumeClaim, key: { namespace, name } };
+    await client.patch(target, body, MERGE_PATCH, signal);
+  }
+}
+
+/**
+ * @returns the record of the claims if it is newer, as when the ArchiveNode was created again or lost its annotation
+ */
+export function newerOnClaims({ primary }: EffectiveNode, { claims }: ObservedState): PrimaryRecord | undefined {
+  const [newest] = claims.flatMap((claim) => claim.primary ?? []).toSorted((one, other) => other.term - one.term);
+  return newest !== undefined && newest.term > primary.term ? newest : undefined;
+}

@@ -1,0 +1,101 @@
+/**
+ * Reads the Secrets of a node's backup buckets, each only when it has changed. The pods mount the Secrets directly. The
+ * operator needs the servers for the NetworkPolicy, and reports problems with the Secret of `spec.backup`.
+ */
+import type { ArchiveNode } from "@archivestream/crds";
+import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
+import { type CalledServer, calledServer } from "../../../cluster/called-server.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
+import type { SourceProblem } from "../../../model/authorities.ts";
+import { SecretFindings } from "./secret-findings.ts";
+
+export interface BackupFinding {
+  /** The S3 services. */
+  readonly servers: readonly CalledServer[];
+  /** Why no backup can be made. */
+  readonly problem: SourceProblem | undefined;
+  /** Why a new archive cannot be restored from a backup. */
+  readonly restoreProblem: SourceProblem | undefined;
+}
+
+export interface BackupSecretsDeps {
+  readonly read: (key: ObjectKey, signal: AbortSignal) => Promise<Pick<SecretObject, "data"> | undefined>;
+  readonly watch: NamedWatch;
+}
+
+const LOCATION_KEYS = ["endpoint", "bucket"] as const;
+const ACCESS_KEYS = ["access-key-id", "secret-access-key"] as const;
+
+export class BackupSecrets {
+  readonly #deps: BackupSecretsDeps;
+  readonly #findings: SecretFindings<BackupFinding>;
+
+  constructor(deps: BackupSecretsDeps) {
+    this.#deps = deps;
+    this.#findings = new SecretFindings(deps.watch);
+  }
+
+  /** @returns undefined when the node neither makes backups nor restores from one */
+  async of({ metadata, spec }: ArchiveNode, signal: AbortSignal): Promise<BackupFinding | undefined> {
+    const to = spec.backup?.destinationRef?.name;
+    const from = spec.restoreFrom?.backupRef?.name;
+    const names = [to, from].filter((name) => name !== undefined);
+    if (names.length === 0) {
+      this.forget(metadata);
+      return undefined;
+    }
+    const { namespace } = metadata;
+    const readData = async (name: string) => (await this.#deps.read({ namespace, name }, signal))?.data;
+    return this.#findings.of(metadata, { spec: [names, mayHaveRole(spec)], names }, async () => {
+      const found = await Promise.all([...new Set(names)].map(async (name) => [name, await readData(name)] as const));
+      const servers = found.flatMap(([, data]) => serverOf(textOf(data, "endpoint")) ?? []);
+      const problemAt = (field: string, name: string | undefined) => {
+        const [, data] = found.find((one) => one[0] === name) ?? [];
+        return name === undefined ? undefined : problemOf({ field, name }, data, mayHaveRole(spec));
+      };
+      return {
+        servers,
+        problem: problemAt("spec.backup.destinationRef", to),
+        restoreProblem: problemAt("spec.restoreFrom.backupRef", from),
+      };
+    });
+  }
+
+  /** Drops the state of a deleted node. */
+  forget(node: ObjectKey): void {
+    this.#findings.forget(node);
+  }
+}
+
+/**
+ * Without access keys, the pods use their role. Only the pods know whether the cluster assigns one to their
+ * ServiceAccount.
+ */
+const mayHaveRole = ({ podTemplate }: ArchiveNode["spec"]): boolean =>
+  podTemplate?.webIdentity !== undefined || podTemplate?.serviceAccountName !== undefined;
+
+function problemOf(
+  { field, name }: { readonly field: string; readonly name: string },
+  data: SecretObject["data"],
+  hasRole: boolean,
+): SourceProblem | undefined {
+  const named = `Secret ${name}, which ${field} names,`;
+  if (data === undefined) return { reason: "SecretNotFound", message: `${named} does not exist; create it` };
+  const lacks = (key: string): boolean => textOf(data, key) === "";
+  const accessKeys = hasRole && ACCESS_KEYS.every(lacks) ? [] : ACCESS_KEYS;
+  const missing = [...LOCATION_KEYS, ...accessKeys].filter(lacks);
+  if (missing.length > 0) return { reason: "SecretInvalid", message: `${named} has no ${missing.join(", ")}; add it` };
+  if (serverOf(textOf(data, "endpoint")) !== undefined) return undefined;
+  const message = `key endpoint of Secret ${name} is not a URL; set it to the URL of the S3 service, such as https://s3.example.org`;
+  return { reason: "SecretInvalid", message };
+}
+
+const textOf = (data: SecretObject["data"], key: string): string =>
+  Buffer.from(data?.[key] ?? "", "base64")
+    .toString()
+    .trim();
+
+function serverOf(endpoint: string): CalledServer | undefined {
+  return /^https?:/i.test(endpoint) ? calledServer(endpoint) : undefined;
+}

@@ -1,0 +1,107 @@
+/**
+ * Reads and watches the objects that an ArchiveNode depends on but does not own: the peers and policies of its
+ * namespace, its allow lists and trusted CAs, and the Secrets for Redis and backups.
+ */
+import type { ArchiveNode } from "@archivestream/crds";
+import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
+import type { Background } from "@archivestream/kube-runtime/runtime/manager.ts";
+import type { BoundSource } from "@archivestream/kube-runtime/runtime/sources.ts";
+import { RESOURCES } from "../../../cluster/resource-types.ts";
+import { nodeFederation } from "../../../documents/federation-content.ts";
+import { AllowLists } from "../../../documents/trust/allow-lists.ts";
+import { CaBundles, type CaBundlesDeps } from "../../../documents/trust/ca-bundles.ts";
+import { PinGrace } from "../../../documents/trust/pin-grace.ts";
+import { peerAuthorityRefs } from "../../../documents/trust/trust-content.ts";
+import { federationReports } from "../../../model/facts.ts";
+import { watchNamed } from "../../../wiring/named-objects.ts";
+import type { ControllerContext } from "../../../wiring/wiring.ts";
+import type { PeeringInput } from "../status/peering.ts";
+import { type BackupFinding, BackupSecrets } from "./backup-secrets.ts";
+import { type RedisFinding, RedisSecrets } from "./redis-secrets.ts";
+
+export interface Referenced {
+  /** The node's peers, and what its pods report about them. */
+  readonly peering: PeeringInput;
+  /** Undefined without Redis. */
+  readonly redis: RedisFinding | undefined;
+  /** Undefined without backups. */
+  readonly backup: BackupFinding | undefined;
+}
+
+export interface References {
+  of(node: ArchiveNode, signal: AbortSignal): Promise<Referenced>;
+  /** Drops the state of a deleted node. */
+  forget(node: ObjectKey): void;
+  /** Trigger a reconcile of the nodes that reference a Secret or ConfigMap when it changes. */
+  readonly sources: readonly BoundSource[];
+  readonly backgrounds: readonly Background[];
+}
+
+type ReadSecret = (key: ObjectKey, signal: AbortSignal) => Promise<SecretObject | undefined>;
+
+export interface ReferencesDeps {
+  readonly readSecret: ReadSecret;
+  /** More peers were discovered than the node may keep; undefined until a pod has reported. */
+  readonly isOverBudget: (node: ArchiveNode) => boolean | undefined;
+}
+
+export function watchReferences(context: ControllerContext, { readSecret, isOverBudget }: ReferencesDeps): References {
+  const { facts, neighbourhoods, now } = context;
+  const lists = watchNamed(context, "allow-list-watch", "Secret");
+  const secrets = watchNamed(context, "ca-secret-watch", "Secret");
+  const configMaps = watchNamed(context, "ca-config-map-watch", "ConfigMap");
+  const redisWatch = watchNamed(context, "redis-secret-watch", "Secret");
+  const backupWatch = watchNamed(context, "backup-secret-watch", "Secret");
+  const all = [lists, secrets, configMaps, redisWatch, backupWatch];
+  const read = (key: ObjectKey, signal: AbortSignal) =>
+    context.client.get<SecretObject & KubeObject>(RESOURCES.Secret, key, signal);
+  const redis = new RedisSecrets({ read, watch: redisWatch.watch });
+  const backup = new BackupSecrets({ read, watch: backupWatch.watch });
+  const allowLists = new AllowLists({ read: readSecret, watch: lists.watch });
+  const watches = { Secret: secrets.watch, ConfigMap: configMaps.watch };
+  const caBundles = new CaBundles({ read: bundleReader(context, readSecret), watches });
+  const pinGrace = new PinGrace(readSecret, now);
+  return {
+    of: async (node, signal) => {
+      const allowed = await allowLists.of(node, signal);
+      const neighbourhood = neighbourhoods.of(node.metadata.namespace);
+      const authorities = await caBundles.of(node, peerAuthorityRefs(node, neighbourhood.peers), signal);
+      const reports = federationReports(facts, keyText(node.metadata));
+      const wanted = nodeFederation(node, neighbourhood, allowed.nodeIDs, authorities, reports);
+      const federation = { ...wanted, trust: await pinGrace.apply(node, wanted.trust, signal) };
+      return {
+        peering: { node, neighbourhood, federation, allowed, authorities, reports, isOverBudget: isOverBudget(node) },
+        redis: await redis.of(node, signal),
+        backup: await backup.of(node, signal),
+      };
+    },
+    forget: (node) => {
+      allowLists.forget(node);
+      caBundles.forget(node);
+      pinGrace.forget(node);
+      redis.forget(node);
+      backup.forget(node);
+    },
+    sources: all.map(({ source }) => source),
+    backgrounds: all.map(({ background }) => background),
+  };
+}
+
+type ConfigMapObject = KubeObject & { readonly data?: Readonly<Record<string, string>> };
+
+function bundleReader({ client }: ControllerContext, readSecret: ReadSecret): CaBundlesDeps["read"] {
+  return async (kind, key, signal) => {
+    if (kind === "ConfigMap") {
+      const found = await client.get<ConfigMapObject>(RESOURCES.ConfigMap, key, signal);
+      return found && { version: found.metadata.resourceVersion ?? "", texts: found.data ?? {} };
+    }
+    const found = await readSecret(key, signal);
+    if (found === undefined) return undefined;
+    const texts = Object.entries(found.data ?? {}).map(([name, value]) => [
+      name,
+      Buffer.from(value, "base64").toString(),
+    ]);
+    return { version: found.metadata.resourceVersion, texts: Object.fromEntries(texts) as Record<string, string> };
+  };
+}

@@ -1,0 +1,75 @@
+/** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect. Pure. */
+import type { ArchiveNodeConditionType, ArchiveNodeReason } from "@archivestream/crds";
+import { isUrl } from "../../../cluster/peer-address.ts";
+import type { Verdict } from "../../../model/kstatus.ts";
+import { type EffectiveNode, storageProblem } from "../effective.ts";
+import type { ObservedState } from "../observed.ts";
+import { isRouted } from "../resources/routes.ts";
+import type { VolumeGrowth } from "../volumes/volume-growth.ts";
+import { adjustedValues } from "./adjusted-values.ts";
+import type { Blocked } from "./blocked.ts";
+import { unconfirmedOpenSearch } from "./opensearch-conditions.ts";
+import { immutableSettingsMessage } from "./storage-condition.ts";
+import { verdict } from "./verdict.ts";
+
+interface AcceptedInput {
+  readonly node: EffectiveNode;
+  readonly notImplemented: readonly string[];
+  readonly observed: ObservedState;
+  readonly growth: VolumeGrowth;
+  readonly blocked: Blocked | undefined;
+}
+
+export function acceptedCondition(input: AcceptedInput): Verdict<ArchiveNodeConditionType> {
+  const { node, blocked } = input;
+  if (blocked?.reason === "InvalidSpec") return verdict("Accepted", "False", "InvalidSpec", blocked.message);
+  const advertised = node.spec.endpoint?.advertised;
+  if (advertised !== undefined && !isUrl(advertised)) {
+    const message = `spec.endpoint.advertised is not a valid URL, so the Service's in-cluster name is advertised to peers; use https://, a host, and a port if it is not 443`;
+    return verdict("Accepted", "False", "InvalidSpec", message);
+  }
+  const tooSmall = input.growth.step === "rejected" ? undefined : storageProblem(node);
+  if (tooSmall !== undefined) return verdict("Accepted", "False", "InvalidSpec", tooSmall);
+  return acceptedWithNotes(input);
+}
+
+type Note = readonly [reason: ArchiveNodeReason<"Accepted">, message: string];
+
+/** All notes are in the message; the reason is that of the first. */
+function acceptedWithNotes(input: AcceptedInput): Verdict<ArchiveNodeConditionType> {
+  const notes = notesOn(input);
+  const [reason] = notes[0] ?? [];
+  if (reason === undefined)
+    return verdict("Accepted", "True", "Accepted", "the spec is valid, and all fields take effect");
+  return verdict("Accepted", "True", reason, notes.map(([, message]) => message).join("; "));
+}
+
+function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly Note[] {
+  const notes: Note[] = [];
+  if (notImplemented.length > 0) {
+    const message = `this release does not implement ${notImplemented.join(", ")}; remove them, or keep them for a later release`;
+    notes.push(["NotImplementedFields", message]);
+  }
+  if (node.spec.crawl?.length && !node.capabilities.includes("crawl")) {
+    const message = `the crawls in spec.crawl do not run, because spec.capabilities does not include crawl; add it there, or remove the crawls`;
+    notes.push(["CrawlsOff", message]);
+  }
+  const unconfirmed = unconfirmedOpenSearch(node);
+  if (unconfirmed !== undefined) notes.push(["OpenSearchNotEnabled", unconfirmed]);
+  const unrouted = unroutedMessage(node, observed);
+  if (unrouted !== undefined) notes.push(["GatewayIncomplete", unrouted]);
+  notes.push(...adjustedValues(node).map((message): Note => ["ValuesAdjusted", message]));
+  const kept = immutableSettingsMessage(node, observed);
+  if (kept !== undefined) notes.push(["VolumesKept", kept]);
+  return notes;
+}
+
+/** Explains why `spec.endpoint.gateway` produces fewer than two routes, and how to fix that. */
+function unroutedMessage(node: EffectiveNode, { optionalKinds }: ObservedState): string | undefined {
+  if (node.spec.endpoint?.gateway === undefined) return undefined;
+  const missing = (["TLSRoute", "HTTPRoute"] as const).filter((kind) => !optionalKinds.has(kind));
+  if (missing.length > 0)
+    return `this cluster has no ${missing.join(" and no ")} of gateway.networking.k8s.io/v1, so no such route is created for spec.endpoint.gateway; install Gateway API 1.5 or newer`;
+  if (isRouted(node)) return undefined;
+  return "no routes are created for spec.endpoint.gateway, because without a host name they would match requests for other applications; set spec.endpoint.advertised to a URL with a host name";
+}

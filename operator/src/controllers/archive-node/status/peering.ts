@@ -1,0 +1,113 @@
+/** The part of an ArchiveNode's status that is about its peers and policies. Pure. */
+import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
+import { type AllowedIds, maxDiscoveredPeers, type NodeFederation } from "../../../documents/federation-content.ts";
+import type { Authorities } from "../../../model/authorities.ts";
+import type { FederationReports } from "../../../model/federation-facts.ts";
+import type { Verdict } from "../../../model/kstatus.ts";
+import type { Neighbourhood } from "../../../model/neighbourhoods.ts";
+import { type Finding, findingOf } from "../../../model/peer-finding.ts";
+import { isApproved, peersOf } from "../../../model/resolved-peers.ts";
+import { restoreCondition } from "./restore-condition.ts";
+import { type Decision, storedOrPending, verdict } from "./verdict.ts";
+
+export interface PeeringInput {
+  readonly node: ArchiveNode;
+  readonly neighbourhood: Neighbourhood;
+  readonly federation: NodeFederation;
+  readonly allowed: AllowedIds;
+  readonly authorities: Authorities;
+  readonly reports: readonly FederationReports[];
+  /** More peers were discovered than `spec.discovery.maxPeers`; undefined until a pod has reported. */
+  readonly isOverBudget: boolean | undefined;
+}
+
+export interface Peering {
+  readonly counts: NonNullable<NonNullable<ArchiveNodeStatus["federation"]>["peers"]>;
+  readonly policies: Pick<ArchiveNodeStatus, "policies" | "policiesTotal">;
+  readonly reachable: Decision<"PeersReachable">;
+  readonly trustProblem: Decision<"TrustSynced"> | undefined;
+  /** Absent when the archive is not restored from a peer. */
+  readonly restored: Decision<"Restored"> | undefined;
+  /** Some discovered peers exceed the limit. */
+  readonly discoveryLimited: Verdict<"DiscoveryLimited"> | undefined;
+}
+
+/** Maximum number of entries in the status. */
+const POLICIES_SHOWN = 16;
+const NAMES_SHOWN = 5;
+
+export function peeringOf(input: PeeringInput): Peering {
+  const { node, neighbourhood, federation, reports } = input;
+  const mine = peersOf(node, neighbourhood.peers).filter((peer) => peer.shadowedBy === undefined);
+  const trusted = new Set(federation.trust.trusted.map(({ nodeID }) => nodeID));
+  const approved = mine.filter(isApproved);
+  const dialled = approved.filter(({ object, nodeID }) => object.spec.suspend !== true && trusted.has(nodeID));
+  const findings = dialled.map(({ name, nodeID }) => ({ name, finding: findingOf(reports, nodeID) }));
+  const isKnown = findings.every(({ finding }) => finding.state !== "unknown");
+  const ready = findings.filter(({ finding }) => finding.state === "connected").length;
+  return {
+    counts: {
+      total: approved.length,
+      ready: isKnown ? ready : (node.status?.federation?.peers?.ready ?? ready),
+      blocked: mine.filter(({ admission }) => admission === "Blocked").length,
+      discovered: mine.filter(({ origin }) => origin === "Discovered").length,
+    },
+    policies: {
+      policies: federation.policies.toSorted((a, b) => (a.name < b.name ? -1 : 1)).slice(0, POLICIES_SHOWN),
+      policiesTotal: federation.policies.length,
+    },
+    reachable: reachableCondition(findings),
+    trustProblem: trustProblem(input),
+    restored: restoreCondition(input),
+    discoveryLimited: discoveryLimited(input),
+  };
+}
+
+function discoveryLimited({ node, isOverBudget }: PeeringInput): Verdict<"DiscoveryLimited"> | undefined {
+  const isInStatus = node.status?.conditions?.some(({ reason }) => reason === "DiscoveryBudgetExceeded") ?? false;
+  // A node without pods discovers no peers.
+  if (node.spec.replicas === 0 || !(isOverBudget ?? isInStatus)) return undefined;
+  const message = `more peers were discovered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) allows, so no further FederationPeer is created; raise it, or name those that you do not want in spec.discovery.deny`;
+  return verdict("DiscoveryLimited", "True", "DiscoveryBudgetExceeded", message);
+}
+
+function reachableCondition(
+  findings: readonly { readonly name: string; readonly finding: Finding }[],
+): Decision<"PeersReachable"> {
+  if (findings.length === 0)
+    return verdict(
+      "PeersReachable",
+      "True",
+      "NoPeers",
+      "no approved peer to connect to; create a FederationPeer to join a federation",
+    );
+  if (findings.some(({ finding }) => finding.state === "unknown"))
+    return storedOrPending("PeersReachable", "waiting for the pods to report which peers they reach");
+  const lost = findings.filter(({ finding }) => finding.state === "unreachable").map(({ name }) => name);
+  if (lost.length === 0)
+    return verdict("PeersReachable", "True", "AllReachable", `${findings.length} of ${findings.length} peers respond`);
+  const shown = lost.toSorted().slice(0, NAMES_SHOWN).join(" ");
+  const more = lost.length > NAMES_SHOWN ? ` and ${lost.length - NAMES_SHOWN} more` : "";
+  const message = `${findings.length - lost.length} of ${findings.length} peers respond; kubectl describe fpeer ${shown}${more}`;
+  return verdict(
+    "PeersReachable",
+    "False",
+    lost.length === findings.length ? "NoneReachable" : "SomeUnreachable",
+    message,
+  );
+}
+
+function trustProblem({ node, federation: { trust }, allowed, authorities }: PeeringInput) {
+  if (trust.refused > 0) {
+    const message = `${trust.refused} of ${trust.trusted.length + trust.refused} peers do not fit into the trust document; shorten the lists of spec.trust.allowListRefs`;
+    return verdict("TrustSynced", "False", "TooManyEntries", message);
+  }
+  const problem = allowed.problem ?? authorities.problem;
+  if (problem !== undefined) return verdict("TrustSynced", "False", problem.reason, problem.message);
+  const { require } = node.spec.trust ?? {};
+  const { authorities: general, peerAuthorities } = trust.members;
+  if ((require !== "CA" && require !== "KeyAndCA") || general !== undefined || peerAuthorities !== undefined)
+    return undefined;
+  const message = `spec.trust.require is ${require} and no authority is named, so no peer is admitted; name one in spec.trust.caBundleRefs`;
+  return verdict("TrustSynced", "False", "NoAuthority", message);
+}

@@ -1,0 +1,71 @@
+/**
+ * Explains why a pod does not become ready, and what to do about it. The text is stable for a given cause. Pure.
+ *
+ * Messages of the kubelet change with every attempt ("back-off 40s restarting ..."). If a status repeated them, each
+ * attempt would be another write.
+ */
+import type { ContainerStatus, PodStatus } from "../../../cluster/workload-objects.ts";
+
+/** What the program prints when it exits with an error. */
+const EXIT_MESSAGE = /^archive-node: (.+)$/m;
+
+const STARTING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
+const PULL_FAILURES: ReadonlySet<string> = new Set([
+  "ErrImagePull",
+  "ImagePullBackOff",
+  "InvalidImageName",
+  "ErrImageNeverPull",
+]);
+
+export function hasImagePullFailure({ containerStatuses = [] }: PodStatus): boolean {
+  return containerStatuses.some(({ state }) => PULL_FAILURES.has(state?.waiting?.reason ?? ""));
+}
+
+/** The program in a pod, and where users configure it. */
+export interface Program {
+  readonly name: string;
+  readonly image: string;
+  readonly resources: string;
+}
+
+export const ARCHIVE: Program = {
+  name: "the archive",
+  image: "spec.image or spec.version",
+  resources: "spec.resources",
+};
+export const BROWSER: Program = {
+  name: "the browser",
+  image: "browserImage in the values of the operator's chart",
+  resources: "spec.browser.resources",
+};
+
+/** Empty when nothing is wrong: the pod is starting, or it is ready. */
+export function podProblem({ conditions, containerStatuses = [] }: PodStatus, pod: string, program = ARCHIVE): string {
+  const container = containerStatuses.find((one) => one.state?.waiting !== undefined);
+  if (container !== undefined) return waitingProblem(container, pod, program);
+  const unscheduled = conditions?.find((one) => one.type === "PodScheduled" && one.status === "False");
+  if (unscheduled === undefined) return "";
+  const message = unscheduled.message ?? "";
+  if (/unbound immediate PersistentVolumeClaims/.test(message))
+    return "waits for its volume, which is not bound; see the StorageReady condition";
+  return `cannot be scheduled: ${withoutPreemption(message)}`;
+}
+
+function waitingProblem({ image, state, lastState }: ContainerStatus, pod: string, program: Program): string {
+  const { reason = "", message } = state?.waiting ?? {};
+  if (STARTING.has(reason)) return "";
+  if (PULL_FAILURES.has(reason))
+    return `image ${image ?? ""} cannot be pulled; correct ${program.image}, or name the Secret for its registry in spec.image.pullSecrets`;
+  if (reason === "CrashLoopBackOff") {
+    const { reason: why = "Error", exitCode, message: log = "" } = lastState?.terminated ?? {};
+    const [, exitMessage] = EXIT_MESSAGE.exec(log) ?? [];
+    const memory = why === "OOMKilled" ? `; raise ${program.resources}.limits.memory` : "";
+    return `${program.name} keeps crashing (${why}, exit code ${exitCode ?? "unknown"})${exitMessage === undefined ? "" : `: ${exitMessage}`}${memory}; kubectl logs ${pod} --previous`;
+  }
+  return [reason, message].filter(Boolean).join(": ");
+}
+
+/** The scheduler repeats itself about preemption after the first sentence. */
+function withoutPreemption(message: string): string {
+  return message.replace(/\.? *(preemption:.*)?$/, "");
+}

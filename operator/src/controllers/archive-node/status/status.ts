@@ -1,0 +1,296 @@
+/**
+ * Computes the status of an ArchiveNode from observations and decisions. Pure; unknown facts keep their stored value.
+ */
+import type {
+  ArchiveNode,
+  ArchiveNodeConditionType,
+  ArchiveNodeReason,
+  ArchiveNodeStatus,
+  Condition,
+} from "@archivestream/crds";
+import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
+import { PORTS } from "@archivestream/node/contract";
+import { childNames } from "../../../cluster/names.ts";
+import { podSelector } from "../../../cluster/ownership.ts";
+import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
+import { mergeConditions, type Verdict, wholeSeconds } from "../../../model/kstatus.ts";
+import type { ContestedField } from "../children/contested-fields.ts";
+import { podResponses, reportOf } from "../pod-reports.ts";
+import { primaryStatus } from "../promotion/promotion-status.ts";
+import { hasMtls } from "../resources/ports.ts";
+import { missingPods } from "./available-condition.ts";
+import { backupStatus } from "./backup-condition.ts";
+import { type ConditionInput, decideConditions } from "./conditions.ts";
+import { smallestCapacity } from "./storage-condition.ts";
+import { type Decision, verdict } from "./verdict.ts";
+
+type Stored = ArchiveNodeStatus;
+type ArchiveNodeCondition = Condition<ArchiveNodeConditionType>;
+
+/** After this time a node that is not ready gets an Event. Most of it is for pulling an image. */
+export const TAKES_LONG_MS = 60_000;
+
+const HELD_BACK =
+  "this object is reconciled so often that the operator throttles it; spec changes are still applied immediately. Look for another controller that changes the operator's objects; if there is none, report a bug";
+
+const WAITS_FOR_TURN =
+  "queued for the rollout of this operator release; if this persists, kubectl get archivenodes -A shows which other archive did not become ready with its new pods";
+
+/** What makes `Ready` false, in the order in which a reader should look. */
+const GATES = [
+  ["CertificateValid", "CertificateInvalid"], // first, because pods wait for keys
+  ["Available", "NotAvailable"],
+  ["TrustSynced", "TrustNotSynced"],
+  ["ConfigSynced", "ConfigNotSynced"],
+  ["StorageReady", "StorageNotReady"],
+] as const satisfies readonly (readonly [ArchiveNodeConditionType, ArchiveNodeReason<"Ready">])[];
+
+export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): ArchiveNodeStatus {
+  const stored: Stored = object.status ?? {};
+  const { node, observed } = input;
+  const statefulSet = observed.statefulSet;
+  const endpoints = endpointsOf(input);
+  const { backup: _former, primary: _primary, ...kept } = stored;
+  return {
+    ...kept,
+    observedGeneration: object.metadata.generation ?? 0,
+    effective: {
+      version: node.version,
+      image: node.image,
+      replicas: node.replicas,
+      updateStrategy: node.updateStrategy,
+    },
+    replicas: statefulSet?.replicas ?? 0,
+    readyReplicas: statefulSet?.readyReplicas ?? 0,
+    selector: Object.entries(podSelector(node.name))
+      .map(([key, value]) => `${key}=${value}`)
+      .join(","),
+    version: {
+      ...runningVersion(input, stored),
+      target: node.version,
+      updatedReplicas: statefulSet?.updatedReplicas ?? 0,
+    },
+    ...identityStatus(input, stored),
+    endpoints,
+    trust: trustStatus(input, stored),
+    federation: federationStatus(input, stored),
+    ...input.peering?.policies,
+    storage: storageStatus(input),
+    ...backupStatus(input, stored),
+    ...primaryStatus(input, stored.primary, input.now),
+    conditions: conditionsOf(object, input),
+  };
+}
+
+function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCondition[] {
+  const context = { generation: object.metadata.generation ?? 0, now: input.now };
+  const stored = object.status?.conditions ?? [];
+  const hasStartedBefore = object.status?.version?.current !== undefined;
+  const decided = decideConditions({ ...input, hasStartedBefore, storedBackup: object.status?.backup }, stored);
+  const merged = mergeConditions(stored, decided, context);
+  const before = stored.find((condition) => condition.type === "Ready");
+  const ready = whileSuspended(input, readyVerdict(input, merged, before));
+  const unreadySince = before?.status === "True" ? undefined : before?.lastTransitionTime;
+  const reconciling = reconcilingVerdict(input, ready, unreadySince);
+  const summary: Decision[] = reconciling === undefined ? [ready] : [ready, reconciling];
+  return [...merged, ...mergeConditions(stored, summary, context)];
+}
+
+/** Starting pods need no action. */
+function gateReason(
+  { reason }: ArchiveNodeCondition,
+  otherwise: ArchiveNodeReason<"Ready">,
+): ArchiveNodeReason<"Ready"> {
+  return reason === "PodsStarting" ? "Starting" : otherwise;
+}
+
+/** False comes before Unknown, because a known problem helps the reader more. */
+function readyVerdict(
+  input: ConditionInput,
+  conditions: readonly ArchiveNodeCondition[],
+  before: ArchiveNodeCondition | undefined,
+): Verdict<"Ready"> {
+  const of = (type: ArchiveNodeConditionType) => conditions.find((condition) => condition.type === type);
+  const stalled = of("Stalled");
+  if (stalled !== undefined) return verdict("Ready", "False", "Stalled", stalled.message);
+  for (const [type, reason] of GATES) {
+    const condition = of(type);
+    if (condition?.status === "False")
+      return verdict("Ready", "False", gateReason(condition, reason), condition.message);
+  }
+  for (const [type] of GATES) {
+    const condition = of(type);
+    if (condition?.status !== "True") return verdict("Ready", "Unknown", "Pending", condition?.message ?? "waiting");
+  }
+  return servingVerdict(input, of("Available"), before);
+}
+
+/** For a node that serves, possibly with fewer pods than desired. */
+function servingVerdict(
+  input: ConditionInput,
+  available: ArchiveNodeCondition | undefined,
+  before: ArchiveNodeCondition | undefined,
+): Verdict<"Ready"> {
+  const { reason, message = "" } = available ?? {};
+  const missing = missingPods(input, before)?.reason;
+  if (missing !== undefined)
+    return verdict("Ready", "False", missing === "PodsStarting" ? "Starting" : "PodsMissing", message);
+  if (awaitsAddress(input)) return verdict("Ready", "False", "AddressPending", noAddress(input.node));
+  if (reason === "Hibernated") return verdict("Ready", "True", "Hibernated", message);
+  return verdict("Ready", "True", "Ready", "the archive is running as specified");
+}
+
+function awaitsAddress({ node, observed }: ConditionInput): boolean {
+  return isBalanced(node) && observed.balancerHosts.length === 0;
+}
+
+function noAddress({ name }: ConditionInput["node"]): string {
+  const { service } = childNames(name);
+  return `Service ${service} has no load balancer address yet; the archive is reachable inside the cluster. See kubectl describe service ${service}; if the cluster has no load balancer controller, set spec.endpoint.service.type to NodePort or ClusterIP`;
+}
+
+/** A suspended node that is not ready stays so, because nothing is repaired. The next step is the user's. */
+function whileSuspended({ node }: ConditionInput, ready: Verdict<"Ready">): Verdict<"Ready"> {
+  if (node.spec.suspend !== true || ready.status === "True") return ready;
+  const message = `${ready.message}; this is not fixed while spec.suspend is true: set it to false to resume`;
+  return { ...ready, message };
+}
+
+/**
+ * Work is in progress and will complete without intervention.
+ *
+ * @param unreadySince - RFC 3339; absent while the node is ready or new
+ */
+function reconcilingVerdict(
+  input: ConditionInput,
+  ready: Verdict<"Ready">,
+  unreadySince: string | undefined,
+): Verdict<"Reconciling"> | undefined {
+  const { node, observed, now } = input;
+  if (node.spec.suspend === true || ready.reason === "Stalled") return undefined;
+  const isLate = unreadySince !== undefined && now.getTime() - Date.parse(unreadySince) >= TAKES_LONG_MS;
+  const reason = isLate && ready.status !== "True" ? "TakesLong" : "Progressing";
+  if ((observed.facts.heldBack ?? []).length > 0)
+    return { type: "Reconciling", status: "True", reason: "HeldBack", message: HELD_BACK };
+  const [contested] = input.contested ?? [];
+  if (contested !== undefined)
+    return { type: "Reconciling", status: "True", reason: "FieldContested", message: contestedMessage(contested) };
+  const progressing = (message: string) => ({ type: "Reconciling", status: "True", reason, message }) as const;
+  if (ready.status !== "True") return progressing(ready.message);
+  if (input.waitsForTurn === true)
+    return { type: "Reconciling", status: "True", reason: "WaitsForTurn", message: WAITS_FOR_TURN };
+  const rest = unreplacedPods(input);
+  return rest === undefined ? undefined : progressing(rest);
+}
+
+function unreplacedPods({ node, observed }: ConditionInput): string | undefined {
+  const { statefulSet: set } = observed;
+  if (set === undefined || isRolledOut(node, observed)) return undefined;
+  return `${set.updatedReplicas} of ${node.replicas} pods updated`;
+}
+
+function contestedMessage({ what, isSecuritySetting }: ContestedField): string {
+  const action = isSecuritySetting
+    ? "which is a security setting, so the operator reverts it every ten seconds"
+    : "so the operator leaves the field unchanged and retries every ten minutes";
+  return `${what}, ${action}; stop that program, or set the same value in the spec`;
+}
+
+function identityStatus({ observed }: ConditionInput, stored: Stored): Partial<ArchiveNodeStatus> {
+  const identity = observed.facts.identity;
+  // Absent facts leave `nodeID` and `certificate` as stored; so does a lost identity.
+  if (identity?.state !== "present") return {};
+  const { notAfter, renewAfter, serial } = identity.certificate;
+  const certificate = { notAfter, renewAfter, serial };
+  // Pods get the keys of a new identity a minute later. Peers that learned of it earlier would reject them. A pod that
+  // this process has not polled yet, as after a restart, may have the old keys.
+  const isStillOld =
+    stored.nodeID !== undefined &&
+    observed.pods.some((pod) => {
+      const report = reportOf(observed, pod);
+      return report === undefined || (report.state === "answered" && report.status.nodeID === stored.nodeID);
+    });
+  return isStillOld ? { certificate } : { nodeID: identity.nodeID, certificate };
+}
+
+function trustStatus(input: ConditionInput, stored: Stored): NonNullable<ArchiveNodeStatus["trust"]> {
+  const before = stored.trust;
+  const { sequence, entries } = input.documents?.trust ?? { sequence: before?.sequence, entries: before?.entries };
+  const observed = observedSequence(input, "trust") ?? before?.observedSequence;
+  const justPropagated = observed !== undefined && observed === sequence && before?.observedSequence !== observed;
+  return {
+    ...defined("sequence", sequence),
+    ...defined("entries", entries),
+    ...defined("observedSequence", observed),
+    ...defined("lastPropagatedTime", justPropagated ? wholeSeconds(input.now) : before?.lastPropagatedTime),
+  };
+}
+
+function federationStatus(input: ConditionInput, stored: Stored): NonNullable<ArchiveNodeStatus["federation"]> {
+  const before = stored.federation;
+  return {
+    ...before,
+    ...defined("peers", input.peering?.counts),
+    ...defined("configSequence", input.documents?.federation.sequence ?? before?.configSequence),
+    ...defined("observedConfigSequence", observedSequence(input, "federation") ?? before?.observedConfigSequence),
+  };
+}
+
+/** Lowest sequence of any pod; absent until every pod has reported. */
+function observedSequence(input: ConditionInput, document: "trust" | "federation"): number | undefined {
+  const known = podResponses(input.observed);
+  if (known.length === 0 || known.length < input.observed.pods.length) return undefined;
+  return Math.min(...known.map(({ report }) => report.status[document].sequence));
+}
+
+/**
+ * The requested version once every pod runs it, and until then the one that all pods ran last. The version that pods
+ * report is used only during the first rollout, because it never equals a tag such as `latest`.
+ */
+function runningVersion({ node, observed }: ConditionInput, stored: Stored): { current?: string } {
+  const known = podResponses(observed);
+  const [only, ...others] = new Set(known.map(({ report }) => report.status.version));
+  const allReported = known.length > 0 && known.length === observed.pods.length;
+  // Until a new spec has reached the StatefulSet, the rolled-out version is the previous one.
+  const isTarget = observed.statefulSet?.image === node.image && isRolledOut(node, observed);
+  if (allReported && isTarget) return { current: node.version };
+  return defined("current", stored.version?.current ?? (others.length === 0 ? only : undefined));
+}
+
+/** Whether every pod has the latest StatefulSet revision. */
+export function isRolledOut(node: ConditionInput["node"], { statefulSet }: ConditionInput["observed"]): boolean {
+  if (statefulSet?.upToDate !== true) return false;
+  return statefulSet.updatedReplicas >= node.replicas && statefulSet.replicas === node.replicas;
+}
+
+function storageStatus({ node, observed, growth }: ConditionInput): NonNullable<ArchiveNodeStatus["storage"]> {
+  const capacity = smallestCapacity(observed);
+  return {
+    // The schema accepts a negative size as a number, but not as text. So the value keeps the form in which it was
+    // given.
+    requested: node.spec.storage?.size ?? node.storage.size,
+    ...defined("capacity", capacity),
+    resizing:
+      (growth.step !== "none" && growth.step !== "rejected" && growth.step !== "not-expandable") ||
+      (capacity !== undefined && growth.step === "none" && quantityBytes(capacity) < quantityBytes(node.storage.size)),
+  };
+}
+
+function endpointsOf({ node, observed }: ConditionInput): NonNullable<ArchiveNodeStatus["endpoints"]> {
+  const { service, readService } = childNames(node.name);
+  const host = `${service}.${node.namespace}.svc`;
+  const readers = `${readService}.${node.namespace}.svc`;
+  const [balancer] = observed.balancerHosts;
+  const advertised = node.spec.endpoint?.advertised ?? (balancer === undefined ? undefined : balancerUrl(balancer));
+  return [
+    { name: "federation", url: `https://${host}:${PORTS.federation}` },
+    { name: "web", url: `http://${readers}:${PORTS.web}` },
+    { name: "replay", url: `http://${readers}:${PORTS.replay}` },
+    ...(hasMtls(node) ? [{ name: "mtls", url: `https://${host}:${PORTS.mtls}` }] : []),
+    ...(advertised === undefined ? [] : [{ name: "advertised", url: advertised }]),
+  ];
+}
+
+function defined<K extends string, V>(key: K, value: V | undefined): { [P in K]?: V } {
+  return value === undefined ? {} : ({ [key]: value } as { [P in K]?: V });
+}

@@ -1,0 +1,56 @@
+/** Which changes of an ArchiveNode's status are worth an Event. Pure. */
+import type { ArchiveNodeConditionType, ArchiveNodeStatus, Condition } from "@archivestream/crds";
+import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
+import { notesOf } from "../../../wiring/transitions.ts";
+
+/** Conditions that users wait for or must act on. */
+const ANNOUNCED: readonly ArchiveNodeConditionType[] = [
+  "OpenSearchHealthy",
+  "IndexMigrated",
+  "Ready",
+  "Stalled",
+  "StorageReady",
+  "CertificateValid",
+  "Suspended",
+  "Reconciling",
+  "RedisHealthy",
+  "ObjectStoreHealthy",
+  "BackupHealthy",
+  "FilesDamaged",
+  "Restored",
+  "DiscoveryLimited",
+  "BackupRestored",
+  "Promoted",
+];
+
+const BAD_WHEN_TRUE: ReadonlySet<string> = new Set(["Stalled", "Reconciling", "FilesDamaged", "DiscoveryLimited"]);
+
+/** Intermediate steps, which the first `Ready` implies. */
+const STEPS: ReadonlySet<string> = new Set(["StorageReady", "CertificateValid", "ObjectStoreHealthy", "RedisHealthy"]);
+
+/** Events for the changes in a status write. For an object's first status, only problems are announced. */
+export function transitionNotes(before: ArchiveNodeStatus | undefined, after: ArchiveNodeStatus): EventNote[] {
+  // No pod has reported its version yet.
+  const isFirstRollout = before?.version?.current === undefined;
+  const isQuiet = (was: Condition | undefined, is: Condition) =>
+    (was === undefined && is.status === "False") ||
+    (isFirstRollout && isStep(was, is)) ||
+    isWaiting(is, isFirstRollout);
+  return notesOf({ types: ANNOUNCED, badWhenTrue: BAD_WHEN_TRUE, isQuiet }, before, after);
+}
+
+/**
+ * Starting pods take a while, also when they are replaced. If they take too long, `Reconciling` reports that with the
+ * reason.
+ */
+function isWaiting({ type, reason }: Condition, isFirstRollout: boolean): boolean {
+  if (type === "Reconciling") return reason !== "TakesLong" && reason !== "FieldContested";
+  if (type === "BackupRestored") return reason === "Pending" || reason === "Running";
+  if (type === "Restored") return reason === "Restoring";
+  return type === "Ready" && (reason === "Starting" || (isFirstRollout && reason === "NotAvailable"));
+}
+
+/** The condition is healthy, and no Event reported it as unhealthy. */
+function isStep(was: Condition | undefined, is: Condition): boolean {
+  return STEPS.has(is.type) && is.status === "True" && (was?.status !== "False" || was.reason === "Pending");
+}

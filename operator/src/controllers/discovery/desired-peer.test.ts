@@ -1,0 +1,121 @@
+/** What happens to a discovered peer's object, given the reports and limits of the nodes in its namespace. */
+import type { ArchiveNode } from "@archivestream/crds";
+import { expect, test } from "vitest";
+import { allotmentOf } from "./allotment.ts";
+import { type DiscoveryView, discoveredName, nextStep, type Reporter, type StoredPeer } from "./desired-peer.ts";
+import { SilenceTracker } from "./silence-tracker.ts";
+
+const ID = "a".repeat(64);
+
+function reporter(name: string, discovery: ArchiveNode["spec"]["discovery"], ...nodeIDs: readonly string[]): Reporter {
+  const metadata = { namespace: "archives", name, uid: `uid-${name}` };
+  const object = { apiVersion: "archivestream.io/v1alpha1", kind: "ArchiveNode", metadata, spec: { discovery } };
+  const node = object as unknown as ArchiveNode;
+  const found = { endpoints: ["https://peer.example"], capabilities: [], source: "gossip" as const };
+  const discoveries = { discoveries: nodeIDs.map((nodeID) => ({ nodeID, ...found })), overBudget: false };
+  const reports = [{ discoveries }];
+  const inFlight = [{ ...object, metadata: { name, ownerReferences: [ownerOf(name)] }, spec: { nodeID: ID } }];
+  return { node, reports, allotment: allotmentOf({ node, reports, peers: [], inFlight }) };
+}
+
+const ownerOf = (name: string) => ({ apiVersion: "", kind: "ArchiveNode", name, uid: `uid-${name}` });
+const full = (one: Reporter): Reporter => ({ ...one, allotment: { kept: new Set(), isExceeded: true } });
+const silentNow = (...names: readonly string[]) => new Set(names.map((name) => `uid-${name}`));
+
+const view = (reporters: readonly Reporter[], stored?: StoredPeer): DiscoveryView => ({
+  nodeID: ID,
+  namespace: "archives",
+  reporters,
+  peers: [],
+  stored,
+});
+
+function stored(reporters: readonly Reporter[], admission?: "Approved" | "Blocked"): StoredPeer {
+  const step = nextStep(view(reporters));
+  if (step.do !== "apply") throw new Error("nothing to store");
+  return { ...step.object, spec: { ...step.object.spec, ...(admission && { admission }) } } as StoredPeer;
+}
+
+function ownersAfter(given: DiscoveryView, expired?: ReadonlySet<string>): readonly string[] {
+  const step = nextStep(given, expired);
+  return step.do === "apply" ? (step.object.metadata.ownerReferences ?? []).map(({ name }) => name) : [step.do];
+}
+
+const ONE = reporter("one", { mode: "Propose" }, ID);
+
+test("a name is a digest in base32, the same each time", () => {
+  expect(discoveredName(ID)).toMatch(/^gp-[a-z2-7]{24}$/);
+  expect(discoveredName(ID)).not.toBe(discoveredName("b".repeat(64)));
+});
+
+test("every node that vouches owns the object, but not one that denies, has no room or only observes", () => {
+  const reporters = [
+    ONE,
+    reporter("two", { mode: "AutoAdmit" }, ID),
+    reporter("denies", { mode: "Propose", deny: [ID] }, ID),
+    full(reporter("full", { mode: "Propose" }, ID)),
+    reporter("observes", { mode: "Observe" }, ID),
+  ];
+  expect(stored(reporters).metadata.ownerReferences?.map(({ name }) => name)).toEqual(["one", "two"]);
+  expect(nextStep(view(reporters, stored(reporters)))).toEqual({ do: "nothing" });
+});
+
+test("no object is created when no node has a free slot", () => {
+  expect(nextStep(view([full(ONE)]))).toEqual({ do: "nothing" });
+});
+
+test("an empty report removes nothing until the node was silent for too long", () => {
+  const silent = [reporter("one", { mode: "Propose" })];
+  expect(nextStep(view(silent, stored([ONE])))).toEqual({ do: "nothing" });
+  expect(nextStep(view(silent, stored([ONE])), silentNow("one"))).toEqual({ do: "remove" });
+  for (const admission of ["Approved", "Blocked"] as const)
+    expect(nextStep(view(silent, stored([ONE], admission)), silentNow("one"))).toEqual({ do: "nothing" });
+});
+
+test("of two owners the one that was silent for too long is removed, and the object stays", () => {
+  const both = [ONE, reporter("two", { mode: "Propose" }, ID)];
+  const now = [reporter("one", { mode: "Propose" }), reporter("two", { mode: "Propose" }, ID)];
+  expect(ownersAfter(view(now, stored(both)))).toEqual(["nothing"]);
+  expect(ownersAfter(view(now, stored(both)), silentNow("one"))).toEqual(["two"]);
+});
+
+test("each node's own TTL applies, from the first check that finds it silent", () => {
+  const before = stored([ONE, reporter("two", { mode: "Propose" }, ID)]);
+  const silent = [reporter("one", { mode: "Propose", ttl: "1h" }), reporter("two", { mode: "Propose", ttl: "2h" })];
+  const silence = new SilenceTracker();
+  const hourMs = 3_600_000;
+  expect(silence.look("a", view(silent, before), 5)).toEqual({ expired: new Set(), leftMs: hourMs });
+  expect(silence.look("a", view(silent, before), 5 + hourMs)).toEqual({ expired: silentNow("one"), leftMs: hourMs });
+  const speaking = [ONE, silent[1] as Reporter];
+  silence.look("a", view(speaking, before), 6 + hourMs);
+  expect(silence.look("a", view(silent, before), 7 + hourMs).expired.size).toBe(0);
+});
+
+test("a denied Pending peer is deleted immediately, unless another node vouches", () => {
+  const denying = reporter("one", { mode: "Propose", deny: [ID] });
+  const two = reporter("two", { mode: "Propose" }, ID);
+  expect(nextStep(view([denying], stored([ONE])))).toEqual({ do: "remove" });
+  expect(nextStep(view([denying], stored([ONE], "Approved")))).toEqual({ do: "nothing" });
+  expect(ownersAfter(view([denying, two], stored([ONE, two])))).toEqual(["two"]);
+});
+
+test("a node whose limit was lowered releases its Pending peers", () => {
+  expect(nextStep(view([full(ONE)], stored([ONE])))).toEqual({ do: "remove" });
+});
+
+test("a node that has not reported yet, or whose list is truncated, still vouches for what it owns", () => {
+  const starting = { ...ONE, reports: [] };
+  const cut = { ...ONE, reports: [{ discoveries: { discoveries: [], overBudget: true } }] };
+  for (const one of [starting, cut]) {
+    expect(nextStep(view([one], stored([ONE])), silentNow("one"))).toEqual({ do: "nothing" });
+  }
+});
+
+test("a new address is written while the peer is Pending, but not after its approval", () => {
+  const [page] = ONE.reports;
+  const elsewhere = page?.discoveries?.discoveries.map((one) => ({ ...one, endpoints: ["https://other.example"] }));
+  const moved = { ...ONE, reports: [{ discoveries: { discoveries: elsewhere ?? [], overBudget: false } }] };
+  const step = nextStep(view([moved], stored([ONE])));
+  expect(step.do === "apply" && step.object.spec.endpoints).toEqual([{ name: "e1", url: "https://other.example" }]);
+  expect(nextStep(view([moved], stored([ONE], "Approved")))).toEqual({ do: "nothing" });
+});

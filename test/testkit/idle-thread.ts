@@ -1,0 +1,15 @@
+/** The indexer thread's context without failures, for tests whose files contain only pages. */
+
+/** A PDF among the pages would be a mistake of the test. */
+const readDocument = () => Promise.reject(new Error("no document was expected"));
+
+export const IDLE_THREAD = {
+  program: "1.0",
+  lastEnd: undefined,
+  pause: async () => {},
+  cpuMs: () => 0,
+  documents: { read: readDocument },
+};
+
+/** For entries of an empty index. */
+export const NOTHING_INDEXED = { holds: () => false, latest: () => undefined, nowMs: () => 0, readDocument };
