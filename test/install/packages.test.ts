@@ -168,12 +168,8 @@ test("the package of the whole repository has both", async () => {
 });
 
 // Slow: npm installs all development dependencies to build the package of the test above.
-test.runIf(process.env["ARCHIVE_TEST_FULL"])(
-  "the repository can be installed from its git URL",
-  async () => {
-    await using folder = await tempDir("git-package");
-    await install(folder, `git+file://${repository.path}`);
-    await hasBoth(folder);
-  },
-  GIT_MS,
-);
+test("the repository can be installed from its git URL", { tags: "full", timeout: GIT_MS }, async () => {
+  await using folder = await tempDir("git-package");
+  await install(folder, `git+file://${repository.path}`);
+  await hasBoth(folder);
+});

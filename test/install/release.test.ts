@@ -1,6 +1,8 @@
 /**
  * A release as its maintainers make it and as users install it: pushed to a registry, and from there into a cluster, with Helm and
  * with kubectl alone. It takes a quarter of an hour.
+ *
+ * @module-tag full
  */
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
@@ -28,7 +30,7 @@ metadata: { name: first, namespace: default }
 spec: { storage: { size: 1Gi } }
 `;
 
-test.runIf(process.env["ARCHIVE_TEST_FULL"])(
+test(
   "a release is pushed, signed and reproducible, and installs into a cluster",
   async () => {
     await installTools();

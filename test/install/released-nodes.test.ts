@@ -1,4 +1,8 @@
-/** Programs of released versions, and what they stored, beside the current one. Their packages are installed as they were then. */
+/**
+ * Programs of released versions, and what they stored, beside the current one. Their packages are installed as they were then.
+ *
+ * @module-tag full
+ */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -36,7 +40,7 @@ const VERSIONS = [
   { commit: "6c026ec4", isWhole: true },
 ] as const;
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"]).each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
+describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
   test(
     "what it stored opens completely, and stays withdrawn",
     async () => {
@@ -95,7 +99,7 @@ describe.runIf(process.env["ARCHIVE_TEST_FULL"]).each(VERSIONS)("version $commit
 });
 
 /** Peers upgrade independently, so versions between the releases count too. 70ca40c searches peers and cannot serve them captures. */
-describe.runIf(process.env["ARCHIVE_TEST_FULL"]).each(["70ca40c", "6c026ec4"])("a peer of version %s", (commit) => {
+describe.each(["70ca40c", "6c026ec4"])("a peer of version %s", (commit) => {
   test(
     "searches the current version and is searched by it, without dead links",
     async () => {

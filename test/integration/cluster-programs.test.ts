@@ -1,6 +1,8 @@
 /**
  * Clusters for tests come up from nothing where no image can be pulled, whichever way their programs are provided. Compiling them takes
  * ten minutes, so this is for full runs: `npm run test:full cluster-programs`.
+ *
+ * @module-tag full
  */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -41,7 +43,7 @@ const podOf = (version: string) => ({
   },
 });
 
-test.runIf(process.env["ARCHIVE_TEST_FULL"] === "1").each([
+test.each([
   ["released", "v1.34.3"],
   ["compiled", "v1.35.4"],
 ])(

@@ -51,7 +51,7 @@ async function startOperator(): Promise<void> {
   reportHealthy(operator.standIn);
 }
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"])("in any order", () => {
+describe("in any order", { tags: "full" }, () => {
   beforeAll(async () => {
     world = cleanUp.use(await dedicatedOperatorEnv({ namespace: "gitops" }));
     await startOperator();

@@ -73,7 +73,7 @@ describe("Argo CD", () => {
   });
 });
 
-describe.runIf(process.env["ARCHIVE_TEST_FULL"])("Flux", () => {
+describe("Flux", { tags: "full" }, () => {
   let kstatus: string;
   beforeAll(async () => {
     kstatus = await compiledProgram("kstatus");

@@ -18,10 +18,10 @@ net.createServer((client) => stream.pipeline(client, net.connect(path), client, 
 
 export async function startOpenSearchInCluster(cluster: E2eCluster, clusterName: string) {
   await using starting = new AsyncDisposableStack();
-  const { url, call } = starting.use(await startOpenSearch(2));
+  const server = starting.use(await startOpenSearch(2));
   const folder = starting.use(await tempDir("cluster-opensearch")).path;
   const socket = join(folder, "socket");
-  const { hostname, port } = new URL(url);
+  const { hostname, port } = new URL(server.url);
   const outside = createServer((client) => pipeline(client, connect(Number(port), hostname), client, () => {}));
   await once(outside.listen(socket), "listening");
   starting.defer(() => void outside.close());
@@ -31,5 +31,9 @@ export async function startOpenSearchInCluster(cluster: E2eCluster, clusterName:
   const inside = await startServer({ name: "relay", program: "env", args, logPath: join(folder, "log") });
   starting.defer(() => inside.stop(0));
   const running = starting.move();
-  return { endpoint: `http://${address}:${PORT}`, call, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return {
+    endpoint: `http://${address}:${PORT}`,
+    call: server.call.bind(server),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }

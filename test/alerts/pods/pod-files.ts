@@ -42,10 +42,11 @@ type Files = readonly (readonly [path: string, content: Buffer])[];
 
 /** @returns contents by path in the container; `undefined` while a required Secret or ConfigMap is missing */
 export function mountedFiles(reader: PodSimulatorReader, pod: Pod): Files | undefined {
+  const { namespace = "" } = pod.metadata;
   const filesOf = (kind: "Secret" | "ConfigMap", source: Source | undefined, folder: string): Files | undefined => {
     if (source === undefined) return [];
     const name = source.secretName ?? source.name ?? "";
-    const { data } = reader.get<DataObject>(kind, { namespace: pod.metadata.namespace ?? "", name }) ?? {};
+    const { data } = reader.get<DataObject>(kind, { namespace, name }) ?? {};
     if (data === undefined) return source.optional === true ? [] : undefined;
     const items = source.items ?? Object.keys(data).map((key) => ({ key, path: key }));
     const encoding = kind === "Secret" ? "base64" : "utf8";

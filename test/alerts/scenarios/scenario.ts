@@ -18,4 +18,3 @@ export interface ScenarioContext {
 export type Scenarios = Readonly<Record<string, (context: ScenarioContext) => Promise<void>>>;
 
 export const MINUTE_MS = 60_000;
-export const HOUR_MS = 60 * MINUTE_MS;

@@ -1,4 +1,8 @@
-/** A real S3 service that accepts archive files, but rejects index snapshots. */
+/**
+ * A real S3 service that accepts archive files, but rejects index snapshots.
+ *
+ * @module-tag full
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
@@ -10,7 +14,7 @@ import { sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 // The node's retries take half a minute.
-test.skipIf(S3_PROGRAM === undefined || process.env["ARCHIVE_TEST_FULL"] !== "1")(
+test.skipIf(S3_PROGRAM === undefined)(
   "a snapshot that cannot be written is reported as SnapshotFailed until a retry succeeds",
   async () => {
     await using s3 = await s3Bucket();
@@ -28,7 +32,10 @@ test.skipIf(S3_PROGRAM === undefined || process.env["ARCHIVE_TEST_FULL"] !== "1"
     expect((await node.archive.upload(sampleFile({ name: "accepted", pages: 2 }).bytes)).status).toBe(201);
 
     await waitUntil("the failure", async () => (await status()).objectStore?.reason === "SnapshotFailed", BUCKET_WAIT);
-    expect((await status()).objectStore).toMatchObject({ isWell: false, message: expect.stringContaining("503") });
+    expect((await status()).objectStore).toMatchObject({
+      isWell: false,
+      message: expect.stringContaining("503") as unknown,
+    });
     proxy.release();
     await waitUntil("the recovery", async () => (await status()).objectStore?.isWell, BUCKET_WAIT);
     expect(JSON.parse(await readFile(snapshotFile, "utf8"))).toHaveProperty("current.snapshot.id");

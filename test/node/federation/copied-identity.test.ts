@@ -1,4 +1,8 @@
-/** A node notices that a copy of its data folder runs too. */
+/**
+ * A node notices that a copy of its data folder runs too.
+ *
+ * @module-tag full
+ */
 import { cp } from "node:fs/promises";
 import { afterEach, expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -8,13 +12,12 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 /** The finding takes rounds of gossip, which are ten seconds apart. */
-const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const FINDING = "another node runs with the same identity";
 const WAIT = { deadlineMs: SYNC_TIMEOUT_MS, everyMs: 250 };
 
 afterEach(stopNodes);
 
-test.runIf(IS_FULL)("a node reports the address of a running copy of its data folder, and the remedy", async () => {
+test("a node reports the address of a running copy of its data folder, and the remedy", async () => {
   const { a: original, b: peer } = await startNodePair();
   const isAlive = async () => (await peersOf(peer)).some(({ state }) => state === "alive");
   await waitUntil("the peers to meet", isAlive, WAIT);

@@ -1,11 +1,14 @@
-/** The memory of a node stays bounded while many readers open long pages. */
+/**
+ * The memory of a node stays bounded while many readers open long pages.
+ *
+ * @module-tag full
+ */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
-const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const MIB = 2 ** 20;
 const READERS = 40;
 /** Just below the size up to which pages are rewritten. */
@@ -19,7 +22,7 @@ async function peakBytes(pid: number): Promise<number> {
   return Number(kib) * 1024;
 }
 
-test.runIf(IS_FULL)("40 long pages that are opened at once are all served within 600 MiB", async () => {
+test("40 long pages that are opened at once are all served within 600 MiB", async () => {
   const paragraph = `<p>${"Words of a long page. ".repeat(200)}<a href="https://example.org/next">next</a></p>\n`;
   const file = gzipEach([pageRecord(URL, `<html>${paragraph.repeat(PAGE_BYTES / paragraph.length)}</html>`)]);
   await using node = await startArchiveNode();

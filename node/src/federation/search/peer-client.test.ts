@@ -37,7 +37,7 @@ const slowly =
 
 function clientFor(primary: Json, alternate: Json) {
   const clock = createFakeClock();
-  const health = new PeerHealth(clock.monotonicMs);
+  const health = new PeerHealth(() => clock.monotonicMs());
   for (let sample = 0; sample < 20; sample += 1) health.responded(PEER.nodeId, P95_MS, true);
   const sent: string[] = [];
   const aborted: string[] = [];

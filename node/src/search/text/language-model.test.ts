@@ -1,13 +1,15 @@
+import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { loadLanguageModel } from "./language-model.ts";
 import { appendByte } from "./part-table.ts";
 
-const ofEld = (file: string) =>
-  process.getBuiltinModule("node:module").createRequire(import.meta.resolve("eld/small"))(file);
+const ofEld = createRequire(import.meta.resolve("eld/small"));
 
 test("the scanned model has every n-gram and score that eld's file has when it is evaluated", async () => {
-  const { ngramsData } = ofEld("../ngrams/small.js");
-  const dictionary: string[] = ofEld("../dictionary.js").dictionary;
+  const { ngramsData } = ofEld("../ngrams/small.js") as {
+    ngramsData: { ngrams: Record<string, object>; languages: object };
+  };
+  const { dictionary } = ofEld("../dictionary.js") as { dictionary: string[] };
   const byteOf = new Map([...dictionary.map((character, byte) => [character, byte] as const), [" ", 0x20]]);
   const { codes, table, ends, languages, scores } = await loadLanguageModel();
   const differing = Object.entries<object>(ngramsData.ngrams).filter(([ngram, expected]) => {

@@ -132,7 +132,7 @@ test("a pod is reported unreachable after the third failure, and reachable after
   await advance(5_000);
   expect(fact()).toBeUndefined();
   await advance(5_000);
-  expect(fact()).toMatchObject({ state: "unreachable", message: expect.stringContaining("ECONNREFUSED") });
+  expect(fact()).toMatchObject({ state: "unreachable", message: expect.stringContaining("ECONNREFUSED") as unknown });
   delete behaviour.status;
   await advance(5_000);
   expect(fact()?.state).toBe("answered");

@@ -78,7 +78,7 @@ export function migrationCases({ server, newIndex }: OpenSearchUnderTest): void 
     await expect.poll(() => running.search(later.word), PATIENTLY).toEqual([7, "opensearch"]);
   });
 
-  test.runIf(IS_FULL)("a copy that lacks a document is not used; a deleted index is filled again", async () => {
+  test("a copy that lacks a document is not used; a deleted index is filled again", { tags: "full" }, async () => {
     await using place = await searchingNode();
     const config = newIndex();
     const file = sampleFile({ name: "checked", pages: 5 });
