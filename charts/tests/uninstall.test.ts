@@ -41,3 +41,10 @@ test("the Job's role has the scope of the operator's, so a cluster-wide one need
   expect(await roles("Cluster")).toEqual(["ClusterRole"]);
   expect(await roles("Namespaced")).toEqual(["a", "b"]);
 });
+
+test("the Job's pod has the labels, annotations and resources of the operator's, which quotas and policies may require", async () => {
+  const metadata = { labels: { team: "web" }, annotations: { sidecar: "off" } };
+  const containers = [{ resources: { limits: { cpu: "500m" } } }];
+  const values = ["podLabels.team=web", "podAnnotations.sidecar=off", "resources.limits.cpu=500m"];
+  expect(await hooks(/^Job$/, ...values)).toMatchObject([{ spec: { template: { metadata, spec: { containers } } } }]);
+});

@@ -183,23 +183,30 @@ interface PolicyRow {
 /** Asks each archive why it lacks the file. */
 async function fileFindings(cluster: Cluster, hash: string): Promise<readonly Finding[]> {
   const archives = await cluster.list("archivenodes");
-  const findings = await Promise.all(
-    archives.map(async (archive): Promise<readonly Finding[]> => {
-      const { name } = archive.metadata;
-      const command = ["node", "/app/node/src/main.ts", "policy", "list", "--json", "--data", "/var/lib/archive-node"];
-      const rows = JSON.parse(await cluster.run("exec", primaryPod(archive), "--", ...command)) as readonly PolicyRow[];
-      return rows.flatMap((row) => {
-        const file = row.missing.find((one) => one.hash === hash);
-        if (file === undefined) return [];
-        const from = `policy ${row.name}, collection ${row.collection} of peer ${row.peer.slice(0, 12)}`;
-        return [{ object: `archivenode/${name}`, facts: [`${from}: ${MISSING_REASONS[file.reason]}`], causes: [] }];
-      });
-    }),
-  );
+  const findings = await Promise.all(archives.map((archive) => missingFileFindings(cluster, archive, hash)));
   if (findings.flat().length > 0) return findings.flat();
   return [
     { object: `file ${hash.slice(0, 12)}`, facts: ["no policy in this namespace reports it as missing"], causes: [] },
   ];
+}
+
+async function missingFileFindings(cluster: Cluster, archive: KubeObject, hash: string): Promise<readonly Finding[]> {
+  const object = `archivenode/${archive.metadata.name}`;
+  const command = ["node", "/app/node/src/main.ts", "policy", "list", "--json", "--data", "/var/lib/archive-node"];
+  const listed = await cluster.run("exec", primaryPod(archive), "--", ...command).catch((error: Error) => error);
+  if (listed instanceof Error) {
+    const facts = [`its policies cannot be read: ${listed.message}`];
+    return [{ object, facts, causes: await podFindings(cluster, archive) }];
+  }
+  const findings: Finding[] = [];
+  for (const row of JSON.parse(listed) as readonly PolicyRow[]) {
+    const file = row.missing.find((one) => one.hash === hash);
+    if (file === undefined) continue;
+    const from = `policy ${row.name}, collection ${row.collection} of peer ${row.peer.slice(0, 12)}`;
+    const causes = PEER_REASONS.has(file.reason) ? await peerFindings(cluster) : [];
+    findings.push({ object, facts: [`${from}: ${MISSING_REASONS[file.reason]}`], causes });
+  }
+  return findings;
 }
 
 /** The findings as an indented list. */

@@ -168,3 +168,12 @@ test("children that a backup tool restores are adopted immediately, and deleted 
     WAIT,
   );
 });
+
+test("a finalizer that the uninstall of another operator removed is restored at once", async () => {
+  const hasFinalizer = async () => (await world.get("ArchiveNode", "shared"))?.metadata.finalizers?.length === 1;
+  await world.create("shared", { deletion: { announce: "1s" } });
+  await world.until("shared", "Ready", "True");
+  await world.edit("ArchiveNode", "shared", { metadata: { finalizers: null } });
+  await waitUntil("the finalizer", hasFinalizer, { deadlineMs: 20_000 });
+  expect(await hasFinalizer()).toBe(true);
+});

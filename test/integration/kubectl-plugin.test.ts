@@ -45,6 +45,12 @@ test("why names the pod behind an archive that is not ready, and why it cannot b
   expect(await archive("why", "archivenode/library")).toBe("archivenode/library\n  is ready\n");
 });
 
+test("why of a file names the archives that it cannot ask, and the cause", async () => {
+  const output = await archive("why", "0".repeat(64));
+  expect(output).toMatch(/^archivenode\/lost\n {2}its policies cannot be read: .*\n {2}pod\/lost-0/ms);
+  expect(output).toContain("archivenode/library");
+});
+
 test("why says what to do about a peer that was suspended", async () => {
   const peer = {
     apiVersion: "archivestream.io/v1alpha1",

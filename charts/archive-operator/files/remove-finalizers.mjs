@@ -40,7 +40,7 @@ async function removeIn(scope) {
       }
     }
   }
-  throw new Error("the finalizer keeps coming back: is an operator still running?");
+  process.stdout.write("another operator still serves some archives, and has restored their finalizers\n");
 }
 
 const scopes = WATCH_NAMESPACES ? WATCH_NAMESPACES.split(",").map((name) => `/namespaces/${name}`) : [""];

@@ -85,9 +85,13 @@ spec:
   template:
     metadata:
       labels:
+        {{- with .Values.podLabels }}{{- toYaml . | nindent 8 }}{{- end }}
         app.kubernetes.io/name: archive-operator-uninstall
         app.kubernetes.io/instance: {{ .Release.Name }}
         app.kubernetes.io/part-of: archivestream
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ $name }}
       restartPolicy: Never
@@ -118,8 +122,6 @@ spec:
               value: {{ $namespaces | quote }}
             - name: CLASS_NAME
               value: {{ .Values.className | quote }}
-          resources:
-            requests: { cpu: 50m, memory: 64Mi }
-            limits: { memory: 256Mi }
+          resources: {{- include "archive-operator.resources" . | nindent 12 }}
           securityContext: {{- include "archive-operator.containerSecurity" . | nindent 12 }}
 {{- end }}

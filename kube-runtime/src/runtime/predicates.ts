@@ -17,6 +17,12 @@ export function labelsChanged<T extends KubeObject>(change: Change<T>): boolean 
   return change.type === "updated" && differ(change.object.metadata.labels, change.previous.metadata.labels);
 }
 
+/** A finalizer was added or removed, which does not change the generation. */
+export function finalizersChanged<T extends KubeObject>(change: Change<T>): boolean {
+  const finalizersOf = ({ metadata }: T) => (metadata.finalizers ?? []).join(" ");
+  return change.type === "updated" && finalizersOf(change.object) !== finalizersOf(change.previous);
+}
+
 /** An annotation under `prefix`, such as `archivestream.io/`, was set, changed or removed. */
 export function annotationsChanged<T extends KubeObject>(prefix: string): Predicate<T> {
   const ours = (object: T) =>

@@ -21,6 +21,7 @@ export interface Source<T extends KubeObject> {
   readonly priority?: Priority;
   /**
    * Resync period: every cached object is queued once per period, each at its own offset, at -100. No resync if absent.
+   * Beyond 1,000 objects the period grows with their number, so that the work per second stays constant.
    */
   readonly resyncMs?: number;
 }
@@ -32,6 +33,7 @@ type Wakeable = Pick<Controller, "enqueue" | "wake">;
 
 /** Checks per resync period. By default they are 30 s apart, and each queues a sixtieth of all objects. */
 const RESYNC_SLICES = 60;
+const MAX_RESYNCS_PER_PERIOD = 1_000;
 
 /** Binds a source to its object type; see {@link Source}. */
 export function source<T extends KubeObject>(options: Source<T>): BoundSource {
@@ -41,21 +43,26 @@ export function source<T extends KubeObject>(options: Source<T>): BoundSource {
     start: async (signal) => {
       const unsubscribe = cache.onChange((change) => wake(controller, change, { ...options, keysOf }));
       if (options.resyncMs === undefined) await aborted(signal);
-      else
-        await resync(options.resyncMs, clock, signal, (isDue) =>
-          wakeAll(controller, cache.list().filter(isDue).flatMap(keysOf)),
-        );
+      else {
+        const wakeDue = (due: readonly T[]) => wakeAll(controller, due.flatMap(keysOf));
+        await resync({ periodMs: options.resyncMs, list: () => cache.list(), wakeDue }, clock, signal);
+      }
       unsubscribe();
     },
   });
 }
 
-/** Calls `wakeDue` at regular times, with a test for the objects that are due then, until `signal` aborts. */
-async function resync(
-  periodMs: number,
+interface Resync<T> {
+  readonly periodMs: number;
+  readonly list: () => readonly T[];
+  readonly wakeDue: (due: readonly T[]) => void;
+}
+
+/** Calls `wakeDue` at regular times with the objects that are due then, until `signal` aborts. */
+async function resync<T extends KubeObject>(
+  { periodMs, list, wakeDue }: Resync<T>,
   clock: Clock,
   signal: AbortSignal,
-  wakeDue: (isDue: (object: KubeObject) => boolean) => void,
 ): Promise<void> {
   // From here on the monotonic clock counts, so that a jump of the wall clock does not make all objects due at once.
   const aheadMs = clock.now() - clock.monotonicMs();
@@ -64,7 +71,9 @@ async function resync(
     await pause(clock, periodMs / RESYNC_SLICES, signal);
     if (signal.aborted) return;
     const span = { fromMs, toMs: aheadMs + clock.monotonicMs() };
-    wakeDue(({ metadata }) => hasTurn(metadata.uid ?? metadata.name, periodMs, span));
+    const objects = list();
+    const stretchedMs = periodMs * Math.ceil(objects.length / MAX_RESYNCS_PER_PERIOD);
+    wakeDue(objects.filter(({ metadata }) => hasTurn(metadata.uid ?? metadata.name, stretchedMs, span)));
     fromMs = span.toMs;
   }
 }

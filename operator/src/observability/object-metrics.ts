@@ -59,7 +59,11 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
       this.reset();
       for (const [kind, types, list] of kinds) {
         for (const type of types) for (const status of STATUSES) this.set({ kind, type, status }, 0);
-        for (const { type, status } of list().flatMap(conditionsOf)) this.inc({ kind, type, status });
+        // Counted first: prom-client takes long for each change of a series.
+        for (const [type, ofType] of Map.groupBy(list().flatMap(conditionsOf), (condition) => condition.type)) {
+          for (const [status, { length }] of Map.groupBy(ofType, (condition) => condition.status))
+            this.set({ kind, type, status }, length);
+        }
       }
     },
   });

@@ -9,6 +9,7 @@ import {
   afterFirstList,
   annotationsChanged,
   anyOf,
+  finalizersChanged,
   labelsChanged,
   type Predicate,
   specChanged,
@@ -38,9 +39,9 @@ const CHILD_KINDS = [
 /** A user's change comes before anything the operator observes. */
 const USER_PRIORITY = 100;
 
-/** Changes to an object's own spec and annotations, and a resync of every object each `resyncMs`. */
+/** Changes to an object's own spec and metadata, and a resync of every object each `resyncMs`. */
 export function ownSources(caches: Caches, kind: KnownKind, resyncMs: number): readonly BoundSource[] {
-  const predicate = anyOf(specChanged, labelsChanged, annotationsChanged(`${GROUP}/`));
+  const predicate = anyOf(specChanged, labelsChanged, finalizersChanged, annotationsChanged(`${GROUP}/`));
   return caches
     .reflectorsOf(kind)
     .map((reflector) => source({ reflector, predicate, priority: USER_PRIORITY, resyncMs }));

@@ -65,7 +65,7 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
   const lists = count(
     "sync_lists_total",
     "How files of peers were discovered: the peer's changes, a comparison of both collections, its whole list, or its announcements (offers)",
-    "method",
+    "way",
     LAYERS,
   );
   const announced = count("sync_announced_files_total", "New files announced to peers, counted per peer");
@@ -83,7 +83,7 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
     sent: moved("sent"),
     received: moved("received"),
     ran: (result) => runs.inc({ result }),
-    discovered: (method) => lists.inc({ method }),
+    discovered: (method) => lists.inc({ way: method }),
     announced: (files) => announced.inc(files),
     blamed: (fault) => faults.inc({ fault }),
     scrubbed: (outcome) => damaged.inc({ outcome }),

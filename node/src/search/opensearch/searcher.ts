@@ -37,7 +37,9 @@ const TITLES_PER_REQUEST = 5_000;
 
 const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes"] as const;
 const TEXTS = ["urlkey", "digest", "host"] as const;
-type RankedFields = Record<(typeof NUMBERS)[number], [number]> & Record<(typeof TEXTS)[number], [string]>;
+/** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
+type RankedFields = Record<Exclude<(typeof NUMBERS)[number], "text_bytes">, [number]> &
+  Record<(typeof TEXTS)[number], [string]> & { readonly text_bytes?: [number] };
 type Match = Omit<Candidate, "score" | "look"> & { readonly tie: number; readonly sizeBytes: number };
 
 export interface TitlesInput extends Pick<CollectionScope, "withdrawnFiles"> {
@@ -131,14 +133,16 @@ export class Searcher {
     });
     for (let from = 0; from < urlkeys.length; from += TITLES_PER_REQUEST) {
       const urlkey = urlkeys.slice(from, from + TITLES_PER_REQUEST).map(keyOf);
-      const { hits } = await session.search<Hit<never, Record<"urlkey" | "title", [string]>>>({
+      const { hits } = await session.search<Hit<never, { urlkey: [string]; title?: [string] }>>({
         query: all([visible, { terms: { urlkey } }, { term: { has_title: true } }]),
         size: urlkey.length,
         collapse: { field: "urlkey" },
         sort: [{ times: { order: "asc", mode: "min" } }],
         stored_fields: ["title"],
       });
-      for (const { fields } of hits.hits) titles.set(fields.urlkey[0], fields.title[0]);
+      for (const { fields } of hits.hits) {
+        if (fields.title !== undefined) titles.set(fields.urlkey[0], fields.title[0]);
+      }
     }
     return titles;
   }
@@ -241,7 +245,7 @@ function matchOf({ fields, matched_queries }: Hit<never, RankedFields>, level: L
     doc: fields.doc[0],
     page: fields.page[0],
     tie: fields.tie[0],
-    sizeBytes: fields.text_bytes[0],
+    sizeBytes: fields.text_bytes?.[0] ?? 0,
     depth: fields.depth[0],
     urlkey: fields.urlkey[0],
     digest: fields.digest[0],

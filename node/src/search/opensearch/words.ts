@@ -100,7 +100,7 @@ async function expand(prefix: string, { session, visible }: Lookup) {
   const documents = new Map<string, number>();
   let isAll = prefix === "";
   for (let round = 0; round < SAMPLING_ROUNDS && !isAll && documents.size < PREFIX_TERMS; round += 1) {
-    const { hits } = await session.search<Hit<never, { doc: [number]; text_bytes: [number] }>>({
+    const { hits } = await session.search<Hit<never, { doc: [number]; text_bytes?: [number] }>>({
       query: all([visible, otherTerms(prefix, [...documents.keys()])]),
       size: SAMPLED_DOCUMENTS,
       track_total_hits: SAMPLED_DOCUMENTS + 1,
@@ -109,7 +109,7 @@ async function expand(prefix: string, { session, visible }: Lookup) {
       docvalue_fields: ["doc", "text_bytes"],
       ...session.timeout,
     });
-    const found = hits.hits.map(({ fields }) => ({ doc: fields.doc[0], sizeBytes: fields.text_bytes[0] }));
+    const found = hits.hits.map(({ fields }) => ({ doc: fields.doc[0], sizeBytes: fields.text_bytes?.[0] ?? 0 }));
     for await (const { text } of readDocuments(session, found, visible)) {
       const terms = text.flatMap((field) => field.split(" ")).filter((term) => term.startsWith(prefix));
       for (const term of new Set(terms)) documents.set(term, (documents.get(term) ?? 0) + 1);

@@ -195,3 +195,28 @@ test("many pods are polled at the limited rate, and a new document overtakes the
   for (let step = 0; step < 200; step++) await advance(20);
   expect(polls).toContain("a/p199 -");
 });
+
+test("the replicas are polled at once when their primary is lost", async () => {
+  const { setPods, polls } = startPoller();
+  const replica = { ...polledPod("replica"), isPrimary: false };
+  await setPods(polledPod("p"), replica);
+  await setPods(replica);
+  expect(polls).toEqual(["a/p -", "a/replica -", "a/replica 1"]);
+});
+
+test("among many pods, one with a new federation document is polled every ten seconds for a minute", async () => {
+  let status = POD_STATUS;
+  const { setPods, advance, polls } = startPoller({ hasPeering: true, status: () => ({ etag: undefined, status }) });
+  const others = Array.from({ length: 600 }, (_, index) => polledPod(`p${index}`));
+  const pollsIn = async (seconds: number) => {
+    polls.length = 0;
+    for (let step = 0; step < 50 * seconds; step++) await advance(20);
+    return polls.filter((poll) => poll.startsWith("a/last ")).length;
+  };
+  await setPods(...others, polledPod("last"));
+  await pollsIn(15);
+  status = { ...status, trust: { ...status.trust, sequence: 2 }, federation: { ...status.federation, sequence: 2 } };
+  await setPods(...others, polledPod("last", 2));
+  expect(await pollsIn(70)).toBeGreaterThanOrEqual(7);
+  expect(await pollsIn(60)).toBe(0);
+});

@@ -39,6 +39,8 @@ interface PollState {
   failures: number;
   /** Monotonic time of its next routine poll. */
   slotMs: number;
+  /** Until this monotonic time, handshakes and first copies after a new federation document are followed closely. */
+  settlingUntilMs: number;
   /** Whether its reports are read. */
   hasReports: boolean;
   reportEtags: Partial<Record<ReportPage, string | undefined>>;
@@ -65,6 +67,7 @@ const REPORT_POLLS = 30;
 const SOON_MS = 500;
 /** A pod that has a new federation document will soon have new reports. */
 const AFTER_DOCUMENT_MS = 1_000;
+const SETTLING_MS = 60_000;
 /** Queue priorities: a changed pod or document comes before the polls of a restart. */
 const CHANGED = 100;
 const ROUTINE = 0;
@@ -90,11 +93,15 @@ export class AdminPoller {
 
   /** Replaces the pods of a node. New pods, and those with new documents, are polled immediately. */
   setPods(node: string, pods: readonly PolledPod[]): void {
-    for (const { uid } of this.#podsOfNodes.get(node) ?? [])
-      if (!pods.some((pod) => pod.uid === uid)) this.#remove(uid);
+    const before = this.#podsOfNodes.get(node) ?? [];
+    for (const { uid } of before) if (!pods.some((pod) => pod.uid === uid)) this.#remove(uid);
     if (pods.length === 0) this.#podsOfNodes.delete(node);
     else this.#podsOfNodes.set(node, pods);
     for (const pod of pods) this.#update(pod);
+    // A failover chooses its successor by the reports of the replicas.
+    if (before.some(isReadyPrimary) && !pods.some(isReadyPrimary)) {
+      for (const { uid } of pods) this.#queue.add(uid, CHANGED);
+    }
   }
 
   /** Polls until the signal aborts. */
@@ -112,6 +119,7 @@ export class AdminPoller {
         status: undefined,
         failures: 0,
         slotMs: Number.NEGATIVE_INFINITY,
+        settlingUntilMs: Number.NEGATIVE_INFINITY,
         hasReports: false,
         reportEtags: {},
       });
@@ -186,7 +194,9 @@ export class AdminPoller {
     if (this.#needsReports(state.pod)) await this.#readReports(state, signal);
     else this.#dropReports(state);
     const hasNewDocument = before !== undefined && before.federation.sequence !== status.federation.sequence;
-    return hasNewDocument && state.hasReports ? AFTER_DOCUMENT_MS : this.#delayMs(state);
+    if (!hasNewDocument || !state.hasReports) return this.#delayMs(state);
+    state.settlingUntilMs = this.#deps.clock.monotonicMs() + SETTLING_MS;
+    return AFTER_DOCUMENT_MS;
   }
 
   /** @returns milliseconds until the next poll */
@@ -244,8 +254,13 @@ export class AdminPoller {
     const nowMs = clock.monotonicMs();
     // A pod that was polled early keeps its slot, so that no slot is wasted.
     if (state.slotMs <= nowMs) state.slotMs = (state.hasReports ? this.#reportSlots : this.#statusSlots).reserve(nowMs);
-    return state.slotMs - nowMs;
+    const untilSlotMs = state.slotMs - nowMs;
+    return nowMs < state.settlingUntilMs ? Math.min(untilSlotMs, REPORT_PERIOD_MS) : untilSlotMs;
   }
+}
+
+function isReadyPrimary({ ready, isPrimary }: PolledPod): boolean {
+  return ready && isPrimary;
 }
 
 /** Whether there is a newer document than when the pod was last polled. */
