@@ -236,9 +236,9 @@ function withdrawals(database: DatabaseSync): Pick<
 
 /** A withdrawal recorded without its file, which can happen on a read replica, has `blob` 0. */
 const SEQUENCE_OF = `SELECT coalesce(
-    (SELECT sequence FROM blobs WHERE collection = c.id AND hash = ?2),
-    (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = ?2 AND blob > 0)) AS sequence
-  FROM collections c WHERE c.name = ?1`;
+    (SELECT sequence FROM blobs WHERE collection = c.id AND hash = :hash),
+    (SELECT max(blob) FROM withdrawn WHERE collection = c.id AND hash = :hash AND blob > 0)) AS sequence
+  FROM collections c WHERE c.name = :collection`;
 
 /** Which collections hold which of these files. */
 function filesOf(database: DatabaseSync, hashes: readonly string[]): readonly HeldFile[] {
@@ -282,7 +282,7 @@ export function catalogQueries(
         limit,
       }),
     sequenceOf: ({ collection, hash }) => {
-      const row = prepared(database, SEQUENCE_OF).get(collection, hash);
+      const row = prepared(database, SEQUENCE_OF).get({ collection, hash });
       return row?.["sequence"] == null ? undefined : Number(row["sequence"]);
     },
     blobsAfter: ({ sequence, limit }) =>

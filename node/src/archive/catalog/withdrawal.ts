@@ -9,17 +9,17 @@ import type { Withdrawal } from "./journal.ts";
 export function deleteBlob(database: DatabaseSync, sequence: number, withdrawal: number): void {
   database
     .prepare(
-      `INSERT OR IGNORE INTO withdrawn_captures SELECT urlkey, timestamp, ?2 FROM captures
-       WHERE blob = ?1 AND id BETWEEN (SELECT first_id FROM blobs WHERE sequence = ?1)
-       AND (SELECT last_id FROM blobs WHERE sequence = ?1)`,
+      `INSERT OR IGNORE INTO withdrawn_captures SELECT urlkey, timestamp, :withdrawal FROM captures
+       WHERE blob = :sequence AND id BETWEEN (SELECT first_id FROM blobs WHERE sequence = :sequence)
+       AND (SELECT last_id FROM blobs WHERE sequence = :sequence)`,
     )
-    .run(sequence, withdrawal);
+    .run({ sequence, withdrawal });
   database
     .prepare(
-      `DELETE FROM captures WHERE blob = ?1 AND id BETWEEN (SELECT first_id FROM blobs WHERE sequence = ?1)
-       AND (SELECT last_id FROM blobs WHERE sequence = ?1)`,
+      `DELETE FROM captures WHERE blob = :sequence AND id BETWEEN (SELECT first_id FROM blobs WHERE sequence = :sequence)
+       AND (SELECT last_id FROM blobs WHERE sequence = :sequence)`,
     )
-    .run(sequence);
+    .run({ sequence });
   database.prepare("DELETE FROM blobs WHERE sequence = ?").run(sequence);
 }
 

@@ -53,7 +53,7 @@ function known(database: DatabaseSync, { collection, hash }: JournalEntry | With
   return row === undefined ? undefined : Number(row["sequence"]);
 }
 
-/** Its parameters have no names: SQLite would look them up for each of a file's captures, of which there may be millions. */
+/** Uses positional parameters, which bind faster: it runs once per capture, and a file may have millions. */
 const INSERT_CAPTURE = `INSERT INTO captures (blob, collection, urlkey, timestamp, url, mime, status, digest, offset,
   length, skip, type, method, request_body, redirect) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`;
 

@@ -60,8 +60,9 @@ export class Findings {
     for (const place of [shapeOf(url), new URL(url).host]) {
       prepared(
         this.#database,
-        "INSERT INTO series VALUES (?1, ?2) ON CONFLICT (place) DO UPDATE SET length = iif(?2 = 0, 0, length + 1)",
-      ).run(place, isRepeated ? 1 : 0);
+        `INSERT INTO series VALUES (:place, :repeated)
+         ON CONFLICT (place) DO UPDATE SET length = iif(:repeated = 0, 0, length + 1)`,
+      ).run({ place, repeated: isRepeated ? 1 : 0 });
     }
     return isRepeated;
   }

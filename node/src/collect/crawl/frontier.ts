@@ -231,8 +231,8 @@ export class Frontier {
       this.#database.exec("DELETE FROM urls; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run");
       this.#findings.clear();
       this.#database
-        .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, ?, ?, ?)")
-        .run(definition, nowMs, state);
+        .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, :definition, :nowMs, :state)")
+        .run({ definition, nowMs, state });
       this.#addSeeds(seeds);
       this.#recordUnusable(unusable);
     });
@@ -481,14 +481,15 @@ export class Frontier {
     });
     prepared(
       this.#database,
-      `INSERT INTO hosts VALUES (?, ?, ?)
+      `INSERT INTO hosts VALUES (:host, :pages, :bytes)
        ON CONFLICT (host) DO UPDATE SET pages = pages + excluded.pages, bytes = bytes + excluded.bytes`,
-    ).run(new URL(target.url).host, isPage ? 1 : 0, bytes);
+    ).run({ host: new URL(target.url).host, pages: isPage ? 1 : 0, bytes });
   }
 
   #keepPayload(url: string, { digest, date }: KnownPayload): void {
-    prepared(this.#database, "INSERT OR REPLACE INTO payloads VALUES (?, ?, ?)").run(url, digest, date);
-    prepared(this.#database, "INSERT OR IGNORE INTO originals VALUES (?, ?, ?)").run(digest, url, date);
+    const payload = { url, digest, date };
+    prepared(this.#database, "INSERT OR REPLACE INTO payloads VALUES (:url, :digest, :date)").run(payload);
+    prepared(this.#database, "INSERT OR IGNORE INTO originals VALUES (:digest, :url, :date)").run(payload);
   }
 
   close(): void {

@@ -52,6 +52,7 @@ const statements = (database: DatabaseSync) => ({
   page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
   addPage: database.prepare("INSERT INTO pages(collection, urlkey) VALUES (?, ?)"),
   doc: database.prepare("SELECT id, first, last FROM docs WHERE page = ? AND digest = ?"),
+  // Uses positional parameters, which bind faster: it runs once per capture.
   widenDoc: database.prepare("UPDATE docs SET first = min(first, ?1), last = max(last, ?1), rev = ?2 WHERE id = ?3"),
   addSighting: database.prepare(
     `INSERT INTO sightings(page, timestamp, doc, blob, text) VALUES (:page, :timestamp, :doc, :blob, :text)
@@ -76,8 +77,8 @@ const statements = (database: DatabaseSync) => ({
   // When the cursor moves inside a blob, the current attempt also counts for the new position. The cursor does not move
   // while a document that could crash the thread is being read.
   moveCursor: database.prepare(
-    `UPDATE cursor SET sequence = ?1, ordinal = ?2,
-       attempts = iif(sequence = ?1 AND ordinal = ?2, attempts, ?2 > 0)`,
+    `UPDATE cursor SET sequence = :sequence, ordinal = :ordinal,
+       attempts = iif(sequence = :sequence AND ordinal = :ordinal, attempts, :ordinal > 0)`,
   ),
   begin: database.prepare("UPDATE cursor SET attempts = attempts + 1 RETURNING attempts"),
   discountAttempt: database.prepare("UPDATE cursor SET attempts = max(0, attempts - 1)"),
@@ -85,8 +86,8 @@ const statements = (database: DatabaseSync) => ({
   // If a withdrawn blob is partly indexed, the cursor moves past it. Otherwise its `ordinal` would apply to the next
   // blob.
   leaveBlob: database.prepare(
-    `UPDATE cursor SET sequence = ?1, ordinal = 0, attempts = 0
-     WHERE sequence < ?1 AND EXISTS (SELECT 1 FROM blob_stats WHERE blob = ?1)`,
+    `UPDATE cursor SET sequence = :blob, ordinal = 0, attempts = 0
+     WHERE sequence < :blob AND EXISTS (SELECT 1 FROM blob_stats WHERE blob = :blob)`,
   ),
   moveWithdrawn: database.prepare("UPDATE cursor SET withdrawn = ?"),
   lastRev: database.prepare(
@@ -165,7 +166,7 @@ export class IndexWriter {
   remove({ sequence, blob }: WithdrawnBlob): boolean {
     let isDone = false;
     this.#transaction(() => {
-      this.#sql.leaveBlob.run(blob);
+      this.#sql.leaveBlob.run({ blob });
       isDone = this.#removal.step(blob);
       if (isDone) this.#sql.moveWithdrawn.run(sequence);
     });
@@ -202,7 +203,7 @@ export class IndexWriter {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
       this.#sql.addBlob.run({ blob: blob.sequence, hash: blob.hash, docs: lengths.length, totalLength });
-      this.#sql.moveCursor.run(cursor.sequence, cursor.ordinal);
+      this.#sql.moveCursor.run({ sequence: cursor.sequence, ordinal: cursor.ordinal });
     });
   }
 
@@ -264,7 +265,7 @@ export class IndexWriter {
   fail({ sequence, hash }: SourceBlob, reason: string, program: string): void {
     this.#transaction(() => {
       this.#sql.fail.run({ sequence, hash, reason, program });
-      this.#sql.moveCursor.run(sequence, 0);
+      this.#sql.moveCursor.run({ sequence, ordinal: 0 });
     });
   }
 
@@ -372,6 +373,7 @@ export interface KnownText {
 const PAGE_ID = "(SELECT id FROM pages WHERE collection = ? AND urlkey = ?)";
 const BODY_LENGTH = "length - title_words AS length";
 
+/** These use positional parameters, which bind faster: they run once per capture. */
 const textStatements = (database: DatabaseSync) => ({
   text: database.prepare(`SELECT ${BODY_LENGTH} FROM docs WHERE page = ${PAGE_ID} AND digest = ?`),
   latest: database.prepare(`SELECT title, ${BODY_LENGTH} FROM docs WHERE page = ${PAGE_ID} ORDER BY last DESC LIMIT 1`),

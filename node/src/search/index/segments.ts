@@ -42,7 +42,7 @@ const statements = (database: DatabaseSync) => ({
   list: database.prepare("SELECT id, bytes, first, last FROM segments ORDER BY id DESC"),
   drop: database.prepare("DELETE FROM segments WHERE id = ?"),
   addBlock: database.prepare("INSERT INTO postings(block) VALUES (?)"),
-  addTerms: database.prepare("INSERT INTO term_blocks(segment, first, id) VALUES (?, ?, ?)"),
+  addTerms: database.prepare("INSERT INTO term_blocks(segment, first, id) VALUES (:segment, :first, :id)"),
   blocks: database.prepare(
     "SELECT id, first, block FROM term_blocks JOIN postings USING (id) WHERE segment = ? ORDER BY first LIMIT ?",
   ),
@@ -131,7 +131,8 @@ export class SegmentWriter {
   #write(segment: number, entries: Iterable<TermPostings>): number {
     let written = 0;
     for (const { first, bytes } of packBlocks(this.#shortened(entries))) {
-      this.#sql.addTerms.run(segment, first, this.#sql.addBlock.run(bytes).lastInsertRowid);
+      const id = this.#sql.addBlock.run(bytes).lastInsertRowid;
+      this.#sql.addTerms.run({ segment, first, id });
       written += bytes.length;
     }
     return written;

@@ -9,14 +9,16 @@ import type { CollectionScope, HiddenRange, IndexQuery } from "./index-query.ts"
 
 /** Maximum look-ups per query for documents whose first and last capture do not decide visibility; 5 µs each. */
 const MAX_LOOK_UPS = 10_000;
+// The next two statements use positional parameters, which bind faster: they run once per document.
 const NEWEST_BETWEEN =
   "SELECT max(timestamp) AS newest FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?";
 const TIMES_BETWEEN = `SELECT DISTINCT timestamp FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?
   ORDER BY timestamp DESC`;
-const IN_RANGE = "SELECT id FROM pages WHERE collection = ? AND urlkey >= ? AND urlkey < ?";
+const IN_RANGE = "SELECT id FROM pages WHERE collection = :collection AND urlkey >= :keyFrom AND urlkey < :keyTo";
 /** Form responses, with the address that each form was sent to. */
 const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = p.id
-  WHERE p.collection = ? AND p.urlkey >= ? AND p.urlkey < ? AND instr(p.urlkey, '__wb_method=') > 0`;
+  WHERE p.collection = :collection AND p.urlkey >= :keyFrom AND p.urlkey < :keyTo
+    AND instr(p.urlkey, '__wb_method=') > 0`;
 /** Sorts after all keys with the same prefix. */
 const LAST = "\u{10ffff}";
 /** Maximum number of cached rule sets. Usually there are two: for anonymous callers, and for token holders. */
@@ -85,7 +87,7 @@ export class ExcludedPages {
 
   *#pagesIn(collection: string, keyFrom: string, keyTo: string): Generator<number, void> {
     const inRange = this.#database.prepare(IN_RANGE);
-    for (const row of inRange.iterate(collection, keyFrom, keyTo)) yield Number(row["id"]);
+    for (const row of inRange.iterate({ collection, keyFrom, keyTo })) yield Number(row["id"]);
     yield* this.#formsIn(collection, keyFrom, keyTo);
   }
 
@@ -94,7 +96,8 @@ export class ExcludedPages {
     const query = keyFrom.indexOf("?");
     if (query === -1) return;
     const path = keyFrom.slice(0, query + 1);
-    for (const row of this.#database.prepare(FORMS_IN_RANGE).iterate(collection, path, `${path}${LAST}`)) {
+    const range = { collection, keyFrom: path, keyTo: `${path}${LAST}` };
+    for (const row of this.#database.prepare(FORMS_IN_RANGE).iterate(range)) {
       const urlkey = surt(String(row["url"]));
       if (urlkey >= keyFrom && urlkey < keyTo) yield Number(row["id"]);
     }
