@@ -1,11 +1,11 @@
 /**
  * Attacks on peering, each with the code that prevents it and the test that fails without that code. A guard is text
- * that occurs once in a source file; `instead` replaces it when it is removed.
+ * that occurs once in a source file; `replacement` is substituted for it to disable the guard.
  */
 
 export interface Attack {
   readonly name: string;
-  readonly guard: { readonly file: string; readonly text: string; readonly instead: string };
+  readonly guard: { readonly file: string; readonly text: string; readonly replacement: string };
   readonly test: string;
 }
 
@@ -23,13 +23,13 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${PEERS}/signed-calls.ts`,
       text: "request.headers[SIGNATURES.toHeader] !== nodeId()",
-      instead: "false",
+      replacement: "false",
     },
     test: REPLAY,
   },
   {
     name: "a signed call is replayed to another replica",
-    guard: { file: `${PEERS}/signed-calls.ts`, text: "if (!isNew) throw", instead: "if (false) throw" },
+    guard: { file: `${PEERS}/signed-calls.ts`, text: "if (!isNew) throw", replacement: "if (false) throw" },
     test: REPLAY,
   },
   {
@@ -37,7 +37,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${ASFP}/message-signature.ts`,
       text: '"@authority",\n  "@path",\n  "@query"',
-      instead: '"@query"',
+      replacement: '"@query"',
     },
     test: REPLAY,
   },
@@ -46,7 +46,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${ASFP}/handshake.ts`,
       text: 'channel: Buffer.from(channel).toString("base64url"),',
-      instead: "",
+      replacement: "",
     },
     test: HANDSHAKE,
   },
@@ -55,7 +55,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${ASFP}/sealed.ts`,
       text: 'return nowMs < head.expiryMs ? "valid" : "expired";',
-      instead: 'return "valid";',
+      replacement: 'return "valid";',
     },
     test: `${ASFP}/sealed.test.ts`,
   },
@@ -64,7 +64,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${ASFP}/handshake.ts`,
       text: "features: { from: offered.features, to: answered.features },",
-      instead: "",
+      replacement: "",
     },
     test: HANDSHAKE,
   },
@@ -73,7 +73,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: `${PEERS}/dial-backs.ts`,
       text: "if (waitMs > 0) throw unproven(endpoint, waitMs);",
-      instead: "void waitMs;",
+      replacement: "void waitMs;",
     },
     test: "test/node/federation/forged-endpoint.test.ts",
   },
@@ -82,23 +82,23 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: DIALLER.file,
       text: "const reason = forbidden(address, port, rule);",
-      instead: "const reason = undefined as string | undefined;",
+      replacement: "const reason = undefined as string | undefined;",
     },
     test: "test/node/federation/learnt-addresses.test.ts",
   },
   {
     name: "hostile URLs in all their spellings",
-    guard: { file: `${OUTGOING}/address-filter.ts`, text: 'if (range !== "unicast")', instead: "if (false)" },
+    guard: { file: `${OUTGOING}/address-filter.ts`, text: 'if (range !== "unicast")', replacement: "if (false)" },
     test: `${OUTGOING}/address-filter.test.ts`,
   },
   {
     name: "DNS rebinding: a second lookup returns another address",
-    guard: { file: DIALLER.file, text: "host: address,", instead: "host," },
+    guard: { file: DIALLER.file, text: "host: address,", replacement: "host," },
     test: DIALLER.test,
   },
   {
     name: "a TLS session is resumed by another identity",
-    guard: { file: DIALLER.file, text: "if (socket.isSessionReused()) throw", instead: "if (false) throw" },
+    guard: { file: DIALLER.file, text: "if (socket.isSessionReused()) throw", replacement: "if (false) throw" },
     test: DIALLER.test,
   },
   {
@@ -106,7 +106,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/web/routes/federation/handshake.ts",
       text: "bodyLimit: ASFP_LIMITS.handshakeBodyBytes,",
-      instead: "",
+      replacement: "",
     },
     test: HANDSHAKE,
   },
@@ -115,7 +115,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/web/app.ts",
       text: "headersTimeout: HTTP_LIMITS.headerMs,",
-      instead: "headersTimeout: 0,",
+      replacement: "headersTimeout: 0,",
     },
     test: "test/node/web/http-edge.test.ts",
   },
@@ -124,7 +124,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/web/app.ts",
       text: "limitBodyTime(app, options.bodyMs ?? HTTP_LIMITS.bodyMs);",
-      instead: "void limitBodyTime;",
+      replacement: "void limitBodyTime;",
     },
     test: LISTENER,
   },
@@ -133,7 +133,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/web/limits/open-connections.ts",
       text: "if (size > largest.size) largest = { name, size };",
-      instead: "largest = { name, size };",
+      replacement: "largest = { name, size };",
     },
     test: LISTENER,
   },
@@ -142,7 +142,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/web/limits/untrusted-slots.ts",
       text: "if (ofGroup.length >= this.#limits.perGroup) return ofGroup;",
-      instead: "",
+      replacement: "",
     },
     test: "test/node/archive/untrusted-downloads.test.ts",
   },
@@ -151,7 +151,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/federation/sync/replication/free-copy.ts",
       text: "peers().filter(isTrusted)",
-      instead: "peers().filter(() => isTrusted)",
+      replacement: "peers().filter(() => isTrusted)",
     },
     test: "test/simulation/copies.test.ts",
   },
@@ -160,13 +160,13 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/federation/sync/replication/placement.ts",
       text: "held.filter(({ isTrusted }) => isTrusted)",
-      instead: "held",
+      replacement: "held",
     },
     test: "test/simulation/copies.test.ts",
   },
   {
     name: "malformed requests that parsers interpret differently",
-    guard: { file: "node/src/web/public-app.ts", text: "  addStrictJson(app);", instead: "" },
+    guard: { file: "node/src/web/public-app.ts", text: "  addStrictJson(app);", replacement: "" },
     test: "test/node/federation/conformance.test.ts",
   },
   {
@@ -174,7 +174,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/federation/gossip/piggyback.ts",
       text: "if (ofOwn !== undefined) refute(ofOwn.suspicion.incarnation);",
-      instead: "void refute;",
+      replacement: "void refute;",
     },
     test: "test/simulation/sybils.test.ts",
   },
@@ -183,7 +183,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "node/src/federation/gossip/relayed-records.ts",
       text: "return introduced.size < GOSSIP_LIMITS.newPerSource;",
-      instead: "return true;",
+      replacement: "return true;",
     },
     test: "test/simulation/sybils.test.ts",
   },
@@ -192,7 +192,7 @@ export const ATTACKS: readonly Attack[] = [
     guard: {
       file: "operator/src/controllers/discovery/budget.ts",
       text: "if (place > this.#tokens) return",
-      instead: "if (false) return",
+      replacement: "if (false) return",
     },
     test: "test/integration/federation-discovery.test.ts",
   },
@@ -200,8 +200,8 @@ export const ATTACKS: readonly Attack[] = [
     name: "eclipse: all gossip that a node receives comes from one owner",
     guard: {
       file: "node/src/federation/gossip/partners.ts",
-      text: "firstOf(drawn(anchors, random), (nodeId) => nodeId !== tried)",
-      instead: "firstOf([], isTried)",
+      text: "firstOf(inRandomOrder(anchors, random), (nodeId) => nodeId !== tried)",
+      replacement: "firstOf([], isTried)",
     },
     test: "test/simulation/eclipse.test.ts",
   },

@@ -24,7 +24,7 @@ const PARTS = [
 function isNoticed({ guard, test }: Attack, copy: string): boolean {
   const file = join(copy, guard.file);
   const source = readFileSync(file, "utf8");
-  writeFileSync(file, source.replace(guard.text, guard.instead));
+  writeFileSync(file, source.replace(guard.text, guard.replacement));
   const run = spawnSync("vitest", ["run", test], { cwd: copy, encoding: "utf8" });
   writeFileSync(file, source);
   // A file that cannot be loaded fails too, and proves nothing.

@@ -5,7 +5,7 @@
 #
 # kind's own node image cannot be had where no registry answers. This one is made of Debian packages, following the Dockerfile in
 # kind's images/base. The programs of Kubernetes are not in it: a folder beside it holds them, which every cluster mounts
-# (kind.mjs), so that nobody copies half a gigabyte. From the environment: CACHE, VERSION (of Kubernetes), COMPONENTS (that folder),
+# (kind.mjs), to avoid copying half a gigabyte. From the environment: CACHE, VERSION (of Kubernetes), COMPONENTS (that folder),
 # KIND_FILES (what kind adds to a node), KIND_IMAGE (name of the result), and podman's settings.
 set -euo pipefail
 
@@ -16,7 +16,7 @@ make() {
   local packages=systemd-sysv,iptables,nftables,conntrack,iproute2,ethtool,socat,procps,kmod,mount,hostname,jq,tzdata
   packages+=,containerd,runc,containernetworking-plugins,catatonit
   mkdir -p "$CACHE/tmp"
-  # What is mounted over in every container stays out, as do texts that nobody reads there.
+  # What is mounted over in every container stays out, as do documentation files.
   TMPDIR=$CACHE/tmp mmdebstrap --variant=essential --include=$packages --format=tar --skip=output/dev \
     --dpkgopt=force-unsafe-io --dpkgopt=path-exclude=/usr/share/{doc,man,locale}/'*' \
     --customize-hook="'$here/node-image.sh' prepare \"\$1\"" bookworm - ${DEBIAN_MIRROR:-} |

@@ -94,11 +94,11 @@ export const CALL_RULES: readonly Rule[] = [
     says: "Who proved its key and asks for what is for trusted peers gets 403 with `required` and `have`, for 401 would have it prove its key again",
     check: async (visit) => {
       await using peer = await scriptedPeer();
-      const stranger = new Visit(visit.subject, peer, visit.wait);
-      const headers = await stranger.authorization();
-      await mustHave(stranger, "store");
+      const unknownPeer = new Visit(visit.subject, peer, visit.wait);
+      const headers = await unknownPeer.authorization();
+      await mustHave(unknownPeer, "store");
       const path = `/blob/${randomBytes(32).toString("hex")}/retain`;
-      const answer = await (await stranger.connect()).post(path, { until_days: 1 }, headers);
+      const answer = await (await unknownPeer.connect()).post(path, { until_days: 1 }, headers);
       mustBeProblem(answer, [403]);
       const { required, have } = answer.body;
       must(typeof required === "string" && typeof have === "string", "the problem lacks `required` or `have`");

@@ -47,7 +47,7 @@ export const HANDSHAKE_RULES: readonly Rule[] = [
   },
   {
     id: "document-handshake",
-    says: "`{node_id, version, endpoint}` is accepted with a challenge, or refused with 403 by a node that lets in nobody unproven",
+    says: "`{node_id, version, endpoint}` is accepted with a challenge, or refused with 403 by a node that accepts no unverified peers",
     check: async (visit) => {
       const { nodeId, endpoint } = visit.peer;
       const answer = await visit.shake(await visit.connect(), { node_id: nodeId, version: "1.0", endpoint });
@@ -77,7 +77,7 @@ export const HANDSHAKE_RULES: readonly Rule[] = [
   },
   {
     id: "second-round",
-    says: "A proven stranger gets a session (200), waits for approval (202) or is refused (403)",
+    says: "A verified unknown peer gets a session (200), waits for approval (202) or is refused (403)",
     check: async (visit) => {
       const met = await visit.meet();
       const second = visit.peer.secondRound(met.first, met.answer, met.connection);
@@ -96,7 +96,7 @@ export const HANDSHAKE_RULES: readonly Rule[] = [
   })),
   refuses(
     "bound-to-features",
-    "A proof over other features is refused, so that nobody in between takes any away",
+    "A proof over other features is refused, so that an intermediary cannot remove any",
     () => ({
       meeting: { offered: { versions: ["1.0"], features: [] } },
     }),
@@ -119,7 +119,7 @@ export const HANDSHAKE_RULES: readonly Rule[] = [
   },
   {
     id: "unknown-members",
-    says: "Members that nobody knows are ignored, and covered by what is signed",
+    says: "Unknown members are ignored, and covered by what is signed",
     check: async (visit) => {
       const met = await visit.meet({ colour: "blue" } as object);
       const second = visit.peer.secondRound(met.first, met.answer, met.connection);

@@ -67,7 +67,7 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
   },
   {
     id: "forged-gossip",
-    says: "Records that nobody signed are not passed on",
+    says: "Records without a valid signature are not passed on",
     check: async (visit) => {
       const headers = await visit.authorization();
       const { answer } = await visit.session();
@@ -111,11 +111,11 @@ export const MEMBERSHIP_RULES: readonly Rule[] = [
     check: async (visit) => {
       await mustOffer(visit, PROBE.feature);
       await using peer = await scriptedPeer();
-      const stranger = new Visit(visit.subject, peer, visit.wait);
+      const unknownPeer = new Visit(visit.subject, peer, visit.wait);
       // In a network reserved for documentation (RFC 5737).
       const endpoint = `https://192.0.2.1:8443${FEDERATION_PATH}`;
-      const headers = await stranger.authorization({ endpoint, record: peer.record({ endpoint, seq: Date.now() }) });
-      const connection = await stranger.connect();
+      const headers = await unknownPeer.authorization({ endpoint, record: peer.record({ endpoint, seq: Date.now() }) });
+      const connection = await unknownPeer.connect();
       const ask = async () => {
         const answer = await connection.post(PROBE.path, { node_id: peer.nodeId }, headers);
         return answer.status !== 404 && answer;

@@ -70,7 +70,7 @@ export const RECORD_RULES: readonly Rule[] = [
   ),
   {
     id: "unknown-words",
-    says: "Capabilities and features that nobody knows count as absent",
+    says: "Unknown capabilities and features count as absent",
     check: async (visit) => {
       const record = visit.peer.record({ capabilities: ["store", "dance"], features: ["token", "teleport"] });
       const { status } = await visit.shake(await visit.connect(), visit.peer.firstRound(null, { record }));

@@ -29,8 +29,8 @@ export interface Finding {
  * @param wait - replaces waiting in real time
  */
 export async function* findings(subject: Subject, visitor?: ScriptedPeer, wait?: Wait): AsyncGenerator<Finding> {
-  await using stranger = visitor === undefined ? await scriptedPeer() : undefined;
-  const visit = new Visit(subject, visitor ?? (stranger as ScriptedPeer), wait);
+  await using unknownPeer = visitor === undefined ? await scriptedPeer() : undefined;
+  const visit = new Visit(subject, visitor ?? (unknownPeer as ScriptedPeer), wait);
   for (const { id, says, check } of RULES) {
     const ended = await check(visit).then(
       () => ({ result: "pass" as const, reason: undefined }),

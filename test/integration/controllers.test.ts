@@ -147,13 +147,13 @@ test("a suspended node is not reconciled, but its status is still updated", asyn
 });
 
 test("a foreign object with a child's name is reported and left unchanged", async () => {
-  const stranger = {
+  const unowned = {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: { namespace: NAMESPACE, name: "epsilon-config" },
     data: { "config.json": "mine" },
   };
-  await world.admin.create(RESOURCES.ConfigMap, stranger, world.signal);
+  await world.admin.create(RESOURCES.ConfigMap, unowned, world.signal);
   await world.create("epsilon");
   await world.reason("epsilon", "Stalled", "ChildNotOwned");
   expect((await world.get<KubeObject & { data: object }>("ConfigMap", "epsilon-config"))?.data).toEqual({

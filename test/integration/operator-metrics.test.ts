@@ -74,7 +74,7 @@ function scrape(
 
 it("gives metrics to an account that may read them, and to no other, on leader and follower", async () => {
   const reader = await tokenOf("reader");
-  const stranger = await tokenOf("stranger");
+  const unauthorized = await tokenOf("stranger");
   for (const operator of operators) {
     await waitUntil("the operator to listen", () => operator.securePort() !== undefined, { deadlineMs: 30_000 });
     // Permissions take a moment to reach the authorizer, and a result is cached for a minute.
@@ -87,7 +87,7 @@ it("gives metrics to an account that may read them, and to no other, on leader a
       { deadlineMs: 90_000, everyMs: 500 },
     );
     expect(allowed.body).toContain("leader_election_master_status");
-    expect((await scrape(operator, stranger)).status).toBe(403);
+    expect((await scrape(operator, unauthorized)).status).toBe(403);
     expect((await scrape(operator, `${reader}x`)).status).toBe(401);
     expect((await scrape(operator)).status).toBe(401);
   }

@@ -105,7 +105,7 @@ export class Federation {
     const stopped = Promise.all(nodes.map(({ gossip }) => gossip.stop())).finally(() => {
       isOver = true;
     });
-    while (!isOver) await this.clock.pass(GOSSIP_LIMITS.farewellMs);
+    while (!isOver) await this.clock.pass(GOSSIP_LIMITS.noticeTimeoutMs);
     await stopped;
   }
 

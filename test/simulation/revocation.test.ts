@@ -11,11 +11,11 @@ test("a revocation reaches all nodes within 90 seconds; a forged one, or one of 
   await federation.clock.pass(30_000);
   const [first, revoked] = federation.nodes as [SimulatedNode, SimulatedNode];
   const signed = signRevocation(revoked.signer.identityKey, federation.clock.epochMs());
-  const stranger = signRevocation(generateKeyPairSync("ed25519").privateKey, federation.clock.epochMs());
-  const forged = { ...signed, sig: stranger.sig };
+  const ofUnknownPeer = signRevocation(generateKeyPairSync("ed25519").privateKey, federation.clock.epochMs());
+  const forged = { ...signed, sig: ofUnknownPeer.sig };
   const hear = (revocation: typeof signed) => first.gossip.receive("nobody", { peers: [], revocations: [revocation] });
   hear(forged);
-  hear(stranger);
+  hear(ofUnknownPeer);
   expect(first.revocations.toRelay).toEqual([]);
   hear(signed);
   await federation.clock.pass(90_000);

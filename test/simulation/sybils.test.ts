@@ -18,9 +18,9 @@ test(
     const federation = new Federation({ nodes: 3, seed: testSeed(), loss: 0 });
     const [node, source] = federation.nodes as [SimulatedNode, SimulatedNode];
     const nowMs = federation.clock.epochMs();
-    const stranger = recordSigner(nowMs);
+    const unknownPeer = recordSigner(nowMs);
     const unsigned = Array.from({ length: 1_000 }, (_none, at) => {
-      const { record, sig } = stranger.record(at + 1);
+      const { record, sig } = unknownPeer.record(at + 1);
       const node_id = at.toString(16).padStart(64, "0");
       return { node_id, record: { ...record, node_id }, sig };
     });
@@ -99,14 +99,15 @@ test(
     federation.start();
     await federation.clock.pass(30_000);
     const [victim, ...others] = federation.nodes as [SimulatedNode, ...SimulatedNode[]];
-    const liars = others.slice(0, 5);
+    const dishonestPeers = others.slice(0, 5);
     for (let minutes = 0; minutes < 5; minutes += 1) {
       const { incarnation = 0 } = victim.signed.record;
-      const suspicions = liars.map(({ nodeId, signer }) => {
+      const suspicions = dishonestPeers.map(({ nodeId, signer }) => {
         const at = federation.clock.epochMs();
         return signSuspicion({ about: victim.nodeId, incarnation, by: nodeId, at }, signer.serviceKey);
       });
-      for (const { gossip } of federation.nodes) gossip.receive(liars[0]?.nodeId ?? "", { peers: [], suspicions });
+      for (const { gossip } of federation.nodes)
+        gossip.receive(dishonestPeers[0]?.nodeId ?? "", { peers: [], suspicions });
       await federation.clock.pass(60_000);
       for (const { gossip } of others) expect(gossip.stateOf(victim.nodeId)).not.toBe("dead");
     }

@@ -63,7 +63,7 @@ export const POD: ObservedPod = {
   name: "alpha-0",
   uid: "p",
   ready: true,
-  trouble: "",
+  problem: "",
   createdAt: "2026-11-23T00:00:00Z",
   restarted: false,
   wasReady: true,

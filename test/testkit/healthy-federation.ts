@@ -12,10 +12,10 @@ export const DRY_RUN_RESULT = { files: 12, bytes: 18_000_000, isComplete: true }
 export function reportHealthy({ reports }: PodSimulator): void {
   reports.set(ADMIN_PATHS.peers, peersReached);
   reports.set(ADMIN_PATHS.policies, policiesDone);
-  reports.set(ADMIN_PATHS.discoveries, NOBODY_ELSE);
+  reports.set(ADMIN_PATHS.discoveries, NO_DISCOVERIES);
 }
 
-const NOBODY_ELSE: AdminDiscoveries = { discoveries: [], overBudget: false };
+const NO_DISCOVERIES: AdminDiscoveries = { discoveries: [], overBudget: false };
 
 function peersReached({ peers }: FederationDocument): AdminPeers {
   return {

@@ -48,8 +48,8 @@ for (const endpoint of [...HOSTILE_ENDPOINTS.map((hostile) => hostile.endpoint),
 }
 
 const node = await startArchiveNode({ args: ["--trust", "Public", "--allow-net", ALLOWED] });
-const stranger = await scriptedPeer();
-const met = await stranger.handshake(node.url, node.nodeId);
+const unknownPeer = await scriptedPeer();
+const met = await unknownPeer.handshake(node.url, node.nodeId);
 const authorization = `ASFP ${(met.body["session"] as { readonly token: string }).token}`;
 const told = [...TOLD, "https://198.18.77.9:8443/api/v1/federation"].map((endpoint) =>
   recordSigner(Date.now()).record(1, { endpoint }),
@@ -66,7 +66,7 @@ const failures = await waitUntil(
   LOOK,
 );
 await node.stop();
-await stranger[Symbol.asyncDispose]();
+await unknownPeer[Symbol.asyncDispose]();
 await folder.remove();
 const own = new Set([`127.0.0.1 ${new URL(node.url).port}`, "127.0.0.1 53"]);
 const elsewhere = [...sent].filter((destination) => !own.has(destination)).sort();

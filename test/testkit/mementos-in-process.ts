@@ -11,8 +11,8 @@ export interface PeersOfArchive {
   readonly known: readonly KnownPeer[];
 }
 
-const nobody = (): Promise<never> => Promise.reject(new Error("there is no peer"));
-const ALONE: PeersOfArchive = { calls: { json: nobody, stream: nobody }, known: [] };
+const noPeer = (): Promise<never> => Promise.reject(new Error("there is no peer"));
+const ALONE: PeersOfArchive = { calls: { json: noPeer, stream: noPeer }, known: [] };
 
 export function mementosOf(
   { captures, captureLists }: Pick<ArchiveServices, "captures" | "captureLists">,

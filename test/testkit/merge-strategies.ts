@@ -17,7 +17,7 @@ type Rated = readonly [urlkey: string, points: number];
 
 /** Constant of reciprocal rank fusion (Cormack 2009). */
 const RECIPROCAL_RANK = 60;
-const NOBODY: ReadonlySet<string> = new Set();
+const NO_PEERS: ReadonlySet<string> = new Set();
 
 function byPoints(rated: readonly Rated[], join: (a: number, b: number) => number): readonly string[] {
   const points = new Map<string, number>();
@@ -56,7 +56,7 @@ interface Changes {
 function rescored(
   answers: Answers,
   units: number,
-  { most = SEARCH_LIMITS.hits, stats: changed = (stats) => stats, without = NOBODY }: Changes,
+  { most = SEARCH_LIMITS.hits, stats: changed = (stats) => stats, without = NO_PEERS }: Changes,
 ): readonly string[] {
   const told = [...answers].map(([nodeId, { stats, ...answer }]) => {
     const results = answer.results.slice(0, most);

@@ -18,7 +18,7 @@ const MAX_REMEMBERED = 100_000;
  */
 export type CacheState = "same" | "lagging" | "changed";
 
-export interface Answer<T> {
+export interface LastResponse<T> {
   /** Resource version; undefined when there is no such object. */
   readonly version: string | undefined;
   /** The version that the cache showed then; undefined for no such object. */
@@ -27,7 +27,7 @@ export interface Answer<T> {
   readonly note: T;
 }
 
-interface Remembered<T> extends Answer<T> {
+interface Entry<T> extends LastResponse<T> {
   readonly trustedAtMs: number;
   /** The cache has changed since, so it is trusted again whatever it shows. */
   hasMoved: boolean;
@@ -36,25 +36,25 @@ interface Remembered<T> extends Answer<T> {
 export class LastResponses<T> {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #trustedAfterMs: number;
-  readonly #answers = new Map<string, Remembered<T>>();
+  readonly #responses = new Map<string, Entry<T>>();
 
-  /** @param believedAfterMs - how long a cache that does not change counts as lagging */
+  /** @param trustedAfterMs - how long a cache that does not change counts as lagging */
   constructor(clock: Pick<Clock, "monotonicMs">, trustedAfterMs: number = TRUSTED_AFTER_MS) {
     this.#clock = clock;
     this.#trustedAfterMs = trustedAfterMs;
   }
 
   /** Records the response to a read or write of `id`. */
-  put(id: string, { version, cached, note }: Answer<T>): void {
-    this.#answers.delete(id);
-    if (this.#answers.size >= MAX_REMEMBERED) this.#answers.delete(this.#answers.keys().next().value ?? "");
+  put(id: string, { version, cached, note }: LastResponse<T>): void {
+    this.#responses.delete(id);
+    if (this.#responses.size >= MAX_REMEMBERED) this.#responses.delete(this.#responses.keys().next().value ?? "");
     const trustedAtMs = this.#clock.monotonicMs() + this.#trustedAfterMs;
-    this.#answers.set(id, { version, cached, note, trustedAtMs, hasMoved: false });
+    this.#responses.set(id, { version, cached, note, trustedAtMs, hasMoved: false });
   }
 
   /** @param cached - the version that the cache shows now; undefined for no such object */
   compare(id: string, cached: string | undefined): { readonly shown: CacheState; readonly note: T | undefined } {
-    const last = this.#answers.get(id);
+    const last = this.#responses.get(id);
     if (last === undefined) return { shown: "changed", note: undefined };
     const isOld = cached !== last.version && cached === last.cached && this.#clock.monotonicMs() < last.trustedAtMs;
     if (isOld && !last.hasMoved) return { shown: "lagging", note: last.note };
@@ -63,6 +63,6 @@ export class LastResponses<T> {
   }
 
   forget(id: string): void {
-    this.#answers.delete(id);
+    this.#responses.delete(id);
   }
 }

@@ -4,7 +4,7 @@ import { Counter, Gauge, type Registry } from "prom-client";
 export interface ElectionMetrics {
   leading(leader: boolean): void;
   slow(): void;
-  rivals(count: number, namespacesLeft: number): void;
+  otherOperators(count: number, namespacesLeft: number): void;
 }
 
 export function createElectionMetrics(registry: Registry, name: string): ElectionMetrics {
@@ -23,7 +23,7 @@ export function createElectionMetrics(registry: Registry, name: string): Electio
     registers,
   });
   slow.inc({ name }, 0);
-  const rivals = new Gauge({
+  const otherOperators = new Gauge({
     name: "archivestream_rival_operators",
     help: "Other installations in this cluster whose leader serves the same class",
     registers,
@@ -36,8 +36,8 @@ export function createElectionMetrics(registry: Registry, name: string): Electio
   return {
     leading: (leader) => status.set({ name }, leader ? 1 : 0),
     slow: () => slow.inc({ name }),
-    rivals: (count, left) => {
-      rivals.set(count);
+    otherOperators: (count, left) => {
+      otherOperators.set(count);
       namespacesLeft.set(left);
     },
   };

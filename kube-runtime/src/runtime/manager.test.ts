@@ -168,9 +168,14 @@ test("a lease is released only when the renewal under way is over", async () => 
     },
     release: async () => void steps.push("released"),
   } as unknown as LeaderElector;
-  const rivals = { problem: undefined, untilNone: async () => {}, look: async () => {}, yieldToElder: async () => {} };
+  const otherOperators = {
+    problem: undefined,
+    untilNone: async () => {},
+    refresh: async () => {},
+    yieldToEarlierLeader: async () => {},
+  };
   const deps = { clock: createFakeClock(), log: SILENT, metrics: NO_CONTROLLER_METRICS, random: () => 0 };
-  const manager = createManager({ ...deps, elector, rivals });
+  const manager = createManager({ ...deps, elector, otherOperators });
   const stop = new AbortController();
   const running = manager.run(stop.signal);
   await waitUntil("it to lead", () => leads, DEADLINE);

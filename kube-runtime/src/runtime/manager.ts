@@ -11,8 +11,8 @@ import type { KubeObject } from "../client/objects.ts";
 import { Controller, type ControllerDeps, type ControllerOptions } from "./controller.ts";
 import { type HealthReport, liveness, readiness } from "./health.ts";
 import type { LeaderElector } from "./leader-election.ts";
+import type { OtherOperators } from "./other-operators.ts";
 import type { Reflector } from "./reflector.ts";
-import type { Rivals } from "./rivals.ts";
 import type { BoundSource } from "./sources.ts";
 
 export interface ManagedController extends ControllerOptions {
@@ -29,7 +29,9 @@ export interface ManagerDeps extends ControllerDeps {
   /** When absent, the operator runs without a lease, as the only one. */
   readonly elector?: LeaderElector | undefined;
   /** Finds other installations that do the same work. If absent, there is no such check. */
-  readonly rivals?: Pick<Rivals, "untilNone" | "look" | "yieldToElder" | "problem"> | undefined;
+  readonly otherOperators?:
+    | Pick<OtherOperators, "untilNone" | "refresh" | "yieldToEarlierLeader" | "problem">
+    | undefined;
   /** Start up to this much later, so that replicas and clusters that start together do not list together; default 0. */
   readonly startJitterMs?: number;
   readonly syncTimeoutMs?: number;
@@ -99,7 +101,7 @@ class OrderedManager implements Manager {
 
   ready(): HealthReport {
     if (this.#stopping) return { ok: false, problems: ["shutting down"] };
-    const standsBy = this.#deps.rivals?.problem;
+    const standsBy = this.#deps.otherOperators?.problem;
     return standsBy === undefined ? readiness(this.#reflectors, this.#deps.clock) : { ok: false, problems: [standsBy] };
   }
 
@@ -115,10 +117,10 @@ class OrderedManager implements Manager {
     const wakes = this.#sources.map((bound) => bound.start(watching.signal));
     try {
       await this.#waitForCaches(signal);
-      if (!signal.aborted) await this.#deps.rivals?.untilNone(signal);
+      if (!signal.aborted) await this.#deps.otherOperators?.untilNone(signal);
       if (!signal.aborted) await this.#deps.elector?.acquire(signal);
       // The wait for the lease may have taken days.
-      if (!signal.aborted) await this.#deps.rivals?.look(signal);
+      if (!signal.aborted) await this.#deps.otherOperators?.refresh(signal);
       if (!signal.aborted) await this.#lead(signal);
     } finally {
       this.#stopping = true;
@@ -160,12 +162,12 @@ class OrderedManager implements Manager {
   }
 
   #hold(signal: AbortSignal, lost: (error: unknown) => void) {
-    const { elector, rivals } = this.#deps;
+    const { elector, otherOperators } = this.#deps;
     // Each of these may find that this process does not lead any more. When `signal` aborts, both are awaited, because
     // a running renewal has to end before the lease is released.
     const ended = Promise.all([
       elector?.hold(signal) ?? aborted(signal),
-      rivals?.yieldToElder(signal) ?? aborted(signal),
+      otherOperators?.yieldToEarlierLeader(signal) ?? aborted(signal),
     ]);
     const failed = new Promise<void>((resolve) => {
       ended.catch((error: unknown) => {

@@ -4,10 +4,10 @@ import { type Clock, pause } from "../client/clock.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "../client/objects.ts";
 import type { Change } from "./cache.ts";
 import type { Controller } from "./controller.ts";
+import { isDueIn } from "./periodic-schedule.ts";
 import type { Predicate } from "./predicates.ts";
 import type { Reflector } from "./reflector.ts";
 import type { Topic } from "./topic.ts";
-import { hasTurn } from "./turns.ts";
 import type { Priority } from "./work-queue.ts";
 
 /** One kind whose changes wake a controller. */
@@ -73,7 +73,7 @@ async function resync<T extends KubeObject>(
     const span = { fromMs, toMs: aheadMs + clock.monotonicMs() };
     const objects = list();
     const stretchedMs = periodMs * Math.ceil(objects.length / MAX_RESYNCS_PER_PERIOD);
-    wakeDue(objects.filter(({ metadata }) => hasTurn(metadata.uid ?? metadata.name, stretchedMs, span)));
+    wakeDue(objects.filter(({ metadata }) => isDueIn(metadata.uid ?? metadata.name, stretchedMs, span)));
     fromMs = span.toMs;
   }
 }
@@ -102,13 +102,13 @@ function wake<T extends KubeObject>(
  */
 export function topicSource<T>(
   topic: Pick<Topic<T>, "listen">,
-  keysOf: (news: T) => readonly ObjectKey[],
+  keysOf: (event: T) => readonly ObjectKey[],
   priority: Priority = 0,
 ): BoundSource {
   return (controller) => ({
     start: async (signal) => {
-      const unsubscribe = topic.listen((news) => {
-        for (const key of keysOf(news)) controller.enqueue(key, priority);
+      const unsubscribe = topic.listen((event) => {
+        for (const key of keysOf(event)) controller.enqueue(key, priority);
       });
       await aborted(signal);
       unsubscribe();

@@ -14,8 +14,8 @@ import type { TotalsService } from "./collections/collection-totals.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
 import type { FinishedFile } from "./ingest/ingest-service.ts";
-import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/take-small.ts";
-import type { WaczReceipt } from "./ingest/take-wacz.ts";
+import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
+import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { JournalService } from "./services/journal-service.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
@@ -100,14 +100,14 @@ export interface IntakeService {
       },
   ): Promise<UploadReceipt>;
   /** Stores the archive files inside a WACZ file on the volume, and leaves that file in place. Throws like `upload`. */
-  takeWacz(file: FinishedFile, options: UploadOptions, signal: AbortSignal): Promise<WaczReceipt>;
+  ingestWacz(file: FinishedFile, options: UploadOptions, signal: AbortSignal): Promise<WaczReceipt>;
   /**
    * Stores a batch of small files whose hashes were computed from their bytes. The accepted ones are durable when it
    * returns. Throws `StorageError`.
    *
    * @returns the outcome for each file, by its hash
    */
-  takeSmall(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
+  ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /** Throws `StorageError` unless the volume has this many bytes free in addition to the reserve. */
   checkRoom(bytes: number): Promise<void>;
 }

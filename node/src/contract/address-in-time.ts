@@ -14,13 +14,13 @@ export interface AddressInTime {
 export function addressProblem({ address, from, to }: AddressInTime): string | undefined {
   if (from !== undefined && to !== undefined && firstMoment(from) > lastMoment(to))
     return "the time range ends before it begins";
-  if (isBeginning(address)) return exclusionProblem(address);
+  if (isPrefix(address)) return exclusionProblem(address);
   const isAddress = /^[^\s]+$/.test(address) && URL.canParse(address.includes(":") ? address : `http://${address}`);
   return isAddress ? undefined : `${JSON.stringify(address.slice(0, 80))} is not a valid page address`;
 }
 
 /** Whether the address is a prefix. */
-export function isBeginning(address: string): boolean {
+export function isPrefix(address: string): boolean {
   return address.endsWith("*") || /^(?:https?:\/\/)?\*\./i.test(address);
 }
 

@@ -2,7 +2,7 @@
 import type { NodeConfig } from "./config-schema.ts";
 
 /** Returns the JSON pointer and problem of the first invalid URL, such as one with a port above 65535. */
-export function archivedSitesTrouble({
+export function archivedSitesProblem({
   archivedSites,
 }: Pick<NodeConfig, "archivedSites">): { readonly path: string; readonly problem: string } | undefined {
   if (archivedSites === undefined) return undefined;

@@ -1,7 +1,7 @@
 import { RE2JS } from "re2js";
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type SourceConfig } from "./config-schema.ts";
-import { collectionTrouble, crawlPatternTrouble } from "./source-and-crawl-checks.ts";
+import { collectionTrouble, crawlPatternProblem } from "./source-and-crawl-checks.ts";
 
 const collections = [{ name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] }];
 const source = (name: string, url = "https://example.org/a.warc"): SourceConfig => ({
@@ -41,7 +41,7 @@ test.each([
 ])("exclude pattern %s is valid as in RE2: %s", (pattern, path) => {
   const crawl = { name: "a", collection: "default", seeds: ["https://example.org/"], scope: "Page" as const };
   const crawls = [{ ...crawl, limits: DEFAULT_CRAWL_LIMITS, delayMs: 0, perHost: 1, exclude: [pattern] }];
-  expect(crawlPatternTrouble({ crawls })?.path).toBe(path);
+  expect(crawlPatternProblem({ crawls })?.path).toBe(path);
   const compile = () => RE2JS.compile(pattern);
   if (path === undefined) compile();
   else expect(compile).toThrow();

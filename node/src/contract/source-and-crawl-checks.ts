@@ -74,7 +74,7 @@ function seedsProblem({ seeds, seedsFile, share }: CrawlConfig): FieldProblem | 
  * not compile user patterns, because a short one can take half a second. Nodes compile them, and skip crawls with
  * invalid patterns.
  */
-export function crawlPatternTrouble({ crawls = [] }: Pick<NodeConfig, "crawls">): FieldProblem | undefined {
+export function crawlPatternProblem({ crawls = [] }: Pick<NodeConfig, "crawls">): FieldProblem | undefined {
   for (const [place, { exclude = [] }] of crawls.entries()) {
     const index = exclude.findIndex((pattern) => isUnsupportedByRe2(pattern) || !isExpression(pattern));
     if (index !== -1)

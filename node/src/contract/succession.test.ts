@@ -9,10 +9,10 @@ const key = () => generateKeyPairSync("ed25519").privateKey;
 test("a succession is valid only if both keys have signed it", () => {
   const old = key();
   const fresh = key();
-  const stranger = key();
+  const otherKey = key();
   const signed = signSuccession(old, fresh, 1_000);
   expect(flawOfSuccession(signed)).toBeUndefined();
-  const stolen = signSuccession(stranger, fresh, 1_000);
+  const stolen = signSuccession(otherKey, fresh, 1_000);
   expect(flawOfSuccession({ ...signed, old_sig: stolen.old_sig })).toContain("old identity");
   expect(flawOfSuccession({ ...signed, new_sig: signed.old_sig })).toContain("new identity");
   const moved = { ...signed.succession, old: stolen.succession.old };

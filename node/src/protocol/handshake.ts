@@ -12,7 +12,7 @@ import { ASFP_LIMITS } from "./limits.ts";
 import { recordHash, type SignedPeerRecord, SignedPeerRecordSchema } from "./peer-record.ts";
 
 export const HANDSHAKE_PATH = "/handshake";
-/** RFC 9266: both ends of one TLS connection compute the same 32 bytes, and nobody else can. */
+/** RFC 9266: both ends of one TLS connection compute the same 32 bytes, and no third party can. */
 export const CHANNEL = { label: "EXPORTER-Channel-Binding", bytes: 32 } as const;
 
 const Version = Type.String({ minLength: 1, maxLength: 16 });

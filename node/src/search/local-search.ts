@@ -120,7 +120,7 @@ function taggedPages(keys: readonly string[]): readonly FacetFilter[] {
 
 function suggestionOf(q: string, corrections: MatchResult["corrections"]): Pick<LocalResult, "suggestion"> {
   if (corrections.length === 0) return {};
-  return { suggestion: corrections.reduce((text, { word, instead }) => text.replace(word, () => instead), q) };
+  return { suggestion: corrections.reduce((text, { word, replacement }) => text.replace(word, () => replacement), q) };
 }
 
 function emptyResult(tookMs: number): LocalResult {

@@ -2,7 +2,7 @@
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import { siteOf } from "../collect/crawl/scope.ts";
-import { archivedSitesTrouble } from "../contract/archived-sites-check.ts";
+import { archivedSitesProblem } from "../contract/archived-sites-check.ts";
 import type { CollectionConfig, NodeConfig } from "../contract/config-schema.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
@@ -100,7 +100,7 @@ function separateSites(
   state: NodeState,
 ): NodeConfig["archivedSites"] {
   if (archivedSites === undefined) return undefined;
-  const problem = archivedSitesTrouble({ archivedSites });
+  const problem = archivedSitesProblem({ archivedSites });
   if (problem !== undefined) {
     state.note()(`archivedSites has no effect: ${problem.path}: ${problem.problem}`);
     return undefined;

@@ -9,7 +9,7 @@ import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { createBuckets } from "../buckets/create-buckets.ts";
-import { takeBackJournal } from "../buckets/offload/readers/bucket-journal.ts";
+import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";
 import { createCrawls } from "../collect/crawl/crawls.ts";
 import { createCrawlMetrics } from "../collect/crawl/metrics.ts";
 import { SharedCrawls } from "../collect/crawl/shared-crawls.ts";
@@ -49,11 +49,11 @@ import { adminListener, admission, probeListener, readerListeners } from "./list
 import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
 import { createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
+import { createPrimaryRecovery } from "./primary-recovery.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
 import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
-import { createTakeBack } from "./take-back.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
 const TRUSTED_PEER = { kind: "peer", nodeId: "", isTrusted: true } as const;
@@ -124,8 +124,8 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
 
   // What the volume lost comes back from the read replicas before anybody is answered.
   const outdated = new AbortController();
-  const journal = takeBackJournal({ config, identity: identity.keys, journal: services.journal, blobs: archive.blobs });
-  const takeBack = createTakeBack({
+  const journal = recoveryJournal({ config, identity: identity.keys, journal: services.journal, blobs: archive.blobs });
+  const primaryRecovery = createPrimaryRecovery({
     loaded,
     identity,
     services: { ...services, journal },
@@ -209,7 +209,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       ...ofMember(),
       ...sync.damaged.status,
       ...(loaded.member === undefined ? {} : { member: loaded.member }),
-      ...(takeBack.left === undefined ? {} : { takingBack: takeBack.left }),
+      ...(primaryRecovery.left === undefined ? {} : { takingBack: primaryRecovery.left }),
     });
   const metrics = createHttpMetrics(registry);
   const recognised: RecognisedCallers = new WeakMap();
@@ -266,7 +266,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     { loaded, logger, metrics, identity },
     {
       status,
-      depart: () => gossip.gossip.farewell.depart(),
+      depart: () => gossip.gossip.departureNotices.depart(),
       reports: { peers: gossip.reports.peers, discoveries: gossip.reports.discoveries, policies: sync.policies },
     },
   );
@@ -346,7 +346,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       // The search stops after the last query.
       search.component,
       ...(admin === undefined ? [] : [admin]),
-      takeBack,
+      primaryRecovery,
       changes,
       partialUploads,
       ...(openId === undefined ? [] : [openId]),

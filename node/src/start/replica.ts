@@ -42,7 +42,7 @@ import { openArchive } from "./archive/open-archive.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
 import { ResponseCache } from "./response-cache.ts";
-import { connectToPrimary, memberStatus, rejoining } from "./role.ts";
+import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
 import { createLogins, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 
 /** Allowance for the round trip to the primary. */
@@ -73,7 +73,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
   const shared = createCoordination({ config, logger, registry, state, nodeId: () => identity.keys().nodeId });
   const responses = new ResponseCache({ services, store: shared.coordination, configDigest: loaded.digest });
   const connection = connectToPrimary(loaded, primaryUrl, identity);
-  const rejoin = rejoining({ loaded, identity, connection, services, state, logger });
+  const rejoin = setUpRejoin({ loaded, identity, connection, services, state, logger });
   const following = {
     primary: createPrimary(connection, () => readToken(identity.tokenFile)),
     memory: new ReplicaProgress(dataFiles(dataDir).replica),

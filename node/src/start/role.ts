@@ -1,4 +1,4 @@
-/** Gives the process its role in an archive with read replicas, and notices when a promotion changes it. */
+/** Determines the role of this process in an archive with read replicas, and detects when a promotion changes it. */
 import type { ArchiveServices } from "../archive/archive.ts";
 import { createRejoin } from "../archive/promotion/rejoin.ts";
 import { replicaPosition } from "../archive/promotion/replica-position.ts";
@@ -22,7 +22,7 @@ import { PeerError } from "../platform/outgoing/errors.ts";
 import { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
 
-/** The configuration as it applies under an assignment. */
+/** The effective configuration under a primary assignment. */
 export interface Role extends LoadedConfig {
   /** Absent when the archive has one process. */
   readonly assigned?: {
@@ -33,7 +33,7 @@ export interface Role extends LoadedConfig {
   };
 }
 
-/** To be called while no node runs in this process. */
+/** Must be called while no node is running in this process. */
 export async function assumeRole(loaded: LoadedConfig): Promise<Role> {
   const { config } = loaded;
   const { primary, dataDir } = config;
@@ -55,7 +55,7 @@ export async function assumeRole(loaded: LoadedConfig): Promise<Role> {
   };
 }
 
-/** Aborts when the node has to be created again in another role, or to follow another primary. */
+/** Aborts when the node must restart to change its role or to follow another primary. */
 export function roleChanged({ assigned }: Role, identity: NodeIdentity): AbortSignal {
   const changed = new AbortController();
   const check = (): void => {
@@ -66,7 +66,11 @@ export function roleChanged({ assigned }: Role, identity: NodeIdentity): AbortSi
   return changed.signal;
 }
 
-/** What the operator needs of every member for promotions and for growing volumes. @param follower - of a replica */
+/**
+ * The status that the operator needs from each member for promotions and volume expansion.
+ *
+ * @param follower - only on a replica
+ */
 export function memberStatus(
   { config, assigned }: Role,
   identity: NodeIdentity,
@@ -80,7 +84,7 @@ export function memberStatus(
   };
 }
 
-/** A primary that gave up its role has nobody to follow or to forward writes to. */
+/** After a primary has stepped down, there is no primary to follow or to forward writes to. */
 class NoPrimary extends MemberConnection {
   override request(): Promise<never> {
     return Promise.reject(new PeerError("UNREACHABLE", { endpoint: "the primary", reason: "it is being replaced" }));
@@ -89,13 +93,13 @@ class NoPrimary extends MemberConnection {
 
 const isReleased = ({ assigned }: Role): boolean => assigned !== undefined && assigned.started.name === assigned.self;
 
-/** Of a replica. */
+/** Creates a replica's connection to the primary. */
 export function connectToPrimary(role: Role, url: string, identity: NodeIdentity): MemberConnection {
   const Connection = isReleased(role) ? NoPrimary : MemberConnection;
   return new Connection(url, () => certificateKey(identity.keys().tls.cert));
 }
 
-interface RejoiningParts {
+interface RejoinSetupParts {
   readonly loaded: Role;
   readonly identity: NodeIdentity;
   readonly connection: MemberConnection;
@@ -104,8 +108,8 @@ interface RejoiningParts {
   readonly logger: Logger;
 }
 
-/** Of a replica: see `archive/promotion/rejoin.ts`. */
-export function rejoining({ loaded, identity, ...parts }: RejoiningParts): {
+/** Sets up a replica to rejoin after a promotion; see `archive/promotion/rejoin.ts`. */
+export function setUpRejoin({ loaded, identity, ...parts }: RejoinSetupParts): {
   readonly components: readonly Component[];
   readonly outdated: AbortSignal;
 } {

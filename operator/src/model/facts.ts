@@ -33,7 +33,7 @@ export interface CertificateFact {
   /** Secret that `spec.tls` names; absent when the operator generates the certificate. */
   readonly source?: string;
   /** Why that Secret cannot be used; until it can, the pods serve what they had. */
-  readonly trouble?: CertificateProblem;
+  readonly problem?: CertificateProblem;
 }
 
 export interface CertificateProblem {

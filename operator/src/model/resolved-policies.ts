@@ -7,7 +7,7 @@ import type { ArchiveNode, SyncPolicy } from "@archivestream/crds";
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
 import type { PolicyEntry } from "@archivestream/node/contract";
 import { limitsOf } from "./policy-limits.ts";
-import { neverBegins, type Rhythm, rhythmOf } from "./policy-rhythm.ts";
+import { neverBegins, type PolicyTiming, timingOf } from "./policy-timing.ts";
 import { isApproved, peersWith, type ResolvedPeer } from "./resolved-peers.ts";
 import { indexBySelector } from "./selector-index.ts";
 import { isTimeZone } from "./time-zone.ts";
@@ -16,7 +16,7 @@ export interface ResolvedPolicy {
   readonly object: SyncPolicy;
   readonly name: string;
   readonly uid: string;
-  readonly rhythm: Rhythm | undefined;
+  readonly timing: PolicyTiming | undefined;
   /** Why the policy is not programmed. The message names the field. */
   readonly refused: { readonly reason: "NotImplementedValue" | "InvalidSpec"; readonly message: string } | undefined;
 }
@@ -91,7 +91,7 @@ export function policyEntry(
   node: ArchiveNode,
   peers: readonly ResolvedPeer[],
 ): PolicyEntry | undefined {
-  if (!isActive(policy) || policy.rhythm === undefined) return undefined;
+  if (!isActive(policy) || policy.timing === undefined) return undefined;
   const from = pairsOf(policy, node, peers).map(({ nodeID }) => nodeID);
   if (from.length === 0) return undefined;
   const { collections } = policy.object.spec;
@@ -101,7 +101,7 @@ export function policyEntry(
     peers: from.toSorted(),
     ...names("include", collections?.include),
     ...names("exclude", collections?.exclude),
-    ...policy.rhythm,
+    ...policy.timing,
     ...limitsOf(policy.object.spec),
   };
 }
@@ -111,13 +111,13 @@ function names(field: "include" | "exclude", given: readonly string[] | undefine
 }
 
 function resolvePolicy(object: SyncPolicy): ResolvedPolicy {
-  const rhythm = rhythmOf(object.spec);
+  const timing = timingOf(object.spec);
   return {
     object,
     name: object.metadata.name,
     uid: object.metadata.uid,
-    rhythm,
-    refused: refusal(object.spec, rhythm),
+    timing,
+    refused: refusal(object.spec, timing),
   };
 }
 
@@ -125,7 +125,7 @@ function isNothingLeft({ include = [], exclude = [] }: SyncPolicy["spec"]["colle
   return include.length > 0 && include.every((name) => exclude.includes(name));
 }
 
-function refusal(spec: SyncPolicy["spec"], rhythm: Rhythm | undefined): ResolvedPolicy["refused"] {
+function refusal(spec: SyncPolicy["spec"], timing: PolicyTiming | undefined): ResolvedPolicy["refused"] {
   if (spec.direction === "Announce" && spec.mode === "DryRun")
     return {
       reason: "InvalidSpec",
@@ -143,12 +143,12 @@ function refusal(spec: SyncPolicy["spec"], rhythm: Rhythm | undefined): Resolved
       reason: "InvalidSpec",
       message: `spec.timeZone is ${spec.timeZone}, which no archive knows; write a name of the IANA time zone database, as Europe/Berlin or UTC`,
     };
-  if (rhythm?.schedule !== undefined && neverBegins(rhythm.schedule))
+  if (timing?.schedule !== undefined && neverBegins(timing.schedule))
     return {
       reason: "InvalidSpec",
       message: `spec.schedule is ${spec.schedule}, at which no run ever begins; write ranges upwards (1-5), steps shorter than their field, and days that the months have`,
     };
-  if (rhythm !== undefined) return undefined;
+  if (timing !== undefined) return undefined;
   return {
     reason: "InvalidSpec",
     message: `spec.schedule is ${spec.schedule}; write five fields, or @hourly, @daily, @weekly, @monthly or @yearly`,

@@ -16,8 +16,8 @@ import { LEASE_TIMINGS, LeaderElector } from "@archivestream/kube-runtime/runtim
 import type { Log } from "@archivestream/kube-runtime/runtime/log.ts";
 import { createManager } from "@archivestream/kube-runtime/runtime/manager.ts";
 import { startMetricsServer } from "@archivestream/kube-runtime/runtime/metrics-server.ts";
+import { OtherOperators } from "@archivestream/kube-runtime/runtime/other-operators.ts";
 import { createReflectorMetrics } from "@archivestream/kube-runtime/runtime/reflector-metrics.ts";
-import { Rivals } from "@archivestream/kube-runtime/runtime/rivals.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import packageJson from "../../package.json" with { type: "json" };
 import { createCaches } from "../cluster/caches.ts";
@@ -111,9 +111,9 @@ export function createOperator(config: Config, log: Log, overrides: Overrides = 
       operatorPodLabels: OPERATOR_POD_LABELS,
     },
     className: config.className,
-    leftToOthers: () => leadership?.rivals.left ?? NOTHING_LEFT,
-    yieldNamespace: (namespace) => leadership?.rivals.leave(namespace),
-    ownNodesChanged: leadership?.rivals.leftChanged ?? new Topic(),
+    leftToOthers: () => leadership?.otherOperators.left ?? NOTHING_LEFT,
+    yieldNamespace: (namespace) => leadership?.otherOperators.leave(namespace),
+    ownNodesChanged: leadership?.otherOperators.leftChanged ?? new Topic(),
     workers: config.workers,
     resyncMs: config.resyncMs,
     polling: overrides,
@@ -143,10 +143,10 @@ function leadershipOf(config: Config, { registry, ...parts }: LeadershipParts) {
   const at = { ...parts, namespace: config.namespace, name, watched: config.watchNamespaces };
   return {
     elector: new LeaderElector({ ...at, identity: `${config.podName}_${randomUUID()}`, metrics }),
-    rivals: new Rivals({
+    otherOperators: new OtherOperators({
       ...at,
       seesAll: config.hasClusterRights === true,
-      counted: (rivals, left) => metrics.rivals(rivals, left),
+      counted: (leaders, left) => metrics.otherOperators(leaders, left),
     }),
   };
 }

@@ -51,48 +51,48 @@ export function ownSources(caches: Caches, kind: KnownKind, resyncMs: number): r
  * Fires when the spec or labels change on one of our objects that affects others in its namespace. The first list is
  * ignored, because each controller queues all its objects at the start anyway.
  */
-export function concernedSources(
+export function relatedSources(
   caches: Caches,
   kind: KnownKind,
-  concerned: (object: KubeObject) => readonly ObjectKey[],
+  affected: (object: KubeObject) => readonly ObjectKey[],
 ): readonly BoundSource[] {
   const predicate = afterFirstList(anyOf(specChanged, labelsChanged));
-  return caches.reflectorsOf(kind).map((reflector) => source({ reflector, keysOf: concerned, predicate }));
+  return caches.reflectorsOf(kind).map((reflector) => source({ reflector, keysOf: affected, predicate }));
 }
 
 /** Fires when an ArchiveNode changes in a way that other objects see: its existence, labels, identity or address. */
 export function nodeSources(
   caches: Caches,
-  concerned: (namespace: string) => readonly ObjectKey[],
+  affected: (namespace: string) => readonly ObjectKey[],
 ): readonly BoundSource[] {
   const identity = differsIn((node) => [advertisedUrl(node), node.status?.nodeID]);
   const predicate = afterFirstList(
     anyOf<KubeObject>((change) => change.type !== "updated" || identity(change), labelsChanged),
   );
-  const keysOf = inNamespaceOf(concerned);
+  const keysOf = inNamespaceOf(affected);
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
 /** Fires for the objects that an ArchiveNode affects when its pods have accepted a document. */
 export function progressSources(
   caches: Caches,
-  concerned: (node: ObjectKey) => readonly ObjectKey[],
+  affected: (node: ObjectKey) => readonly ObjectKey[],
 ): readonly BoundSource[] {
   const predicate = differsIn(({ status }) => [
     status?.trust?.observedSequence,
     status?.federation?.observedConfigSequence,
   ]);
-  const keysOf = (node: KubeObject) => concerned(keyOf(node));
+  const keysOf = (node: KubeObject) => affected(keyOf(node));
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
 /** Fires when the collections of an ArchiveNode change. */
 export function collectionSources(
   caches: Caches,
-  concerned: (namespace: string) => readonly ObjectKey[],
+  affected: (namespace: string) => readonly ObjectKey[],
 ): readonly BoundSource[] {
   const predicate = differsIn(({ spec }) => collectionsOf(spec).map(({ name }) => name));
-  const keysOf = inNamespaceOf(concerned);
+  const keysOf = inNamespaceOf(affected);
   return caches.reflectorsOf("ArchiveNode").map((reflector) => source({ reflector, keysOf, predicate }));
 }
 
@@ -102,9 +102,9 @@ function differsIn(read: (node: ArchiveNode) => readonly unknown[]): Predicate<K
   return (change) => change.type === "updated" && shown(change.object) !== shown(change.previous);
 }
 
-/** @param concerned - the objects in a namespace that a change to another object there affects */
-export function inNamespaceOf(concerned: (namespace: string) => readonly ObjectKey[]) {
-  return ({ metadata }: KubeObject) => concerned(metadata.namespace ?? "");
+/** @param affected - the objects in a namespace that a change to another object there affects */
+export function inNamespaceOf(affected: (namespace: string) => readonly ObjectKey[]) {
+  return ({ metadata }: KubeObject) => affected(metadata.namespace ?? "");
 }
 
 export function keysIn(objects: Pick<KindCache<KubeObject>, "list">, namespace: string): readonly ObjectKey[] {

@@ -19,7 +19,7 @@ const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 const DAY_MS = 24 * 3_600_000;
 const identity = generateKeyPairSync("ed25519");
 const service = generateKeyPairSync("ed25519");
-const stranger = generateKeyPairSync("ed25519");
+const otherKey = generateKeyPairSync("ed25519");
 const period = { notBefore: NOW_MS - DAY_MS, notAfter: NOW_MS + DAY_MS };
 const delegation = signDelegation(identity.privateKey, service.publicKey, period);
 const ID = delegation.delegation.node_id;
@@ -95,7 +95,7 @@ export const peers: FuzzTarget = {
       Value.Check(schema, value);
     Value.Check(ChangesResponseSchema, value);
     checkRecord(value, service.privateKey, isAsSigned(value));
-    for (const key of [service.privateKey, stranger.privateKey]) checkSignedAnew(value, key);
+    for (const key of [service.privateKey, otherKey.privateKey]) checkSignedAnew(value, key);
   },
 };
 

@@ -188,15 +188,15 @@ test("embargo and exclusion apply to lookup, replay, search and downloads; a dis
   const asUrl = sampleFile({ name: "asurl", pages: 1, date: "2020-01-01T00:00:00Z" });
   const serve = async (
     collections: readonly (typeof open | typeof closed)[],
-    check: (at: NodeArchive, stranger: NodeClient) => Promise<void>,
+    check: (at: NodeArchive, anonymous: NodeClient) => Promise<void>,
   ) => {
     await using settings = await configuredNode({ dataDir: dir.path, collections: [...collections] });
     await using running = await startArchiveNode({ dataDir: dir.path, args: ["--config", settings.configFile] });
     await using at = new NodeArchive(running);
-    await using stranger = nodeClient(running.url, { ca: running.caPem });
-    await check(at, stranger);
+    await using anonymous = nodeClient(running.url, { ca: running.caPem });
+    await check(at, anonymous);
   };
-  await serve([open, closed], async (at, stranger) => {
+  await serve([open, closed], async (at, anonymous) => {
     for (const file of [old, fresh, hidden, asUrl]) {
       expect((await at.upload(file.bytes, "closed")).status).toBe(201);
       await at.searchable(file.sha256, "closed");
@@ -214,15 +214,15 @@ test("embargo and exclusion apply to lookup, replay, search and downloads; a dis
       // Also a file without hidden captures: which files have them changes over time.
       const content = `/api/v1/collections/closed/warcs/${file.sha256}/content`;
       for (const headers of [{}, { range: "bytes=0-1" }, { "if-none-match": `"sha256:${file.sha256}"` }]) {
-        const refused = await stranger.call(content, { headers });
+        const refused = await anonymous.call(content, { headers });
         expect(refused, file.word).toMatchObject({ status: 401, json: { code: "content-restricted" } });
       }
-      expect((await stranger.call(content, { method: "HEAD" })).status).toBe(401);
+      expect((await anonymous.call(content, { method: "HEAD" })).status).toBe(401);
       expect((await at.content(file.sha256, "closed")).status, file.word).toBe(200);
     }
     const shown = sampleFile({ name: "shown", pages: 1 });
     expect((await at.upload(shown.bytes)).status).toBe(201);
-    expect((await stranger.call(`/api/v1/collections/default/warcs/${shown.sha256}/content`)).status).toBe(200);
+    expect((await anonymous.call(`/api/v1/collections/default/warcs/${shown.sha256}/content`)).status).toBe(200);
   });
   await serve([open], async (at) => {
     expect((await at.get(`/closed/cdx?url=${old.urls[0]}`)).status).toBe(404);

@@ -49,7 +49,7 @@ async function audited(collections = PUBLIC as Parameters<typeof puller>[0]["col
 }
 
 const sample = sampleFile({ name: "sample", pages: 2 });
-const question = (ranges = [{ offset: 3, length: 100 }]) => ({ hash: sample.sha256, nonce: NONCE, ranges });
+const challenge = (ranges = [{ offset: 3, length: 100 }]) => ({ hash: sample.sha256, nonce: NONCE, ranges });
 
 test("a file is proven by a digest of the requested ranges, only to callers who may read it, with a rate limit", async () => {
   const { node, post, app } = await audited([
@@ -57,22 +57,22 @@ test("a file is proven by a digest of the requested ranges, only to callers who 
     { name: "other", access: "Public", ...UNRESTRICTED },
   ]);
   await storeFile(node.archive, "default", sample.bytes);
-  const expected = await auditDigest(question(), async ({ start, end }) =>
+  const expected = await auditDigest(challenge(), async ({ start, end }) =>
     (async function* () {
       yield sample.bytes.subarray(start, end + 1);
     })(),
   );
-  expect(await post("/audit", question())).toEqual({ status: 200, json: { digest: expected } });
-  expect((await post("/audit", question(), CALLERS.anonymous)).status).toBe(401);
-  expect((await post("/audit", question(), CALLERS.stranger)).json).toMatchObject({ code: "blob-unknown" });
+  expect(await post("/audit", challenge())).toEqual({ status: 200, json: { digest: expected } });
+  expect((await post("/audit", challenge(), CALLERS.anonymous)).status).toBe(401);
+  expect((await post("/audit", challenge(), CALLERS.stranger)).json).toMatchObject({ code: "blob-unknown" });
   const beyond = [{ offset: sample.bytes.length, length: 1 }];
-  expect((await post("/audit", question(beyond))).json).toMatchObject({ code: "range-invalid" });
-  expect((await post("/audit", question([{ offset: 0, length: 1_000_000 }]))).status).toBe(400);
+  expect((await post("/audit", challenge(beyond))).json).toMatchObject({ code: "range-invalid" });
+  expect((await post("/audit", challenge([{ offset: 0, length: 1_000_000 }]))).status).toBe(400);
   // All untrusted peers share one rate limit, whatever their keys.
-  const ask = (at: number) => post("/audit", question(), { authorization: `ASFP stranger${at}` });
+  const ask = (at: number) => post("/audit", challenge(), { authorization: `ASFP stranger${at}` });
   const answers = await Promise.all(Array.from({ length: 20 }, (_, at) => ask(at)));
   expect(answers.filter(({ status }) => status === 429).length).toBeGreaterThanOrEqual(8);
-  expect((await post("/audit", question())).status).toBe(200);
+  expect((await post("/audit", challenge())).status).toBe(200);
   await app.close();
 });
 

@@ -12,7 +12,7 @@ import {
 } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-const LIAR = "d".repeat(64);
+const DISHONEST = "d".repeat(64);
 
 afterEach(stopArchives);
 
@@ -41,11 +41,11 @@ test("two wrong files cause a ban: the third is fetched from other peers, and th
     } else response.writeHead(404).end();
   });
   const honest = await holder();
-  const b = await puller({ address: (peer) => (peer === LIAR ? url : honest.url), peers: [LIAR, PEER] });
+  const b = await puller({ address: (peer) => (peer === DISHONEST ? url : honest.url), peers: [DISHONEST, PEER] });
   const toLiar = (reason: string, count: number) =>
     untilPolicyLine(
       b,
-      ({ peer, missing }) => peer === LIAR && missing.filter((one) => one.reason === reason).length === count,
+      ({ peer, missing }) => peer === DISHONEST && missing.filter((one) => one.reason === reason).length === count,
     );
   await toLiar("corrupt", 2);
   listed = 3;

@@ -92,7 +92,7 @@ test.skipIf(!hasHaproxy())("a federation works behind TLS passthrough and TLS te
   await Promise.all([add(passed, terminated), add(terminated, passed)]);
   await Promise.all([finds(passed, terminated, authority.ca), finds(terminated, passed, authority.ca)]);
   // A server that terminates TLS with another certificate is not authenticated.
-  const stranger = `https://${HOST}:${impostor.port}`;
-  const refused = await runNodeCommand("peer", "add", stranger, "--data", passed.node.dataDir);
+  const impostorUrl = `https://${HOST}:${impostor.port}`;
+  const refused = await runNodeCommand("peer", "add", impostorUrl, "--data", passed.node.dataDir);
   expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("without proof") as string });
 });

@@ -106,12 +106,12 @@ async function call(to: ArchiveNodeProcess, peer: ScriptedPeer, pair: IssuedPair
 
 test("a certificate admits the node that it names and that holds its key, but not a node that copied it", async () => {
   const company = await testAuthority("company");
-  const stranger = await testAuthority("stranger");
+  const otherAuthority = await testAuthority("stranger");
   const door = await doorOf(company);
   const peer = await scriptedPeer();
   open.push(peer);
   const own = await issue(company);
-  const foreign = await issue(stranger);
+  const foreign = await issue(otherAuthority);
   const spki = (pair: IssuedPair) => [spkiDigest(new X509Certificate(pair.cert))];
   const refused = [403, expect.stringContaining("no certificate from an authority")];
   // Its key is not in the record.

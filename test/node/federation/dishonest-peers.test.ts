@@ -1,4 +1,4 @@
-/** Peers lie about files that an honest peer also has: every file arrives intact, and only the liar is banned. */
+/** Peers lie about files that an honest peer also has: every file arrives intact, and only the dishonest one is banned. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
@@ -21,7 +21,7 @@ import {
 } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-const LIAR = "d".repeat(64);
+const DISHONEST = "d".repeat(64);
 const MIB = 1024 ** 2;
 /** Large enough to be fetched from several peers at once. */
 const LARGE = ["one", "two"].map((name) => sampleFile({ name, pages: 1, padding: randomBytes(17 * MIB) }));
@@ -122,14 +122,14 @@ test.each<[string, Lies]>([
   ["lists another size", { lists: (size) => size - 1 }],
 ])("a peer that %s is banned after two files, and the honest one serves them and more", async (_, lies) => {
   const listed = meeting();
-  // The honest peer waits for the first lie about each file. Otherwise it might send all of it before the liar is asked.
+  // The honest peer waits for the first lie about each file. Otherwise it might send all of it first.
   const lied = new Map(LARGE.map(({ sha256 }) => [sha256, Promise.withResolvers<void>()]));
   if (lies.sends === undefined) for (const { resolve } of lied.values()) resolve();
   const files = [...LARGE];
   const honest = await peer({ nodeId: PEER, files, listed, before: (hash) => lied.get(hash)?.promise });
   const sent = (hash: string) => lied.get(hash)?.resolve();
-  const liar = await peer({ nodeId: LIAR, files: LARGE, lies, listed, sent });
-  const b = await puller({ address: (id) => (id === LIAR ? liar : honest), peers: [LIAR, PEER] });
+  const dishonest = await peer({ nodeId: DISHONEST, files: LARGE, lies, listed, sent });
+  const b = await puller({ address: (id) => (id === DISHONEST ? dishonest : honest), peers: [DISHONEST, PEER] });
   await untilPolicyLine(b, (row) => row.peer === PEER && row.held === LARGE.length);
   await eventually("the ban", async () => (await b.registry.metrics()).includes("archivestream_sync_banned_peers 1"));
   files.push(LATER);
@@ -152,14 +152,14 @@ test("files that a peer lists but no peer has are reported, and the others arriv
     t: 0,
     media: "application/gzip",
   }));
-  const liar = await scriptedServer((path, response) => {
+  const dishonest = await scriptedServer((path, response) => {
     if (path === "/collections") sendJson(response, { collections: [{ name: "default", access: "Public" }] });
     else if (path.startsWith("/sync/changes")) {
       sendJson(response, { epoch: "e", items: path.includes("since=") ? [] : items, next: "e:301", more: false });
     } else response.writeHead(404).end();
   });
-  const b = await puller({ address: (id) => (id === LIAR ? liar : honest.url), peers: [LIAR, PEER] });
+  const b = await puller({ address: (id) => (id === DISHONEST ? dishonest : honest.url), peers: [DISHONEST, PEER] });
   await untilPolicyLine(b, (row) => row.peer === PEER && row.held === 1);
-  const { missing } = await untilPolicyLine(b, (row) => row.peer === LIAR && missingFor("no-holder")(row));
+  const { missing } = await untilPolicyLine(b, (row) => row.peer === DISHONEST && missingFor("no-holder")(row));
   expect(missing.map(({ hash }) => hash)).not.toContain(LATER.sha256);
 });

@@ -97,8 +97,8 @@ test("a trusted peer that is stalled by its own bandwidth limit keeps its connec
   server.setTimeout(IDLE_MS);
   const waiting = await ask();
   // It starts later, so that the first one's timeout has also passed when it is cut.
-  const stranger = await ask(CALLERS.anonymous);
-  stranger.on("error", () => undefined);
+  const anonymous = await ask(CALLERS.anonymous);
+  anonymous.on("error", () => undefined);
   const connections = promisify(server.getConnections.bind(server));
   await eventually("the unknown peer's disconnection", async () => (await connections()) === 1);
   expect(sha256Of(Buffer.concat(await waiting.toArray()))).toBe(sha256);

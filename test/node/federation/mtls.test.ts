@@ -65,8 +65,8 @@ test("the certificate in a trusted peer's record identifies that peer until it i
   expect(await tell("approve")).toMatchObject({ exitCode: 0 });
   expect(await ask("/peers", tls)).toBe(200);
   expect(await ask("/peers"), "without a certificate").toBe(401);
-  await using stranger = await scriptedPeer();
-  expect(await ask("/peers", stranger.keys.tls), "with another one").toBe(401);
+  await using unknownPeer = await scriptedPeer();
+  expect(await ask("/peers", unknownPeer.keys.tls), "with another one").toBe(401);
   expect(await ask("/peers", tls, { authorization: "ASFP AAAA" }), "with a wrong session beside").toBe(401);
   const idle = await connected(tls);
   const closed = once(idle, "close", { signal: AbortSignal.timeout(CLOSED_MS) });

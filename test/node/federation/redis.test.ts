@@ -20,9 +20,9 @@ let redis: RedisServer;
 const opened: RedisConnection[] = [];
 
 async function replica(prefix = "archivestream:test:") {
-  const troubles: (string | undefined)[] = [];
+  const problems: (string | undefined)[] = [];
   const { urlFile, caFile } = redis;
-  const told = (trouble: string | undefined) => void troubles.push(trouble);
+  const told = (problem: string | undefined) => void problems.push(problem);
   const connection = new RedisConnection({
     urlFile,
     caFile,
@@ -38,7 +38,7 @@ async function replica(prefix = "archivestream:test:") {
   const coordination = redisCoordination({ connection, generation, metrics });
   const recovers = (value: string) =>
     waitUntil("Redis to be used again", () => coordination.useOnce(value, LONG_MS), AGAIN);
-  return { coordination, connection, troubles, recovers };
+  return { coordination, connection, problems, recovers };
 }
 
 beforeAll(async () => {
@@ -121,21 +121,21 @@ test("a hung server delays one call by half a second, and the next ones not at a
 });
 
 test("calls to a full server fail with a reason, and it is used again when there is space", async () => {
-  const { coordination, troubles, recovers } = await replica();
+  const { coordination, problems, recovers } = await replica();
   await redis.admin("CONFIG", "SET", "maxmemory", "1");
   await expect(coordination.useOnce("full", LONG_MS)).rejects.toMatchObject({ code: "FAILED" });
-  await waitUntil("the trouble", () => troubles.at(-1)?.includes("give it more memory"), AGAIN);
+  await waitUntil("the problem", () => problems.at(-1)?.includes("give it more memory"), AGAIN);
   await redis.admin("CONFIG", "SET", "maxmemory", "0");
   await recovers("full");
-  expect(troubles.at(-1)).toBeUndefined();
+  expect(problems.at(-1)).toBeUndefined();
 });
 
 test("a wrong password is reported without being revealed; a new one is read from the file", async () => {
   await redis.usePassword("wrong-password");
-  const { coordination, troubles, recovers } = await replica();
+  const { coordination, problems, recovers } = await replica();
   await expect(coordination.useOnce("password", LONG_MS)).rejects.toMatchObject({ code: "NOT_CONNECTED" });
-  expect(troubles).toEqual([expect.stringContaining("correct the user and the password") as string]);
-  expect(JSON.stringify(troubles)).not.toContain("wrong-password");
+  expect(problems).toEqual([expect.stringContaining("correct the user and the password") as string]);
+  expect(JSON.stringify(problems)).not.toContain("wrong-password");
   await redis.usePassword(REDIS_PASSWORD);
   await recovers("password");
 });
@@ -143,8 +143,8 @@ test("a wrong password is reported without being revealed; a new one is read fro
 test("the URL may name the default user and a database, and an invalid URL is reported", async () => {
   const url = `rediss://:admin@localhost:${redis.port}`;
   await writeFile(redis.urlFile, `${url}/first`);
-  const { coordination, troubles, recovers } = await replica();
-  expect(troubles).toEqual([expect.stringContaining("expected a URL") as string]);
+  const { coordination, problems, recovers } = await replica();
+  expect(problems).toEqual([expect.stringContaining("expected a URL") as string]);
   await writeFile(redis.urlFile, `${url}/1`);
   await recovers("in another database");
   expect(await coordination.useOnce("in another database", LONG_MS)).toBe(false);

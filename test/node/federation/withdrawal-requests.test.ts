@@ -62,10 +62,12 @@ test(
   async () => {
     const asked: SignedWithdrawalRequest[] = [];
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-      const isAsked = request.url?.endsWith("/withdrawals") === true;
-      if (isAsked) asked.push((await json(request)) as SignedWithdrawalRequest);
+      const isWithdrawalRequest = request.url?.endsWith("/withdrawals") === true;
+      if (isWithdrawalRequest) asked.push((await json(request)) as SignedWithdrawalRequest);
       const state = asked.length > 1 ? { state: "rejected", note: "we have a licence" } : { state: "received" };
-      response.writeHead(isAsked ? 200 : 404, { "content-type": "application/json" }).end(JSON.stringify(state));
+      response
+        .writeHead(isWithdrawalRequest ? 200 : 404, { "content-type": "application/json" })
+        .end(JSON.stringify(state));
     };
     await using peer = await scriptedPeer({ answer: (request, response) => void answer(request, response) });
     await using node = await startArchiveNode();

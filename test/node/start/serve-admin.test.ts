@@ -125,10 +125,10 @@ test("before its deletion the node announces its departure, even without peers",
 });
 
 test("rejects clients without the operator's certificate", async () => {
-  await using nobody = nodeClient(cluster.adminUrl, { ca: cluster.authority.ca, servername: SERVER_NAME });
-  await expect(nobody.call(ADMIN_PATHS.status)).rejects.toThrow();
-  await using stranger = await clientNamed(ADMIN_CLIENT_NAME, await testAuthority());
-  await expect(stranger.call(ADMIN_PATHS.status)).rejects.toThrow();
+  await using anonymous = nodeClient(cluster.adminUrl, { ca: cluster.authority.ca, servername: SERVER_NAME });
+  await expect(anonymous.call(ADMIN_PATHS.status)).rejects.toThrow();
+  await using untrusted = await clientNamed(ADMIN_CLIENT_NAME, await testAuthority());
+  await expect(untrusted.call(ADMIN_PATHS.status)).rejects.toThrow();
   await using expired = await clientNamed(ADMIN_CLIENT_NAME, cluster.authority, -1);
   await expect(expired.call(ADMIN_PATHS.status)).rejects.toThrow();
   await using otherName = await clientNamed("somebody");

@@ -5,10 +5,10 @@ import { freePort } from "../../testkit/free-port.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 
 test("the status page names an unreachable peer and a remedy", async () => {
-  const nobody = `https://127.0.0.1:${await freePort()}`;
+  const unreachableUrl = `https://127.0.0.1:${await freePort()}`;
   await using node = await startArchiveNode();
   const peer = "ab".repeat(32);
-  const added = await runNodeCommand("peer", "add", nobody, "--node-id", peer, "--data", node.dataDir);
+  const added = await runNodeCommand("peer", "add", unreachableUrl, "--node-id", peer, "--data", node.dataDir);
   expect(added).toMatchObject({ exitCode: 0 });
   // As a browser sends it for localhost.
   const typed = { "sec-fetch-site": "none" };

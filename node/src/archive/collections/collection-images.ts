@@ -29,9 +29,9 @@ export class CollectionImages {
   readonly #images: CachedEdits;
 
   /** @param edits - of an archive that has not started */
-  constructor(edits: Pick<EditService, "write" | "get" | "kept">) {
+  constructor(edits: Pick<EditService, "write" | "get" | "cached">) {
     this.#edits = edits;
-    this.#images = edits.kept(IMAGE);
+    this.#images = edits.cached(IMAGE);
   }
 
   /** SHA-256; `undefined`: the collection has no image. */

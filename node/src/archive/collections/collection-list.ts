@@ -36,13 +36,13 @@ export class CollectionList {
   digest = "";
 
   /** @param edits - of an archive that has not started */
-  constructor(declared: readonly CollectionConfig[], edits: Pick<EditService, "write" | "get" | "kept">) {
+  constructor(declared: readonly CollectionConfig[], edits: Pick<EditService, "write" | "get" | "cached">) {
     this.images = new CollectionImages(edits);
     this.#declared = declared;
     this.#all = declared;
     this.#edits = edits;
-    this.#descriptions = edits.kept(DESCRIPTION);
-    this.#made = edits.kept(RULES);
+    this.#descriptions = edits.cached(DESCRIPTION);
+    this.#made = edits.cached(RULES);
     this.#made.onChange(() => this.#read());
   }
 

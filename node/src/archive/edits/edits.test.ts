@@ -73,7 +73,7 @@ test("cached values follow writes, on the primary and on a read replica", async 
     state: new NodeState(),
     isReplica: true,
   });
-  const kept = replica.services.edits.kept("note");
+  const kept = replica.services.edits.cached("note");
   let changes = 0;
   kept.onChange(() => {
     changes += 1;

@@ -1,17 +1,18 @@
 /**
- * Values that people set with pages and commands: descriptions of collections, access tokens, the log of changes. They are lines of the
- * journal, so read replicas, backups and `archive-node rebuild` have them, and a later value of the same kind and key replaces them.
+ * Values that users set through web pages and commands: collection descriptions, access tokens, the change log. They
+ * are stored as journal lines, so read replicas, backups and `archive-node rebuild` include them. A later value of the
+ * same kind and key replaces an earlier one.
  *
- * To use it, choose a name for the `kind`, in singular and with hyphens, and check values when you read them: other versions may have
- * written them.
+ * To add a `kind`, choose a singular, hyphenated name. Validate values when reading them, because other versions may
+ * have written them.
  *
- *     const notes = edits.kept("note");                                      // while the node is composed
- *     notes.get("web")?.value                                                // at any time, without waiting
+ *     const notes = edits.cached("note"); // before the archive starts
+ *     notes.get("web")?.value; // synchronous
  *     await edits.write({ kind: "note", key: "web", value: { text }, collection: "web", author });
- *     await edits.write({ kind: "note", key: "web", value: null, collection: "web", author });   // deletes it
+ *     await edits.write({ kind: "note", key: "web", value: null, collection: "web", author }); // deletes it
  *
- * Only the primary writes. A read replica sends it every request that is not a GET; pages that must show a change at once are named in
- * `OF_PRIMARY` (`web/requests/primary-forwarding.ts`). Everything else reaches the replicas within a moment.
+ * Only the primary writes. A read replica forwards every request that is not a GET, and those for pages that must show
+ * a change immediately (`web/requests/primary-forwarding.ts`). Other pages show it after a short replication delay.
  */
 import type { EditsInput } from "../catalog/calls.ts";
 import type { Edit } from "../catalog/journal.ts";
@@ -20,7 +21,7 @@ import { EditError } from "../errors.ts";
 export type { Edit, EditsInput };
 
 export interface NewEdit extends Omit<Edit, "editedAt"> {
-  /** RFC 3339; absent: now. */
+  /** RFC 3339; defaults to the current time. */
   readonly editedAt?: string;
 }
 
@@ -28,25 +29,27 @@ export interface NewEdit extends Omit<Edit, "editedAt"> {
 export interface CachedEdits {
   get(key: string): Edit | undefined;
   all(): readonly Edit[];
-  /** Called after any of them changed, also on read replicas, and once when the archive has started. */
+  /** The listener is called after each change, also on read replicas, and once when the archive has started. */
   onChange(listener: () => void): void;
 }
 
 export interface EditService {
   /**
-   * Stores all or none. Durable when it resolves. Throws `EditError` when a key has more than 1,024 characters or a line more than 256 KiB,
-   * and `StorageError`.
+   * Stores all edits or none. They are durable when it resolves.
+   *
+   * @throws {EditError} a key exceeds 1,024 characters, or a line 256 KiB
+   * @throws {StorageError}
    */
   write(...edits: readonly NewEdit[]): Promise<void>;
   get(kind: string, key: string, signal?: AbortSignal): Promise<Edit | undefined>;
-  /** A page of a kind, by key. `after` is the last key of the page before. */
+  /** Lists one page of a kind, sorted by key. `after` is the last key of the previous page. */
   list(input: EditsInput, signal?: AbortSignal): Promise<readonly Edit[]>;
-  /** For kinds with at most some thousand small values. To be called before the archive starts. */
-  kept(kind: string): CachedEdits;
+  /** Caches a kind in memory: for up to a few thousand small values. Must be called before the archive starts. */
+  cached(kind: string): CachedEdits;
 }
 
 const LIMITS = { keyChars: 1_024, lineBytes: 256 * 1024 } as const;
-const LOADED_AT_ONCE = 1_000;
+const PAGE_SIZE = 1_000;
 
 export interface EditsParts {
   /** Durable when it resolves. */
@@ -63,7 +66,7 @@ interface Waiting extends PromiseWithResolvers<void> {
 
 export class Edits implements EditService {
   readonly #parts: EditsParts;
-  readonly #kept = new Map<string, Kept>();
+  readonly #caches = new Map<string, EditCache>();
   #waiting: readonly Waiting[] = [];
   #isWriting = false;
   #isStarted = false;
@@ -80,34 +83,34 @@ export class Edits implements EditService {
     return this.#parts.list(...query);
   }
 
-  kept(kind: string): CachedEdits {
-    const known = this.#kept.get(kind);
+  cached(kind: string): CachedEdits {
+    const known = this.#caches.get(kind);
     if (known !== undefined) return known;
     if (this.#isStarted) throw new Error(`cannot cache values of the kind ${kind} after the archive has started`);
-    const kept = new Kept();
-    this.#kept.set(kind, kept);
-    return kept;
+    const cache = new EditCache();
+    this.#caches.set(kind, cache);
+    return cache;
   }
 
-  /** Reads the kept kinds. Comes after what a crash left in the journal was taken into the catalog. */
+  /** Loads the cached kinds. Runs after crash recovery has applied the journal to the catalog. */
   async start(signal: AbortSignal): Promise<void> {
     this.#isStarted = true;
-    for (const [kind, kept] of this.#kept) {
+    for (const [kind, cache] of this.#caches) {
       const found: Edit[] = [];
       for (let after: string | undefined; ; after = found.at(-1)?.key) {
-        const page = await this.#parts.list({ kind, after, limit: LOADED_AT_ONCE }, signal);
+        const page = await this.#parts.list({ kind, after, limit: PAGE_SIZE }, signal);
         found.push(...page);
-        if (page.length < LOADED_AT_ONCE) break;
+        if (page.length < PAGE_SIZE) break;
       }
-      kept.take(found);
+      cache.apply(found);
     }
   }
 
-  /** Those that a read replica took from the primary are told here, too. */
-  taken(edits: readonly Edit[]): void {
-    for (const [kind, kept] of this.#kept) {
+  /** Applies stored edits to the caches, including those that a read replica copied from the primary. */
+  updateCaches(edits: readonly Edit[]): void {
+    for (const [kind, cache] of this.#caches) {
       const own = edits.filter((edit) => edit.kind === kind);
-      if (own.length > 0) kept.take(own);
+      if (own.length > 0) cache.apply(own);
     }
   }
 
@@ -121,7 +124,7 @@ export class Edits implements EditService {
     return waiting.promise;
   }
 
-  /** Those that come while others are written are written together. */
+  /** Edits that arrive during a write are batched into the next one. */
   async #writeAll(): Promise<void> {
     this.#isWriting = true;
     while (this.#waiting.length > 0) {
@@ -130,7 +133,7 @@ export class Edits implements EditService {
       const edits = group.flatMap((one) => one.edits);
       try {
         await this.#parts.store(edits);
-        this.taken(edits);
+        this.updateCaches(edits);
         for (const { resolve } of group) resolve();
       } catch (error) {
         for (const { reject } of group) reject(error);
@@ -147,7 +150,7 @@ function checkSize(edit: Edit): void {
   if (bytes > LIMITS.lineBytes) throw new EditError("TOO_LARGE", { kind, what: "value", most: LIMITS.lineBytes });
 }
 
-class Kept implements CachedEdits {
+class EditCache implements CachedEdits {
   readonly #values = new Map<string, Edit>();
   readonly #listeners: (() => void)[] = [];
 
@@ -163,7 +166,7 @@ class Kept implements CachedEdits {
     this.#listeners.push(listener);
   }
 
-  take(edits: readonly Edit[]): void {
+  apply(edits: readonly Edit[]): void {
     for (const edit of edits) {
       if (edit.value === null) this.#values.delete(edit.key);
       else this.#values.set(edit.key, edit);

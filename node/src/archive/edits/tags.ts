@@ -30,9 +30,9 @@ export class Tags {
   readonly #kept: CachedEdits;
 
   /** @param edits - of an archive that has not started */
-  constructor(edits: Pick<EditService, "write" | "kept">) {
+  constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
-    this.#kept = edits.kept(KIND);
+    this.#kept = edits.cached(KIND);
   }
 
   of(collection: string, subject: TagSubject): readonly string[] {

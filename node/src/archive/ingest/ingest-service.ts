@@ -16,9 +16,9 @@ import type { DamagedRange } from "../warc/record.ts";
 import type { ArchiveParser } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
+import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOutcome } from "./ingest-small-files.ts";
 import { KeyedLock } from "./keyed-lock.ts";
 import type { IngestMetrics } from "./metrics.ts";
-import { type SmallFile, type SmallFilesRequest, type SmallOutcome, takeSmall } from "./take-small.ts";
 import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
 
 export interface IngestRequest {
@@ -84,8 +84,8 @@ export interface IngestService {
     file: FinishedFile,
     request: Pick<IngestRequest, "collection" | "filename"> & Partial<IngestRequest>,
   ): Promise<IngestReceipt>;
-  /** See `takeSmall`. @throws {StorageError} as `ingest` */
-  takeSmall(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
+  /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
+  ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /**
    * Removes a file from a collection, and from the volume if no other collection holds it. Durable when it returns; a
    * retry completes an interrupted call.
@@ -134,7 +134,7 @@ export function createIngestService(deps: IngestDeps): IngestService {
           ...request,
         }),
       ),
-    takeSmall: (files, request) => takeSmall(deps, locks, files, request),
+    ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
     withdraw: (file, options) => withdrawFile(deps, locks, file, options),
     repair: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
     offload: (hash, mark) => whileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),

@@ -66,7 +66,7 @@ interface Entry {
 
 export interface PartialUploadsParts {
   readonly folder: string;
-  readonly intake: Pick<IntakeService, "take" | "takeWacz" | "checkRoom">;
+  readonly intake: Pick<IntakeService, "take" | "ingestWacz" | "checkRoom">;
   readonly changes: Pick<ChangeLogService, "record">;
   readonly now: () => number;
 }
@@ -287,7 +287,7 @@ export class PartialUploads implements Component, PartialUploadService {
     const part = await this.#open(id, entry);
     const file = { path: part.path, hash: await this.#rollBackOnError(entry, part, part.finish()), size: part.size };
     const options = { ...entry.upload, sha256: undefined };
-    if (await isZipFile(file.path)) await intake.takeWacz(file, options, this.#stopped.signal);
+    if (await isZipFile(file.path)) await intake.ingestWacz(file, options, this.#stopped.signal);
     else await intake.take(file, options);
     return file.hash;
   }

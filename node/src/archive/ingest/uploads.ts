@@ -11,7 +11,7 @@ import type { BlobStore } from "../storage/blob-store.ts";
 import { isZip } from "../warc/foreign-file.ts";
 import { peek } from "../warc/peek.ts";
 import type { IngestService } from "./ingest-service.ts";
-import { type TakeWaczDeps, takeWacz, takeWaczFile } from "./take-wacz.ts";
+import { type IngestWaczDeps, ingestWacz, ingestWaczFile } from "./ingest-wacz.ts";
 import type { VolumeWatch } from "./volume-watch.ts";
 
 export interface UploadDeps {
@@ -33,7 +33,7 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
     if (receipt.created) logDamage(deps, receipt);
     return receipt;
   };
-  const packages: TakeWaczDeps = {
+  const packages: IngestWaczDeps = {
     receive: (...received) => blobs.receive(...received),
     ingest: (...file) => store(() => ingest.ingest(...file)),
   };
@@ -44,13 +44,13 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
           // Check the free space before reading any of the body.
           await blobs.checkRoom(request.sizeBytes ?? 0);
           const { first, whole } = await peek(body, MAGIC_BYTES);
-          return isZip(first) ? takeWacz(packages, whole, request, signal) : packages.ingest(whole, request, signal);
+          return isZip(first) ? ingestWacz(packages, whole, request, signal) : packages.ingest(whole, request, signal);
         }),
     },
     intake: {
       take: (file, request) => store(() => ingest.take(file, request)),
-      takeWacz: (...file) => guardWrite(deps, () => takeWaczFile(packages, ...file)),
-      takeSmall: (...files) => guardWrite(deps, () => ingest.takeSmall(...files)),
+      ingestWacz: (...file) => guardWrite(deps, () => ingestWaczFile(packages, ...file)),
+      ingestSmallFiles: (...files) => guardWrite(deps, () => ingest.ingestSmallFiles(...files)),
       checkRoom: (bytes) => blobs.checkRoom(bytes),
     },
   };

@@ -1,6 +1,7 @@
 /**
- * Makes a member a replica of a promoted primary. If its journal has lines that the primary lacks, as that of the former primary may, it
- * sends their files, withdrawals and settings to the primary, and only then drops the lines. It serves nobody until that is done.
+ * Makes a member a replica of a promoted primary. Its journal may have lines that the new primary lacks, especially if
+ * it is the former primary. It then sends their files, withdrawals and settings to the primary before it drops the
+ * lines, and serves no requests until that is done.
  */
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -20,13 +21,13 @@ import { readTerm, saveDivergedLines, writeTerm } from "./term-file.ts";
 export interface RejoinParts extends Pick<HandOverParts, "connection" | "token"> {
   readonly dataDir: string;
   readonly assignment: PrimaryAssignment;
-  /** This member is the primary that gave up its role. */
+  /** Whether this member is the former primary, which has stepped down. */
   readonly isReleased: boolean;
   readonly services: Pick<ArchiveServices, "journal" | "stored">;
   readonly primary: Pick<Primary, "page">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "warn">;
-  /** Closes the archive and opens it again. Aborts the signal of `start`. */
+  /** Closes and reopens the archive. Aborts the signal of `start`. */
   readonly restart: () => void;
 }
 
@@ -44,14 +45,14 @@ export function createRejoin(parts: RejoinParts): Component {
   };
 }
 
-/** The former primary has everything, so it may serve readers although there is no primary to compare with. */
+/** The former primary has all files, so it may serve reads although there is no primary to compare with. */
 async function markComplete({ dataDir, services }: RejoinParts, signal: AbortSignal): Promise<void> {
   const { replica, takingBack } = dataFiles(dataDir);
   const mayHaveLostFiles = (await services.journal.place(signal)).bytes === 0 || existsSync(takingBack);
   if (mayHaveLostFiles) return;
-  const memory = new ReplicaProgress(replica);
-  await memory.load();
-  await memory.caughtUp(new Date());
+  const progress = new ReplicaProgress(replica);
+  await progress.load();
+  await progress.caughtUp(new Date());
 }
 
 async function rejoin(parts: RejoinParts, signal: AbortSignal): Promise<void> {

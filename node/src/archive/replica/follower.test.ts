@@ -20,9 +20,9 @@ async function following(
   page: FollowerParts["primary"]["page"],
   take: FollowerParts["journal"]["take"],
   {
-    takeMissing = async () => {},
+    ingestMissing = async () => {},
     monotonicMs = () => 0,
-  }: Partial<Pick<FollowerParts["journal"], "takeMissing"> & Pick<FollowerParts, "monotonicMs">> = {},
+  }: Partial<Pick<FollowerParts["journal"], "ingestMissing"> & Pick<FollowerParts, "monotonicMs">> = {},
 ) {
   const dir = await tempDir("follower");
   const memory = new ReplicaProgress(join(dir.path, "replica.json"));
@@ -34,7 +34,7 @@ async function following(
         await take(lines, ...rest);
         bytes += lines.lines.length;
       },
-      takeMissing,
+      ingestMissing,
     },
     primary: { page, file: async () => (async function* () {})() },
     memory,
@@ -120,7 +120,7 @@ test("a file that the primary cannot serve is retried with backoff", async () =>
     async () => {},
     {
       monotonicMs: () => atMs,
-      takeMissing: async () => {
+      ingestMissing: async () => {
         askedAtMs.push(atMs);
         throw new Error("damaged");
       },

@@ -14,7 +14,7 @@ import type { Primary } from "./primary.ts";
 import type { ReplicaProgress } from "./progress.ts";
 
 export interface FollowerParts {
-  readonly journal: Pick<JournalService, "place" | "take" | "takeMissing">;
+  readonly journal: Pick<JournalService, "place" | "take" | "ingestMissing">;
   readonly primary: Primary;
   readonly memory: ReplicaProgress;
   readonly state: NodeState;
@@ -137,7 +137,7 @@ export class Follower implements Component {
     }
     this.#goal ??= page.end;
     if (page.lines.length > 0) await this.#take(place, page, signal);
-    else await this.#takeMissing(signal);
+    else await this.#ingestMissing(signal);
     this.#reportProblem(undefined);
     const end = place.bytes + page.lines.length;
     if (end >= this.#goal) await this.#becomeReady();
@@ -178,13 +178,13 @@ export class Follower implements Component {
   }
 
   /** Files that still fail are retried later. */
-  async #takeMissing(signal: AbortSignal): Promise<void> {
+  async #ingestMissing(signal: AbortSignal): Promise<void> {
     const { journal, primary, memory, logger, monotonicMs } = this.#parts;
     const nowMs = monotonicMs();
     const due = memory.missing.filter(({ hash }) => (this.#postponed.get(hash)?.untilMs ?? nowMs) <= nowMs);
     for (const entry of due.slice(0, MISSING_PER_BATCH)) {
       try {
-        await journal.takeMissing(entry, (hash, during) => primary.file(hash, during), signal);
+        await journal.ingestMissing(entry, (hash, during) => primary.file(hash, during), signal);
         await memory.settled(entry);
         this.#postponed.delete(entry.hash);
       } catch (error) {

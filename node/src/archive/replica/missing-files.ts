@@ -12,7 +12,7 @@ import type { Primary } from "./primary.ts";
 import type { ReplicaProgress } from "./progress.ts";
 
 export interface MissingFilesParts {
-  readonly journal: Pick<JournalService, "takeMissing">;
+  readonly journal: Pick<JournalService, "ingestMissing">;
   readonly holdings: Pick<HoldingQueries, "heldOf">;
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt">;
   readonly memory: ReplicaProgress;
@@ -96,7 +96,7 @@ export class MissingFiles {
           if (body === undefined) throw new Error("the read replica does not have it");
           return body;
         };
-        await journal.takeMissing(entry, fetch, signal);
+        await journal.ingestMissing(entry, fetch, signal);
         return true;
       } catch (error) {
         signal.throwIfAborted();

@@ -2,7 +2,7 @@
 import type { JournalLines } from "../catalog/calls.ts";
 import type { JournalEntry } from "../catalog/journal.ts";
 import type { JournalPage, JournalPosition } from "../catalog/journal-page.ts";
-import type { FetchFile } from "../ingest/take-lines.ts";
+import type { FetchFile } from "../ingest/ingest-lines.ts";
 
 export type { FetchFile, JournalLines, JournalPage, JournalPosition };
 
@@ -21,5 +21,5 @@ export interface JournalService {
    * Fetches a file whose line was applied without it. The line must be the last one about that file. Throws like
    * `take`.
    */
-  takeMissing(entry: JournalEntry, fetch: FetchFile, signal: AbortSignal): Promise<void>;
+  ingestMissing(entry: JournalEntry, fetch: FetchFile, signal: AbortSignal): Promise<void>;
 }

@@ -1,5 +1,5 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
-import { type AddressInTime, firstMoment, isBeginning, lastMoment } from "../../contract/address-in-time.ts";
+import { type AddressInTime, firstMoment, isPrefix, lastMoment } from "../../contract/address-in-time.ts";
 import { surt } from "../captures/surt.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
 
@@ -31,7 +31,7 @@ export function hiddenCaptures({ address, from, to }: AddressInTime): readonly H
     timeFrom: from === undefined ? ALL_TIMES.timeFrom : firstMoment(from),
     timeTo: to === undefined ? ALL_TIMES.timeTo : lastMoment(to),
   };
-  if (isBeginning(address)) return beginningWith(excludedPrefixes(address)).map((keys) => ({ ...keys, ...times }));
+  if (isPrefix(address)) return beginningWith(excludedPrefixes(address)).map((keys) => ({ ...keys, ...times }));
   const key = surt(address);
   // Responses to forms posted to the URL belong to its page. If the URL has a query, no range covers them all: see
   // `isVisible`.

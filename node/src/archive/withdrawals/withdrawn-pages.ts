@@ -32,9 +32,9 @@ export class WithdrawnPages {
   digest = "";
 
   /** @param edits - of an archive that has not started */
-  constructor(edits: Pick<EditService, "write" | "kept">) {
+  constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
-    this.#kept = edits.kept(KIND);
+    this.#kept = edits.cached(KIND);
     this.#kept.onChange(() => this.#read());
   }
 

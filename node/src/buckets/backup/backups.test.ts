@@ -18,7 +18,7 @@ test.each([
   ["an hour after a failure", "30 2 * * *", { begun: "2026-12-23T02:30:00Z", result: "Failed" }, at("23T03:30")],
   ["one after a backup that a clock ahead dated", undefined, { begun: "2027-12-23T02:00:00Z" }, STARTED],
   ["the same by a schedule", "30 2 * * *", { begun: "2027-12-23T02:00:00Z", result: "Succeeded" }, STARTED],
-  ["a schedule that nobody can read", "never", { begun: "2026-12-23T02:00:00Z" }, at("24T02:00")],
+  ["an invalid schedule", "never", { begun: "2026-12-23T02:00:00Z" }, at("24T02:00")],
 ] as const)("the next backup: %s", (_name, schedule, last, expected) => {
   expect(nextBackupMs(schedule, last, { nowMs: STARTED, startedMs: STARTED })).toBe(expected);
 });

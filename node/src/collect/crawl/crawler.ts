@@ -63,7 +63,7 @@ export class Crawler {
   readonly temporaryFolder: string;
   readonly #parts: CrawlerParts;
   readonly #turns: HostThrottle;
-  readonly #room: FreeSpace;
+  readonly #freeSpace: FreeSpace;
   readonly #reader = new PageReader();
   readonly #crawls = new Map<string, OpenCrawl>();
   readonly #lifetime = new AbortController();
@@ -74,7 +74,7 @@ export class Crawler {
     this.#parts = parts;
     this.temporaryFolder = join(parts.folder, BROWSERS);
     this.#turns = new HostThrottle(parts.nowMs);
-    this.#room = new FreeSpace(parts.folder, parts.reserveBytes);
+    this.#freeSpace = new FreeSpace(parts.folder, parts.reserveBytes);
     // Also removes browser profiles left by a killed process.
     rmSync(this.temporaryFolder, { recursive: true, force: true });
     mkdirSync(this.temporaryFolder, { recursive: true });
@@ -186,7 +186,7 @@ export class Crawler {
       frontier,
       turns: this.#turns,
       nowMs: this.#parts.nowMs,
-      room: this.#room,
+      room: this.#freeSpace,
       reader: this.#reader,
     });
     const stopping = new AbortController();

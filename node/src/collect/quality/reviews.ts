@@ -39,9 +39,9 @@ export class Reviews implements ReviewService {
   readonly #kept: CachedEdits;
 
   /** Must be created before the archive starts. */
-  constructor(edits: Pick<EditService, "write" | "kept">) {
+  constructor(edits: Pick<EditService, "write" | "cached">) {
     this.#edits = edits;
-    this.#kept = edits.kept(KIND);
+    this.#kept = edits.cached(KIND);
   }
 
   of(page: PageRef): Review | undefined {

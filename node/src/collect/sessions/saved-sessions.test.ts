@@ -21,9 +21,9 @@ test("a login is encrypted, and can be used only with the access token", async (
   await sessions.save("club", cookies("www.example.org", 0));
   expect(await readFile(join(folder.path, "sessions.json"), "utf8")).not.toMatch(/k3J9x0Qm2Zp7|example/);
   expect((await sessionsIn(folder.path, "token").stateOf("club"))?.cookies[0]?.value).toBe("k3J9x0Qm2Zp7");
-  const stranger = sessionsIn(folder.path, "another one");
-  expect(await stranger.stateOf("club")).toBeUndefined();
-  expect(await stranger.list()).toMatchObject([{ name: "club", hosts: [], condition: "locked" }]);
+  const withOtherKey = sessionsIn(folder.path, "another one");
+  expect(await withOtherKey.stateOf("club")).toBeUndefined();
+  expect(await withOtherKey.list()).toMatchObject([{ name: "club", hosts: [], condition: "locked" }]);
 });
 
 test("a login applies to its site until its cookies expire", async () => {

@@ -26,7 +26,13 @@ function partsOf(dataDir: string, intake: object, polled: (source: string, isRea
   const outcomes: string[] = [];
   const parts = {
     config: { dataDir } as NodeConfig,
-    intake: { checkRoom: async () => undefined, take: unasked, takeSmall: unasked, takeWacz: unasked, ...intake },
+    intake: {
+      checkRoom: async () => undefined,
+      take: unasked,
+      ingestSmallFiles: unasked,
+      ingestWacz: unasked,
+      ...intake,
+    },
     metrics: { countFile: (_source: string, outcome: string) => void outcomes.push(outcome), polled },
     state: new NodeState(),
     note: () => undefined,
@@ -45,13 +51,13 @@ test("a WACZ file is detected by its content, and its rejected files are counted
   await using folder = await tempDir("package-source");
   await writeSettled(join(folder.path, "crawl.warc"), "PK\u0003\u0004 package");
   const ended = new AbortController();
-  const takeWacz = async () => ({
+  const ingestWacz = async () => ({
     hash: RECEIPT.hash,
     size: RECEIPT.size,
     files: [{ ...RECEIPT, filename: "good.warc" }],
     refused: [{ filename: "bad.warc", error: new IngestError("NOT_AN_ARCHIVE", { size: 1 }) }],
   });
-  const { parts, outcomes } = partsOf(join(folder.path, "data"), { takeWacz }, () => ended.abort());
+  const { parts, outcomes } = partsOf(join(folder.path, "data"), { ingestWacz }, () => ended.abort());
   await followSource({ name: "crawls", collection: "default", from: { folder: folder.path } }, parts, ended.signal);
   expect(outcomes).toEqual(["stored", "refused"]);
 });

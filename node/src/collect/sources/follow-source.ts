@@ -136,7 +136,7 @@ async function importFile(
     const whole = await fetched.fetch(file, signal);
     const declared = { collection, filename, sizeBytes, sha256, again: false };
     const { files, refused } = (await isZipFile(whole.path))
-      ? await intake.takeWacz(whole, declared, signal)
+      ? await intake.ingestWacz(whole, declared, signal)
       : { files: [await intake.take(whole, declared)], refused: [] };
     for (const { created } of files) metrics.countFile(name, created ? "stored" : "held");
     for (const { filename: packed, error } of refused) {

@@ -15,11 +15,11 @@ test("before its deletion a node notifies all peers, and later only those that m
     },
   };
   const own = { leave: async () => recordSigner(0).record(1, { leaving: true }) };
-  const farewell = new DepartureNotices({ links, own, clock: SYSTEM_CLOCK, present: () => ["a", "b", "c"] });
+  const notices = new DepartureNotices({ links, own, clock: SYSTEM_CLOCK, present: () => ["a", "b", "c"] });
   // A node that merely stops has no time to open connections.
-  await farewell.stopping();
+  await notices.stopping();
   expect(called.splice(0)).toEqual([]);
-  expect([await farewell.depart(), called.splice(0)]).toEqual([{ peers: 3, told: 2 }, ["a", "b", "c"]]);
+  expect([await notices.depart(), called.splice(0)]).toEqual([{ peers: 3, told: 2 }, ["a", "b", "c"]]);
   away.clear();
-  expect([await farewell.depart(), called]).toEqual([{ peers: 3, told: 3 }, ["b"]]);
+  expect([await notices.depart(), called]).toEqual([{ peers: 3, told: 3 }, ["b"]]);
 });

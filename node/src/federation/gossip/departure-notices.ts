@@ -27,7 +27,7 @@ export class DepartureNotices {
   async stopping(): Promise<void> {
     const { links, present } = this.#parts;
     const connected = present().filter((nodeId) => links.isConnected(nodeId));
-    await this.#notify(connected.slice(0, GOSSIP_LIMITS.farewells), GOSSIP_LIMITS.farewellMs);
+    await this.#notify(connected.slice(0, GOSSIP_LIMITS.shutdownNotices), GOSSIP_LIMITS.noticeTimeoutMs);
   }
 
   /** Before deletion: notifies all peers. Those that miss it are retried by the next call. */
@@ -41,14 +41,14 @@ export class DepartureNotices {
   async moved(record: SignedPeerRecord): Promise<void> {
     const { links, present } = this.#parts;
     const connected = present().filter((nodeId) => links.isConnected(nodeId));
-    await this.#send(record, connected, GOSSIP_LIMITS.farewellMs);
+    await this.#send(record, connected, GOSSIP_LIMITS.noticeTimeoutMs);
   }
 
   async #notify(nodeIds: readonly string[], timeoutMs: number): Promise<void> {
     const unaware = nodeIds.filter((nodeId) => !this.#notified.has(nodeId));
     if (unaware.length === 0) return;
-    const told = await this.#send(await this.#parts.own.leave(), unaware, timeoutMs);
-    for (const nodeId of told) this.#notified.add(nodeId);
+    const accepted = await this.#send(await this.#parts.own.leave(), unaware, timeoutMs);
+    for (const nodeId of accepted) this.#notified.add(nodeId);
   }
 
   /** @returns the peers that accepted the record */

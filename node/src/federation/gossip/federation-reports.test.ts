@@ -13,7 +13,7 @@ const ISSUE = { sequence: 1, issuedAt: "2026-11-24T00:00:00Z", digest: "", node:
 
 test("a discovered node is certified from the moment that it shows a certificate, and only by those that count", async () => {
   const company = await testAuthority("company");
-  const stranger = await testAuthority("stranger");
+  const otherAuthority = await testAuthority("stranger");
   const trustDocument: TrustDocument = {
     ...ISSUE,
     mode: "Private",
@@ -50,7 +50,7 @@ test("a discovered node is certified from the moment that it shows a certificate
     return reports.discoveries();
   };
   expect(before.discoveries[0]).not.toHaveProperty("certified");
-  expect(await shows(stranger)).toBe(before);
+  expect(await shows(otherAuthority)).toBe(before);
   const after = await shows(company);
   expect(after.discoveries).toMatchObject([{ nodeID: signed.record.node_id, certified: true }]);
   // Every handshake presents one, so this is not a change.

@@ -37,7 +37,7 @@ export class Gossip implements Component {
   readonly #stopping = new AbortController();
   #metrics: GossipMetrics | undefined;
   #loops: readonly Promise<void>[] = [];
-  readonly farewell: DepartureNotices;
+  readonly departureNotices: DepartureNotices;
   /** This node's own record is sent with those of the peers, so that its changes spread equally fast. */
   #own: SignedPeerRecord | undefined;
   /** Incremented whenever an input of the reports changes. */
@@ -65,7 +65,7 @@ export class Gossip implements Component {
       probed: (result) => this.#metrics?.probed(result),
       suspected: (kind) => this.#metrics?.suspected(kind),
     });
-    this.farewell = new DepartureNotices({
+    this.departureNotices = new DepartureNotices({
       ...parts,
       present: () => shuffled(this.living(PEERS_PUSH.feature), parts.random),
     });
@@ -142,7 +142,7 @@ export class Gossip implements Component {
 
   /** Notifies peers that this node is stopping, so that they need not detect it by probes. */
   async stop(): Promise<void> {
-    await this.farewell.stopping().catch((error: unknown) => this.#failed(error));
+    await this.departureNotices.stopping().catch((error: unknown) => this.#failed(error));
     this.#stopping.abort();
     await Promise.all([...this.#loops, this.#neighbours.probesEnded()]);
   }
@@ -152,8 +152,8 @@ export class Gossip implements Component {
     const page = this.#view.page(unread, limit);
     const { suspicions } = this.#neighbours.piggyback;
     const revocations = this.#revocationsToSend();
-    const told = revocations.length === 0 ? {} : { revocations };
-    return { ...page, ...(suspicions.length === 0 ? {} : { suspicions }), ...told };
+    const relayed = revocations.length === 0 ? {} : { revocations };
+    return { ...page, ...(suspicions.length === 0 ? {} : { suspicions }), ...relayed };
   }
 
   get digest(): string {
@@ -227,10 +227,10 @@ export class Gossip implements Component {
   /** Each exchange carries a random subset, so that all are sent eventually. */
   #revocationsToSend(): readonly SignedRevocation[] {
     const { revocations, random } = this.#parts;
-    const { toRelay: told } = revocations;
-    if (told.length === 0) return told;
-    const from = Math.floor(random() * told.length);
-    return [...told.slice(from), ...told.slice(0, from)].slice(0, GOSSIP_LIMITS.revocationsRelayed);
+    const { toRelay } = revocations;
+    if (toRelay.length === 0) return toRelay;
+    const from = Math.floor(random() * toRelay.length);
+    return [...toRelay.slice(from), ...toRelay.slice(0, from)].slice(0, GOSSIP_LIMITS.revocationsRelayed);
   }
 
   async #refreshOwnRecord(): Promise<void> {
@@ -242,7 +242,7 @@ export class Gossip implements Component {
     if (before === undefined || before.node_id === nodeId) return;
     this.#markChanged(before.node_id);
     // Peers must learn the new identity before their documents list it, so that they keep their existing sessions.
-    void this.farewell.moved(this.#own);
+    void this.departureNotices.moved(this.#own);
   }
 
   #markChanged(nodeId: string): void {

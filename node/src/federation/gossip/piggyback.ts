@@ -75,14 +75,14 @@ export class Piggyback {
   }
 
   departed(signed: SignedPeerRecord): void {
-    const untilMs = this.#parts.clock.nowMs() + GOSSIP_LIMITS.departureToldMs;
+    const untilMs = this.#parts.clock.nowMs() + GOSSIP_LIMITS.departureRelayMs;
     this.#departures.set(signed.record.node_id, { signed, untilMs });
   }
 
   /** A peer that is stopping may still answer for a while. That does not mean that it is back. */
   isLeaving(nodeId: string): boolean {
-    const toldForMs = (this.#departures.get(nodeId)?.untilMs ?? 0) - this.#parts.clock.nowMs();
-    return toldForMs > GOSSIP_LIMITS.departureToldMs - GOSSIP_LIMITS.stoppingMs;
+    const remainingMs = (this.#departures.get(nodeId)?.untilMs ?? 0) - this.#parts.clock.nowMs();
+    return remainingMs > GOSSIP_LIMITS.departureRelayMs - GOSSIP_LIMITS.stoppingMs;
   }
 
   returned(nodeId: string): void {

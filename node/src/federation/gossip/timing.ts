@@ -36,12 +36,14 @@ export const GOSSIP_LIMITS = {
   /** Minimum interval between indirect probes of the same peer. */
   askOthersMs: 20_000,
   /** How long a peer's departure is relayed. */
-  departureToldMs: 120_000,
+  departureRelayMs: 120_000,
   /** A response within this time of a departure does not mean that the peer is back. */
   stoppingMs: 15_000,
-  farewellMs: 1_000,
-  farewells: 16,
-  /** Like `farewellMs`, for a node that is about to be deleted, which has time to connect to peers. */
+  /** Timeout for notifying peers of a shutdown or a new identity. */
+  noticeTimeoutMs: 1_000,
+  /** Maximum number of peers notified of a shutdown. */
+  shutdownNotices: 16,
+  /** Like `noticeTimeoutMs`, for a node that is about to be deleted, which has time to connect to peers. */
   departureMs: 3_000,
   /** A peer that has been dead for this long is forgotten, unless a document lists it. */
   forgetMs: 24 * 3_600_000,

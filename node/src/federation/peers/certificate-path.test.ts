@@ -63,7 +63,7 @@ const root = await make("root", undefined, { below: 3 });
 const namesake = await make("root", undefined, { below: 3 });
 const middle = await make("middle", root, { below: 0 });
 const narrow = await make("narrow", root, { below: 0, extensions: [ONLY_EXAMPLE] });
-const nobody = await make("nobody", root, {});
+const nonAuthority = await make("nobody", root, {});
 const tooDeep = await make("too-deep", middle, { below: 0 });
 const leaf = (issuer: Issued, request: Request = {}) => make("leaf", issuer, { host: "a.example.org", ...request });
 
@@ -88,7 +88,7 @@ test("a CA validates a complete chain, and another CA with the same name does no
 test.each([
   ["has ended", async () => [await leaf(root, { days: [-9, -1] })]],
   ["has not begun", async () => [await leaf(root, { days: [1, 9] })]],
-  ["was signed by one that may not sign", async () => [await leaf(nobody), nobody]],
+  ["was signed by one that may not sign", async () => [await leaf(nonAuthority), nonAuthority]],
   ["is further down than its authority allows", async () => [await leaf(tooDeep), tooDeep, middle]],
   [
     "names a host that its authority may not speak for",

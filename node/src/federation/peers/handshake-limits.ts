@@ -48,17 +48,17 @@ export class HandshakeLimits {
   readonly #all = new Buckets(ASFP_LIMITS.handshakesPerSecond, SECOND_MS);
 
   /**
-   * @param isNamed - the trust document lists the id that the caller claims. Such callers are not limited by address,
-   * because many trusted peers may share one. A caller with a false id does not use the budget of untrusted peers, and
-   * gets no further than the first response.
+   * @param claimsTrustedId - the trust document lists the id that the caller claims. Such callers are not limited by
+   * address, because many trusted peers may share one. A caller with a false id does not use the budget of untrusted
+   * peers, and gets no further than the first response.
    */
-  first(address: string, isNamed: boolean, nowMs: number): number {
-    const ofGroup = isNamed ? 0 : this.#groups.take(addressGroup(address), nowMs);
-    return ofGroup > 0 ? ofGroup : this.#all.take(isNamed ? "named" : "stranger", nowMs);
+  first(address: string, claimsTrustedId: boolean, nowMs: number): number {
+    const ofGroup = claimsTrustedId ? 0 : this.#groups.take(addressGroup(address), nowMs);
+    return ofGroup > 0 ? ofGroup : this.#all.take(claimsTrustedId ? "trusted" : "untrusted", nowMs);
   }
 
-  second(isNamed: boolean, nowMs: number): number {
-    return this.#all.take(isNamed ? "named" : "stranger", nowMs);
+  second(claimsTrustedId: boolean, nowMs: number): number {
+    return this.#all.take(claimsTrustedId ? "trusted" : "untrusted", nowMs);
   }
 
   /** Counts a handshake of an untrusted peer that proved its key. */

@@ -97,13 +97,13 @@ export class HandshakeService {
     if (admission.kind === "refused" && !isToShow) {
       throw new HandshakeError("NOT_WHITELISTED", { reason: REFUSALS[admission.reason] });
     }
-    const isNamed = round.kind !== "document" && this.#parts.trust.isNamed(nodeId);
+    const claimsTrustedId = round.kind !== "document" && this.#parts.trust.isNamed(nodeId);
     const nowMs = this.#parts.nowMs();
     if (round.kind === "second") {
-      allow(this.#limits.second(isNamed, nowMs));
+      allow(this.#limits.second(claimsTrustedId, nowMs));
       return this.#second(round.message, call, nowMs);
     }
-    allow(this.#limits.first(call.address, isNamed, nowMs));
+    allow(this.#limits.first(call.address, claimsTrustedId, nowMs));
     return round.kind === "first" ? this.#first(round.message, call, nowMs) : this.#documentOnly(nodeId, call, nowMs);
   }
 

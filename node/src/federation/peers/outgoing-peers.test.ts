@@ -8,10 +8,10 @@ test("the link to a peer is closed when the peer is forgotten", async () => {
   const trust = { admits: () => ({ kind: "open" }), mayDial: () => true, isAdmitted: () => true };
   const parts = { table, trust, authored: () => undefined, nowMs: () => 0 };
   const peers = new OutgoingPeers(parts as unknown as PeerLinkParts);
-  const stranger = "ab".repeat(32);
-  const call = peers.connect(stranger, AbortSignal.timeout(5_000));
+  const unknownPeer = "ab".repeat(32);
+  const call = peers.connect(unknownPeer, AbortSignal.timeout(5_000));
   await expect(call).rejects.toMatchObject({ code: "NO_ENDPOINT" });
   expect(peers.breakers().closed).toBe(1);
-  table.forget(stranger);
+  table.forget(unknownPeer);
   expect(peers.breakers().closed).toBe(0);
 });

@@ -66,14 +66,14 @@ test("a node that a document trusts, dials or revokes is followed to its new id,
 test("moves of nodes that no document names are not remembered, until one does", () => {
   const table = new PeerTable(() => true);
   const known = moveFrom();
-  const stranger = moveFrom();
+  const unknownPeer = moveFrom();
   const written = new Set([known.old]);
   const successions = follower({ table, isWritten: (id) => written.has(id) });
-  for (const { signed } of [known, stranger]) table.learn(signed, "proven", "gossip");
-  expect([known, stranger].map(({ old }) => successions.current(old))).toEqual([known.nodeId, stranger.old]);
-  written.add(stranger.old);
+  for (const { signed } of [known, unknownPeer]) table.learn(signed, "proven", "gossip");
+  expect([known, unknownPeer].map(({ old }) => successions.current(old))).toEqual([known.nodeId, unknownPeer.old]);
+  written.add(unknownPeer.old);
   successions.reconsider();
-  expect(successions.current(stranger.old)).toBe(stranger.nodeId);
+  expect(successions.current(unknownPeer.old)).toBe(unknownPeer.nodeId);
 });
 
 test("the first successor is kept even if another is presented later", () => {

@@ -6,7 +6,7 @@ import { certificateDigest } from "./certificate-path.ts";
 import { type Admission, admission, type Presented } from "./trust.ts";
 
 const NAMED = "a".repeat(64);
-const STRANGER = "b".repeat(64);
+const UNKNOWN_PEER = "b".repeat(64);
 const NARROWED = "c".repeat(64);
 const company = (await testAuthority("company")).ca;
 const partner = (await testAuthority("partner")).ca;
@@ -46,7 +46,7 @@ test.each([
   ["Public", "CA", ["open", "trusted", "open", "trusted"]],
 ] as const)("%s with %s: listed, listed with a certificate, unlisted, unlisted with one", (mode, require, expected) => {
   const ask = asked({ mode, require });
-  const given = [ask(NAMED), ask(NAMED, byCompany), ask(STRANGER), ask(STRANGER, byCompany)];
+  const given = [ask(NAMED), ask(NAMED, byCompany), ask(UNKNOWN_PEER), ask(UNKNOWN_PEER, byCompany)];
   expect(given).toEqual(expected);
 });
 
@@ -57,14 +57,14 @@ test("an authority of one peer vouches for that peer alone, and no other vouches
     "certificate",
     "trusted",
   ]);
-  expect(ask(STRANGER, byPartner)).toBe("pending");
+  expect(ask(UNKNOWN_PEER, byPartner)).toBe("pending");
   expect(asked({ mode: "Public" })(NARROWED, byCompany)).toBe("certificate");
 });
 
 test("a CA that is removed from the document no longer validates any node", () => {
-  expect(asked({ authorities: [] })(STRANGER, byCompany)).toBe("pending");
-  expect(asked({ authorities: ["-----BEGIN CERTIFICATE-----"] })(STRANGER, byCompany)).toBe("pending");
-  expect(asked({ revoked: [STRANGER] })(STRANGER, byCompany)).toBe("revoked");
+  expect(asked({ authorities: [] })(UNKNOWN_PEER, byCompany)).toBe("pending");
+  expect(asked({ authorities: ["-----BEGIN CERTIFICATE-----"] })(UNKNOWN_PEER, byCompany)).toBe("pending");
+  expect(asked({ revoked: [UNKNOWN_PEER] })(UNKNOWN_PEER, byCompany)).toBe("revoked");
 });
 
 test("a peer that supports only older versions is refused", () => {

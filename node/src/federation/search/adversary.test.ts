@@ -49,20 +49,20 @@ const ask = (peers: Readonly<Record<string, PeerHandler>>): Promise<FederatedRes
     federatedRequest("word"),
     new AbortController().signal,
   );
-const isOfLiar = ({ sources }: FederatedResponse["hits"][number]): boolean => sources.join() === "liar";
+const isFromDishonestPeer = ({ sources }: FederatedResponse["hits"][number]): boolean => sources.join() === "liar";
 
 test("a flood of pages with inflated scores takes two fifths of the first page at most", async () => {
   const flood = Array.from({ length: 100 }, (_none, at) => perfect(`https://spam${at}.example/`));
   const { hits, ranking } = await ask({ liar: peerWith(flood), good: honest(9) });
   expect(hits).toHaveLength(10);
-  expect(hits.filter(isOfLiar)).toHaveLength(4);
+  expect(hits.filter(isFromDishonestPeer)).toHaveLength(4);
   expect(ranking).toBe("approximate");
 });
 
 test("one text under a hundred URLs of a host does not fill the page", async () => {
   const copies = Array.from({ length: 100 }, (_none, at) => perfect(`https://spam.example/${at}`, { digest: "one" }));
   const { hits } = await ask({ liar: peerWith(copies), good: honest(9) });
-  expect(hits.filter(isOfLiar).length).toBeLessThanOrEqual(4);
+  expect(hits.filter(isFromDishonestPeer).length).toBeLessThanOrEqual(4);
 });
 
 test("an untrusted peer cannot replace the text of a page that a trusted archive has", async () => {
@@ -94,7 +94,7 @@ test("a hit with impossible features is dropped, and scripts are escaped", async
       perfect("https://script.example/", { title: script, snippet: `${script}<mark onclick=x>word</mark>` }),
     ]),
   });
-  const found = hits.filter(isOfLiar);
+  const found = hits.filter(isFromDishonestPeer);
   expect(found.map(({ url }) => url)).toEqual(["https://script.example/"]);
   // A title is plain text, which the client escapes. A snippet is HTML.
   expect(found[0]?.title).toBe(script);

@@ -79,18 +79,18 @@ test("a summary expires after little more than a minute, unless it is confirmed"
     archive: () => (isThere ? profileWith("www.archive.example") : Promise.reject(new Error("gone"))),
   };
   const { ask, calls } = crowdOf({ archive: profileWith("") }, { clock, profiles });
-  const isAsked = async () => {
+  const isQueried = async () => {
     await ask("word host:elsewhere.example");
     return calls.length > 0;
   };
-  expect([await isAsked(), await isAsked()]).toEqual([true, false]);
+  expect([await isQueried(), await isQueried()]).toEqual([true, false]);
   for (let look = 0; look < 4; look += 1) {
     clock.advance(30_000);
-    expect(await isAsked()).toBe(false);
+    expect(await isQueried()).toBe(false);
   }
   isThere = false;
   clock.advance(80_000);
-  expect(await isAsked()).toBe(true);
+  expect(await isQueried()).toBe(true);
 });
 
 test("an archive with a hit that its summary ruled out is always queried from then on", async () => {

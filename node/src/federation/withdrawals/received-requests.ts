@@ -23,7 +23,7 @@ export interface ReceivedRequest extends Static<typeof StoredSchema> {
 }
 
 export interface ReceivedRequestsParts {
-  readonly edits: Pick<EditService, "write" | "kept">;
+  readonly edits: Pick<EditService, "write" | "cached">;
   readonly self: () => string;
   readonly serviceKeyOf: (peer: string) => KeyObject | undefined;
   /** Whether this archive has the requested content, among what the peer may read. */
@@ -46,7 +46,7 @@ export class ReceivedRequests {
   /** @param parts - `edits` of an archive that has not started */
   constructor(parts: ReceivedRequestsParts) {
     this.#parts = parts;
-    this.#kept = parts.edits.kept(KIND);
+    this.#kept = parts.edits.cached(KIND);
   }
 
   /** Undecided ones first, then the newest. */

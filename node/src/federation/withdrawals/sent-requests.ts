@@ -32,7 +32,7 @@ export interface SentRequest extends Static<typeof StoredSchema> {
 export type RequestedWithdrawal = Pick<WithdrawalRequest, "file" | "address" | "since" | "until" | "reason">;
 
 export interface SentRequestsParts {
-  readonly edits: Pick<EditService, "write" | "kept">;
+  readonly edits: Pick<EditService, "write" | "cached">;
   readonly calls: Pick<PeerCalls, "json">;
   /** The trusted peers. */
   readonly peers: () => readonly string[];
@@ -62,7 +62,7 @@ export class SentRequests implements Component {
   /** @param parts - `edits` of an archive that has not started */
   constructor(parts: SentRequestsParts) {
     this.#parts = parts;
-    this.#kept = parts.edits.kept(KIND);
+    this.#kept = parts.edits.cached(KIND);
   }
 
   async start(): Promise<void> {

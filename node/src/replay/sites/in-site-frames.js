@@ -1,9 +1,9 @@
 /**
- * Handles what would bypass the service worker: frames, workers and icons that scripts create, prefetching, and
- * non-HTTP connections. Runs in the browser after `in-site-messages.js`.
+ * Handles requests that would bypass the service worker: frames, workers and icons that scripts create, prefetching,
+ * and non-HTTP connections. Runs in the browser after `in-site-messages.js`.
  */
-const ownMarkup = (told) => {
-  const data = JSON.stringify(told).replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+const scriptMarkup = (settings) => {
+  const data = JSON.stringify(settings).replaceAll("&", "&amp;").replaceAll('"', "&quot;");
   return `<script data-page="${data}">${source}</${"script"}>`;
 };
 /**
@@ -21,85 +21,85 @@ const isSandboxed = (sandbox) =>
  * The service worker does not control frames without a URL. They load through this page, or from the hosts of archived
  * sites.
  */
-const toldInFrame = { ...page, isBlank: true };
+const frameSettings = { ...page, isBlank: true };
 
 // In Firefox, the service worker does not control the `srcdoc` of a frame that showed another page before.
 if (location.href === "about:srcdoc" && navigator.serviceWorker?.controller === null) document.write(policyMarkup);
 
-/** Link relations that browsers fetch on their own or prefetch. */
-const BY_ITSELF = /\b(?:icon|preconnect|dns-prefetch|prefetch|prerender|manifest)\b/i;
+/** Link relations that browsers fetch or prefetch automatically. */
+const AUTO_FETCHED = /\b(?:icon|preconnect|dns-prefetch|prefetch|prerender|manifest)\b/i;
 const TAG = /<(link|iframe|frame|script|img|source|video|audio|input|embed|object)\b((?:[^>"']|"[^"]*"|'[^']*')*)>/gi;
 const ATTRIBUTE = /([\s/]([^\s/=>"']+)\s*=\s*)("[^"]*"|'[^']*'|[^\s"'>]+)/g;
 const SANDBOX = /[\s/]sandbox(?:\s*=\s*("[^"]*"|'[^']*'|[^\s"'>]+))?(?=[\s/]|$)/i;
-const bare = (quoted) => quoted.replace(/^["']|["']$/g, "");
+const unquote = (quoted) => quoted.replace(/^["']|["']$/g, "");
 /** The markup that is inserted before the `srcdoc` of a frame. */
-const innerStart = (sandbox) => (isSandboxed(sandbox) ? policyMarkup : "") + ownMarkup(page);
+const innerStart = (sandbox) => (isSandboxed(sandbox) ? policyMarkup : "") + scriptMarkup(page);
 const quotedStart = (attributes) => {
   const sandbox = SANDBOX.exec(attributes);
-  const start = innerStart(sandbox && bare(sandbox[1] ?? ""));
+  const start = innerStart(sandbox && unquote(sandbox[1] ?? ""));
   return start.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("'", "&#39;");
 };
 /** Whether the element's URLs must be rewritten because its requests bypass the service worker. */
-const isLed = (name, attributes, hasNoWorker) =>
+const needsRewrite = (name, attributes, hasNoWorker) =>
   hasNoWorker ||
   /^(?:i?frame|embed|object)$/i.test(name) ||
-  (/^link$/i.test(name) && BY_ITSELF.test(attributes)) ||
+  (/^link$/i.test(name) && AUTO_FETCHED.test(attributes)) ||
   // Firefox repeats requests for video and audio without the service worker.
   /^(?:audio|video|source)$/i.test(name);
 
 /** Rewrites markup before the browser acts on it. */
-const ledMarkup = (markup, hasNoWorker = page.isBlank === true) =>
+const rewriteMarkup = (markup, hasNoWorker = page.isBlank === true) =>
   String(markup).replace(TAG, (tag, name, attributes) => {
-    const harmless = attributes.replace(/speculationrules/gi, "text/plain");
-    if (!isLed(name, attributes, hasNoWorker)) return harmless === attributes ? tag : `<${name}${harmless}>`;
-    const led = harmless.replace(ATTRIBUTE, (all, before, attribute, quoted) => {
+    const sanitized = attributes.replace(/speculationrules/gi, "text/plain");
+    if (!needsRewrite(name, attributes, hasNoWorker)) return sanitized === attributes ? tag : `<${name}${sanitized}>`;
+    const rewritten = sanitized.replace(ATTRIBUTE, (all, before, attribute, quoted) => {
       const quote = /^["']/.exec(quoted)?.[0] ?? '"';
-      if (/^srcdoc$/i.test(attribute)) return before + quote + quotedStart(harmless) + bare(quoted) + quote;
+      if (/^srcdoc$/i.test(attribute)) return before + quote + quotedStart(sanitized) + unquote(quoted) + quote;
       if (!/^(?:src|href|poster|data)$/i.test(attribute)) return all;
-      const address = shownAddress(bare(quoted).replaceAll("&amp;", "&"), true);
+      const address = shownAddress(unquote(quoted).replaceAll("&amp;", "&"), true);
       return `${before}"${address.replaceAll("&", "&amp;").replaceAll('"', "&quot;")}"`;
     });
-    return `<${name}${led}>`;
+    return `<${name}${rewritten}>`;
   });
 
 const replaceSetter = (owner, name, change) => {
-  const held = owner && Object.getOwnPropertyDescriptor(owner.prototype, name);
-  if (held?.set === undefined) return;
+  const descriptor = owner && Object.getOwnPropertyDescriptor(owner.prototype, name);
+  if (descriptor?.set === undefined) return;
   const set = function (value) {
     const next = change(value, this);
-    if (next !== undefined) held.set.call(this, next);
+    if (next !== undefined) descriptor.set.call(this, next);
   };
-  Object.defineProperty(owner.prototype, name, { ...held, set });
+  Object.defineProperty(owner.prototype, name, { ...descriptor, set });
 };
-for (const owner of [Element, window.ShadowRoot]) replaceSetter(owner, "innerHTML", (markup) => ledMarkup(markup));
-replaceSetter(Element, "outerHTML", (markup) => ledMarkup(markup));
+for (const owner of [Element, window.ShadowRoot]) replaceSetter(owner, "innerHTML", (markup) => rewriteMarkup(markup));
+replaceSetter(Element, "outerHTML", (markup) => rewriteMarkup(markup));
 const withMarkup = (native) =>
   function (...parts) {
     return native.apply(
       this,
-      parts.map((part) => (String(part).includes("<") ? ledMarkup(part) : part)),
+      parts.map((part) => (String(part).includes("<") ? rewriteMarkup(part) : part)),
     );
   };
 for (const name of ["write", "writeln"]) replaceMethod(Document.prototype, name, withMarkup);
 replaceMethod(Element.prototype, "insertAdjacentHTML", withMarkup);
 replaceMethod(Range.prototype, "createContextualFragment", withMarkup);
 
-const Asking = window.XMLHttpRequest;
-const { open: openRequest, send: sendRequest } = Asking.prototype;
+const NativeXhr = window.XMLHttpRequest;
+const { open: openRequest, send: sendRequest } = NativeXhr.prototype;
 /** Reads a `data:` or `blob:` URL. Synchronous, because pages revoke such a URL right after using it. */
 const readInner = (address) => {
-  const asked = new Asking();
+  const xhr = new NativeXhr();
   try {
-    openRequest.call(asked, "GET", address, false);
-    sendRequest.call(asked);
-    return asked;
+    openRequest.call(xhr, "GET", address, false);
+    sendRequest.call(xhr);
+    return xhr;
   } catch {
     return undefined;
   }
 };
 
 const INNER_PAGE = /^(?:data:text\/html|data:image\/svg|blob:)/i;
-/** `data:` and `blob:` pages have no service worker. As the frame's `srcdoc`, they inherit that of this page. */
+/** `data:` and `blob:` pages have no service worker. As the frame's `srcdoc`, they inherit this page's. */
 const showInner = (frame, address) => {
   const inner = readInner(address);
   if (/html|svg|xml/i.test(inner?.getResponseHeader("content-type") ?? "")) frame.srcdoc = inner.responseText;
@@ -117,14 +117,14 @@ const frameSandbox = (value, frame) => {
   return value;
 };
 const linkSource = (value, link) =>
-  page.isBlank === true || BY_ITSELF.test(link.rel) ? shownAddress(String(value)) : value;
+  page.isBlank === true || AUTO_FETCHED.test(link.rel) ? shownAddress(String(value)) : value;
 const partSource = (value) => (page.isBlank === true ? shownAddress(String(value)) : value);
 const scriptType = (value) => (/speculationrules/i.test(value) ? "text/plain" : value);
 const CHANGES = {
   "iframe src": frameSource,
   "frame src": frameSource,
   "iframe srcdoc": (value, frame) =>
-    innerStart(getAttribute.call(frame, "sandbox")) + (frame.isConnected ? ledMarkup(value, true) : value),
+    innerStart(getAttribute.call(frame, "sandbox")) + (frame.isConnected ? rewriteMarkup(value, true) : value),
   "iframe sandbox": frameSandbox,
   "embed src": (value) => shownAddress(String(value)),
   "object data": (value) => shownAddress(String(value)),
@@ -140,13 +140,13 @@ for (const [of, change] of Object.entries(CHANGES)) {
 }
 replaceSetter(HTMLMediaElement, "src", (value) => shownAddress(String(value)));
 replaceSetter(HTMLLinkElement, "rel", (value, link) => {
-  if (BY_ITSELF.test(value)) lead(link, "href");
+  if (AUTO_FETCHED.test(value)) rewriteAttribute(link, "href");
   return value;
 });
 replaceValue(Element.prototype, "setAttribute", function (name, value) {
   const change = CHANGES[`${this.localName} ${String(name).toLowerCase()}`];
   const next = change === undefined ? value : change(value, this);
-  if (this.localName === "link" && /^rel$/i.test(name) && BY_ITSELF.test(value)) lead(this, "href");
+  if (this.localName === "link" && /^rel$/i.test(name) && AUTO_FETCHED.test(value)) rewriteAttribute(this, "href");
   if (next !== undefined) setAttribute.call(this, name, next);
 });
 
@@ -162,7 +162,7 @@ const guard = (inner) => {
     inner.document.head?.append(policy);
     policy.remove();
     const script = inner.document.createElement("script");
-    script.dataset.page = JSON.stringify(toldInFrame);
+    script.dataset.page = JSON.stringify(frameSettings);
     script.textContent = source;
     inner.document.documentElement.append(script);
   } catch {
@@ -177,32 +177,32 @@ for (const owner of [HTMLIFrameElement, window.HTMLFrameElement]) {
     return reachable(found);
   };
   Object.defineProperty(owner.prototype, "contentWindow", { ...inner, get });
-  const held = Object.getOwnPropertyDescriptor(owner.prototype, "contentDocument");
+  const descriptor = Object.getOwnPropertyDescriptor(owner.prototype, "contentDocument");
   const getDocument = function () {
     guard(inner.get.call(this));
-    return held.get.call(this);
+    return descriptor.get.call(this);
   };
-  Object.defineProperty(owner.prototype, "contentDocument", { ...held, get: getDocument });
+  Object.defineProperty(owner.prototype, "contentDocument", { ...descriptor, get: getDocument });
 }
 // Pages also access frames by name and index. A blank frame fires `load` as soon as it is inserted.
 document.addEventListener("load", ({ target }) => void target.contentWindow, true);
 
 if (page.isBlank === true) {
-  // Windows have an opener instead.
-  const maker = parent === window ? opener : parent;
+  // A popup has an opener instead of a parent.
+  const creator = parent === window ? opener : parent;
   const blank = document;
   for (const name of ["XMLHttpRequest", "Image", "EventSource", "Worker", "SharedWorker"]) {
     const own = window[name];
     // Browsers reuse the window when a same-origin page is loaded into it.
-    const get = () => (document === blank ? maker[name] : own);
+    const get = () => (document === blank ? creator[name] : own);
     Object.defineProperty(window, name, { get, set: (value) => replaceValue(window, name, value), configurable: true });
   }
   replaceMethod(
     window,
     "fetch",
     (native) =>
-      (...asked) =>
-        (document === blank ? maker.fetch : native)(...asked),
+      (...args) =>
+        (document === blank ? creator.fetch : native)(...args),
   );
 }
 
@@ -210,7 +210,7 @@ if (page.isBlank === true) {
 for (const name of ["Worker", "SharedWorker"]) {
   const Native = window[name];
   if (Native === undefined || page.isBlank === true) continue;
-  const started = (address) => {
+  const workerUrl = (address) => {
     if (!/^(?:data|blob):/i.test(address)) return shownAddress(String(address));
     const inner = readInner(address);
     if (inner === undefined) return address;
@@ -219,7 +219,7 @@ for (const name of ["Worker", "SharedWorker"]) {
   };
   window[name] = class extends Native {
     constructor(address, options) {
-      super(started(address), options);
+      super(workerUrl(address), options);
     }
   };
 }
@@ -229,8 +229,8 @@ replaceMethod(
   window,
   "fetch",
   (native) =>
-    (asked, ...options) =>
-      native(asked, { ...options[0], keepalive: false }),
+    (input, ...options) =>
+      native(input, { ...options[0], keepalive: false }),
 );
 replaceMethod(navigator, "sendBeacon", () => () => true);
 for (const name of ["RTCPeerConnection", "webkitRTCPeerConnection", "WebTransport"]) delete window[name];

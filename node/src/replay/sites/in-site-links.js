@@ -12,7 +12,7 @@ const getAttribute = Element.prototype.getAttribute;
 const setAttribute = Element.prototype.setAttribute;
 
 /** Rewrites the URL in an attribute to point into the archive. */
-const lead = (element, name) => {
+const rewriteAttribute = (element, name) => {
   const address = getAttribute.call(element, name);
   const shown = address === null ? null : shownAddress(address);
   if (shown !== address) setAttribute.call(element, name, shown);
@@ -21,14 +21,14 @@ const lead = (element, name) => {
 const linkOf = (event) => event.composedPath().find(({ localName }) => localName === "a" || localName === "area");
 
 // Browsers open links in many ways: by a click, with a key held, in a menu, by dragging. All begin with one of these events.
-const leadLink = (event) => {
+const rewriteLink = (event) => {
   const link = linkOf(event);
   if (link === undefined) return;
-  lead(link, "href");
+  rewriteAttribute(link, "href");
   link.removeAttribute("ping");
 };
 for (const type of ["pointerover", "focusin", "click", "auxclick", "contextmenu"])
-  addEventListener(type, leadLink, true);
+  addEventListener(type, rewriteLink, true);
 
 // Downloads bypass the service worker, so the file is fetched and saved as a blob.
 const nameIn = (disposition) => {
@@ -61,17 +61,17 @@ addEventListener("click", (event) => {
   void save(link.href, link.download);
 });
 
-const leadForm = (form, submitter) => {
-  lead(form, "action");
-  if (submitter) lead(submitter, "formaction");
+const rewriteForm = (form, submitter) => {
+  rewriteAttribute(form, "action");
+  if (submitter) rewriteAttribute(submitter, "formaction");
 };
-addEventListener("submit", ({ target, submitter }) => leadForm(target, submitter), true);
+addEventListener("submit", ({ target, submitter }) => rewriteForm(target, submitter), true);
 replaceMethod(
   HTMLFormElement.prototype,
   "submit",
   (native) =>
     function () {
-      leadForm(this);
+      rewriteForm(this);
       native.call(this);
     },
 );

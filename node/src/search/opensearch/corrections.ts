@@ -46,8 +46,8 @@ export async function correctionsOf(
         visitWords(text, (found) => void (found.startsWith(initial ?? "") && written.add(found)));
       }
     }
-    const instead = nearestWord(word, [...written]);
-    return instead === undefined || instead === word.toLowerCase() ? [] : { word, instead };
+    const replacement = nearestWord(word, [...written]);
+    return replacement === undefined || replacement === word.toLowerCase() ? [] : { word, replacement };
   });
 }
 

@@ -61,7 +61,7 @@ export class OpenSearchEngine {
     const index = switchingIndex({
       remote: parts.remote,
       metrics: parts.metrics,
-      instead: () => this.#embeddedInstead()?.index,
+      activeEmbedded: () => this.#activeEmbedded()?.index,
       fallback: () => (this.#isEmbeddedCurrent ? this.#embedded?.index : undefined),
       prepare: async (scopes) => {
         if (this.#availability === undefined)
@@ -185,7 +185,7 @@ export class OpenSearchEngine {
   }
 
   get #serving(): Indexing | undefined {
-    return this.#embeddedInstead() ?? this.#exporter;
+    return this.#activeEmbedded() ?? this.#exporter;
   }
 
   get #isPublished(): boolean {
@@ -193,7 +193,7 @@ export class OpenSearchEngine {
   }
 
   /** The embedded index, if it is currently preferable. One that is being rebuilt is only a last resort. */
-  #embeddedInstead(): FullTextEngine | undefined {
+  #activeEmbedded(): FullTextEngine | undefined {
     const { phase, fault } = this.status();
     const isUsable = this.#isEmbeddedCurrent ? phase === "Serving" && fault === undefined : true;
     return this.#isPublished && isUsable ? undefined : this.#embedded;

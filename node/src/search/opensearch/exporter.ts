@@ -52,7 +52,7 @@ export class Exporter {
   /** The archive's last file when the copy first nearly caught up; `undefined` before. */
   #target: number | undefined;
   /** Pending while the indexer must wait. */
-  #room: PromiseWithResolvers<void> | undefined;
+  #backpressure: PromiseWithResolvers<void> | undefined;
   #wake = new AbortController();
 
   constructor(deps: ExporterDeps) {
@@ -72,7 +72,7 @@ export class Exporter {
 
   /** Resolves when the indexer may read another capture. */
   async room(signal: AbortSignal): Promise<void> {
-    if (this.#room !== undefined) await unlessAborted(this.#room.promise, signal);
+    if (this.#backpressure !== undefined) await unlessAborted(this.#backpressure.promise, signal);
   }
 
   /** Call it after each commit. */
@@ -211,11 +211,11 @@ export class Exporter {
     const { ledger } = this.#deps;
     const isBehind = ledger.exportedRev < ledger.committedRev;
     if (isBehind && (this.#isVerificationDue() || ledger.outboxBytes > OUTBOX_BYTES)) {
-      this.#room ??= Promise.withResolvers();
+      this.#backpressure ??= Promise.withResolvers();
       return;
     }
-    this.#room?.resolve();
-    this.#room = undefined;
+    this.#backpressure?.resolve();
+    this.#backpressure = undefined;
   }
 
   #report(): void {

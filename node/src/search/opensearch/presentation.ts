@@ -33,7 +33,7 @@ interface Matches {
 
 export class HitReader {
   readonly #session: SearchSession;
-  readonly #question: IndexQuery;
+  readonly #query: IndexQuery;
   /** Each request applies the access rules again, because the alias may have moved to another index. */
   readonly #visible: Query;
   readonly #units: number;
@@ -46,7 +46,7 @@ export class HitReader {
     this.#matches = matches;
     this.#hasRepeats = hasRepeats;
     this.#session = session;
-    this.#question = query;
+    this.#query = query;
     this.#visible = visibleDocuments({ scopes: query.scopes, from: undefined, to: undefined });
     this.#units = units.length;
     // If two words share a term, it counts for the first.
@@ -85,10 +85,10 @@ export class HitReader {
   #presented(document: ReadDocument, host: string, texts: readonly PageTimes[]): PresentedDocument | undefined {
     const { doc, url, title, mime, language, passages, sightings, collection, keys, placed } = document;
     const page = { collection, keys };
-    const isAsked = visibleTimes(this.#question, page);
-    const timestamp = sightings.findLast((sighting) => isAsked(sighting.timestamp))?.timestamp;
+    const isInPeriod = visibleTimes(this.#query, page);
+    const timestamp = sightings.findLast((sighting) => isInPeriod(sighting.timestamp))?.timestamp;
     if (timestamp === undefined) return undefined;
-    const isVisible = visibleTimes({ scopes: this.#question.scopes, from: undefined, to: undefined }, page);
+    const isVisible = visibleTimes({ scopes: this.#query.scopes, from: undefined, to: undefined }, page);
     return {
       doc,
       url,

@@ -16,8 +16,8 @@ const searcher = new Searcher();
 const session = (softMs = hardMs): SearchSession => new SearchSession(client, searchAlias(config), { softMs, hardMs });
 
 const calls = {
-  match: ({ query: question, range, softMs }) => searcher.match(session(softMs), question, range),
-  candidates: ({ query: question, range, softMs }) => searcher.candidates(session(softMs), question, range),
+  match: ({ query, range, softMs }) => searcher.match(session(softMs), query, range),
+  candidates: ({ query, range, softMs }) => searcher.candidates(session(softMs), query, range),
   profile: ({ scopes, known }) => searcher.profile(session(), scopes, known),
   titles: (input) => searcher.titles(session(), input),
 } satisfies {

@@ -10,7 +10,7 @@ import type { OpenSearchIndex } from "./search-pool.ts";
 export interface SwitchingParts {
   readonly remote: OpenSearchIndex;
   /** The embedded index, if searches must use it now. */
-  readonly instead: () => FullTextIndex | undefined;
+  readonly activeEmbedded: () => FullTextIndex | undefined;
   /** The embedded index, if it is complete. */
   readonly fallback: () => FullTextIndex | undefined;
   /** Adds the withdrawn files that OpenSearch may still have. @throws {OpenSearchError} when its index must not be searched */
@@ -29,7 +29,7 @@ export function switchingIndex(parts: SwitchingParts): FullTextIndex {
       metrics.searched("embedded");
       return call(embedded, scopes);
     };
-    const embedded = parts.instead();
+    const embedded = parts.activeEmbedded();
     if (embedded !== undefined) return fromEmbedded(embedded);
     try {
       const response = await call(remote, await parts.prepare(scopes));
@@ -60,12 +60,12 @@ function fallbackAfter(error: unknown, { onFailure, fallback }: SwitchingParts):
   if (!(error instanceof OpenSearchError)) throw error;
   if (error.code !== "TOO_MANY_CLAUSES") onFailure(error);
   const embedded = fallback();
-  if (embedded === undefined) throw forVisitors(error);
+  if (embedded === undefined) throw publicError(error);
   return embedded;
 }
 
 /** Without addresses or names of the cluster. */
-function forVisitors(error: OpenSearchError): Error {
+function publicError(error: OpenSearchError): Error {
   if (error.code === "TOO_MANY_CLAUSES") return badQuery(error.message);
   return new FullTextError("ENGINE_UNAVAILABLE", { reason: faultOf(error).reason }, { cause: error });
 }

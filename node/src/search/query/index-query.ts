@@ -144,7 +144,7 @@ export interface MatchResult extends MatchCounts {
 
 export interface Correction {
   readonly word: string;
-  readonly instead: string;
+  readonly replacement: string;
 }
 
 /** A hit ready for display. Times are 14 digits as numbers. */

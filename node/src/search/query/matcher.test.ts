@@ -141,7 +141,7 @@ test("suggestions do not reveal whether hidden pages contain a word", async () =
   const matcher = new Matcher(reader, () => 0);
   for (const word of ["mountaim", "mountaik"]) {
     const { corrections } = matcher.match(query({ groups: words(word) }), FIRST, NO_DEADLINE_MS);
-    expect(corrections).toEqual([{ word, instead: "mountain" }]);
+    expect(corrections).toEqual([{ word, replacement: "mountain" }]);
   }
 });
 
@@ -153,5 +153,5 @@ test("a suggestion has the ending that was typed, whichever page has it", async 
   new IndexWriter(writer).commit(BLOB, pages, { sequence: 1, ordinal: 0 });
   using reader = openReader(file);
   const found = new Matcher(reader, () => 0).match(query({ groups: words("isolatoin") }), FIRST, NO_DEADLINE_MS);
-  expect(found.corrections).toEqual([{ word: "isolatoin", instead: "isolation" }]);
+  expect(found.corrections).toEqual([{ word: "isolatoin", replacement: "isolation" }]);
 });

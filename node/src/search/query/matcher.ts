@@ -270,8 +270,8 @@ export class Matcher {
       });
     };
     return misspelt.flatMap(({ word, terms }) => {
-      const instead = nearestWord(word, terms.flatMap(written));
-      return instead === undefined ? [] : [{ word, instead }];
+      const replacement = nearestWord(word, terms.flatMap(written));
+      return replacement === undefined ? [] : [{ word, replacement }];
     });
   }
 

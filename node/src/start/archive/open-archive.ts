@@ -138,10 +138,10 @@ export function openArchive(parts: ArchiveParts): Archive {
     now: () => new Date(),
   });
   const withdrawnPages = new WithdrawnPages(edits);
-  for (const kind of LOGIN_KINDS) edits.kept(kind);
+  for (const kind of LOGIN_KINDS) edits.cached(kind);
   const tags = new Tags(edits);
   const collectionList = new CollectionList(config.collections, edits);
-  const edited = (taken: Parameters<Edits["taken"]>[0]): void => edits.taken(taken);
+  const edited = (taken: Parameters<Edits["updateCaches"]>[0]): void => edits.updateCaches(taken);
   const missing = new Set<string>();
   const report = (event: RecoveryEvent) => reportRecovery(logger, missing, event);
   const stop = async (): Promise<void> => {

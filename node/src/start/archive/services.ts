@@ -71,7 +71,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     packages: createPackageService({ index, stored, titles: fullText.titles, signer: engines.signer }),
     stored,
     offloads: offloadService(engines),
-    journal: sharedJournal({ ...engines, edited: (edits) => engines.edits.taken(edits) }),
+    journal: sharedJournal({ ...engines, edited: (edits) => engines.edits.updateCaches(edits) }),
     edits: engines.edits,
     holdings: holdingQueries(engines),
     ...captureServices(engines, scopeOf),

@@ -49,7 +49,7 @@ test("a file that came again after it was withdrawn is taken later when it could
   const lines = linesOf(entryOf("first"), withdrawn, entryOf("again"));
   await journal.take({ start: 0, lines }, noFile, signal);
   expect(await nameOf()).toBeUndefined();
-  await journal.takeMissing(entryOf("again"), fetchFile, signal);
+  await journal.ingestMissing(entryOf("again"), fetchFile, signal);
   expect(await nameOf()).toBe("again");
 });
 

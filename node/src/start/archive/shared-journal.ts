@@ -1,8 +1,8 @@
 /** Creates the service by which the members of an archive share its journal. */
 
+import { type IngestLinesDeps, ingestLines, ingestMissing } from "../../archive/ingest/ingest-lines.ts";
 import { recover } from "../../archive/ingest/recovery.ts";
 import { type RecoveryParts, recoveryDeps } from "../../archive/ingest/recovery-deps.ts";
-import { type TakeLinesDeps, takeLines, takeMissing } from "../../archive/ingest/take-lines.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
 import type { JournalService } from "../../archive/services/journal-service.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
@@ -30,15 +30,15 @@ export function sharedJournal(parts: SharedJournalParts): JournalService {
       return index.read("journalPlace", undefined as never, signal);
     },
     page: (after, signal) => index.read("journalPage", { after, maxBytes: PAGE_BYTES }, signal),
-    take: (lines, fetch, signal) => volume.watch(() => takeLines(takingParts(parts, signal), lines, fetch, signal)),
-    takeMissing: async (entry, fetch, signal) => {
+    take: (lines, fetch, signal) => volume.watch(() => ingestLines(takingParts(parts, signal), lines, fetch, signal)),
+    ingestMissing: async (entry, fetch, signal) => {
       const { bytes: journalEnd } = await index.read("journalPlace", undefined as never, signal);
-      await volume.watch(() => takeMissing(takingParts(parts, signal), { entry, journalEnd }, fetch, signal));
+      await volume.watch(() => ingestMissing(takingParts(parts, signal), { entry, journalEnd }, fetch, signal));
     },
   };
 }
 
-function takingParts(parts: SharedJournalParts, signal: AbortSignal): TakeLinesDeps {
+function takingParts(parts: SharedJournalParts, signal: AbortSignal): IngestLinesDeps {
   const { blobs, index, fullText, logger } = parts;
   const report: RecoveryParts["report"] = (event) => {
     if (event.kind === "lost") logger.error(event, "a file of the primary cannot be read here");

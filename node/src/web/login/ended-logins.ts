@@ -21,11 +21,11 @@ export class EndedLogins {
 
   /** @param longestMs - maximum lifetime of a login; older entries are deleted */
   constructor(
-    edits: Pick<EditService, "write" | "kept">,
+    edits: Pick<EditService, "write" | "cached">,
     parts: { readonly now: () => number; readonly longestMs: number },
   ) {
     this.#edits = edits;
-    this.#kept = edits.kept(ENDED_LOGIN_KIND);
+    this.#kept = edits.cached(ENDED_LOGIN_KIND);
     this.#parts = parts;
   }
 

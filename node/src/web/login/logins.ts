@@ -16,7 +16,7 @@ export interface LoginParts {
   /** A secret shared by the pods of the archive. Absent while no access token is accepted. */
   readonly secret: () => Uint8Array | undefined;
   readonly isAccessToken: (offered: string) => boolean;
-  readonly edits: Pick<EditService, "write" | "kept">;
+  readonly edits: Pick<EditService, "write" | "cached">;
   readonly now: () => number;
 }
 

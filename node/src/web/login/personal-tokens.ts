@@ -37,9 +37,9 @@ export class PersonalTokens {
   readonly #kept: CachedEdits;
   readonly #now: () => number;
 
-  constructor(edits: Pick<EditService, "write" | "kept">, now: () => number) {
+  constructor(edits: Pick<EditService, "write" | "cached">, now: () => number) {
     this.#edits = edits;
-    this.#kept = edits.kept(TOKEN_KIND);
+    this.#kept = edits.cached(TOKEN_KIND);
     this.#now = now;
   }
 

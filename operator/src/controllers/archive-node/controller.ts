@@ -9,8 +9,8 @@ import { departBy } from "../../documents/delivery/departure.ts";
 import { type PolledPod, polledPods } from "../../documents/delivery/polled-pod.ts";
 import type { AdminPoller } from "../../documents/delivery/poller.ts";
 import { identityOf } from "../../model/facts.ts";
-import { nodesOfPeer, nodesOfPolicy } from "../../wiring/concerned-objects.ts";
-import { childSources, concernedSources, nodeSources, ownSources } from "../../wiring/watches.ts";
+import { nodesOfPeer, nodesOfPolicy } from "../../wiring/affected-objects.ts";
+import { childSources, nodeSources, ownSources, relatedSources } from "../../wiring/watches.ts";
 import { type ControllerContext, heldBackFacts, type WiredController } from "../../wiring/wiring.ts";
 import { watchForeignObjects } from "./children/foreign-objects.ts";
 import { effectiveNode, type OperatorSettings } from "./effective.ts";
@@ -81,10 +81,10 @@ export function archiveNodeController(
 function neighbourSources({ caches, neighbourhoods }: ControllerContext): readonly BoundSource[] {
   const nodesIn = (namespace: string) => neighbourhoods.nodes(namespace).map(({ metadata }) => metadata);
   return [
-    ...concernedSources(caches, "FederationPeer", (peer) =>
+    ...relatedSources(caches, "FederationPeer", (peer) =>
       nodesOfPeer(peer as KubeObject & FederationPeer, neighbourhoods),
     ),
-    ...concernedSources(caches, "SyncPolicy", (policy) =>
+    ...relatedSources(caches, "SyncPolicy", (policy) =>
       nodesOfPolicy(policy as KubeObject & SyncPolicy, neighbourhoods),
     ),
     ...nodeSources(caches, (namespace) => (neighbourhoods.hasReferences(namespace) ? nodesIn(namespace) : [])),

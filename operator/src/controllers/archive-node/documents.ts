@@ -9,11 +9,11 @@ import { createHash } from "node:crypto";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import {
   type AdminStatus,
-  archivedSitesTrouble,
+  archivedSitesProblem,
   type BackupRequests,
   canonicalJson,
   collectionTrouble,
-  crawlPatternTrouble,
+  crawlPatternProblem,
   documentDigest,
   exclusionTrouble,
   type FederationDocument,
@@ -96,8 +96,8 @@ export class DocumentIssuer {
       const unusable =
         exclusionTrouble(config) ??
         collectionTrouble(config) ??
-        crawlPatternTrouble(config) ??
-        archivedSitesTrouble(config);
+        crawlPatternProblem(config) ??
+        archivedSitesProblem(config);
       if (unusable !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", { document: "config", ...unusable });
     }
     const isSame =

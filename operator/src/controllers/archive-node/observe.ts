@@ -176,7 +176,7 @@ function observedPod({ metadata, status = {} }: PodObject, program: Program): Ob
       revision: metadata.labels?.[REVISION_LABEL] ?? "",
       createdAt: metadata.creationTimestamp ?? "",
       restarted: status.containerStatuses?.some(({ restartCount = 0 }) => restartCount > 0) ?? false,
-      trouble: podProblem(status, metadata.name, program),
+      problem: podProblem(status, metadata.name, program),
       ...(isUnscheduled ? { isUnscheduled } : {}),
     },
   ];

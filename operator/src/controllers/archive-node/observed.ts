@@ -69,7 +69,7 @@ export interface ObservedPod {
   /** One of its containers has terminated before. */
   readonly restarted: boolean;
   /** What `kubectl describe` would show first: why a container waits, or why the pod is not scheduled. */
-  readonly trouble: string;
+  readonly problem: string;
   /** The scheduler has found no machine for it, so it has never run. */
   readonly isUnscheduled?: true;
 }

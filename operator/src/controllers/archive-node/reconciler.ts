@@ -7,8 +7,8 @@
 import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus, notImplementedFields } from "@archivestream/crds";
 import { isOverQuota } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import { DONE, type Reconciler, requeueAfter, TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
-import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import type { CalledServer } from "../../cluster/called-server.ts";
 import { childNames } from "../../cluster/names.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
@@ -346,10 +346,10 @@ async function applyChildren(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { children, caches } = deps;
-  await together(planned.apply.map((child) => children.apply(child, signal)));
+  await awaitAll(planned.apply.map((child) => children.apply(child, signal)));
   // The restart time is read right before the apply, which would otherwise undo a later `kubectl rollout restart`.
   if (planned.pods !== undefined) await children.apply(withRestart(planned.pods, restartedAt(node, caches)), signal);
-  await together(planned.remove.map((child) => children.remove(child, signal)));
+  await awaitAll(planned.remove.map((child) => children.remove(child, signal)));
   return growVolumes(deps, node, planned.growth, signal);
 }
 

@@ -84,11 +84,11 @@ test("each node's own TTL applies, from the first check that finds it silent", (
   const silent = [reporter("one", { mode: "Propose", ttl: "1h" }), reporter("two", { mode: "Propose", ttl: "2h" })];
   const silence = new SilenceTracker();
   const hourMs = 3_600_000;
-  expect(silence.look("a", view(silent, before), 5)).toEqual({ expired: new Set(), leftMs: hourMs });
-  expect(silence.look("a", view(silent, before), 5 + hourMs)).toEqual({ expired: silentNow("one"), leftMs: hourMs });
+  expect(silence.update("a", view(silent, before), 5)).toEqual({ expired: new Set(), leftMs: hourMs });
+  expect(silence.update("a", view(silent, before), 5 + hourMs)).toEqual({ expired: silentNow("one"), leftMs: hourMs });
   const speaking = [ONE, silent[1] as Reporter];
-  silence.look("a", view(speaking, before), 6 + hourMs);
-  expect(silence.look("a", view(silent, before), 7 + hourMs).expired.size).toBe(0);
+  silence.update("a", view(speaking, before), 6 + hourMs);
+  expect(silence.update("a", view(silent, before), 7 + hourMs).expired.size).toBe(0);
 });
 
 test("a denied Pending peer is deleted immediately, unless another node vouches", () => {

@@ -92,8 +92,8 @@ function stepByReports(view: DiscoveryView, expired: ReadonlySet<string>): Step 
   const { nodeID, stored } = view;
   const isDecided = isDecidedByUser(stored);
   const holding = view.reporters.filter((reporter) => {
-    const stance = stanceOf(reporter, view);
-    return stance === "vouches" || (stance === "silent" && !expired.has(reporter.node.metadata.uid));
+    const state = reportStateOf(reporter, view);
+    return state === "vouches" || (state === "silent" && !expired.has(reporter.node.metadata.uid));
   });
   if (holding.length === 0) return { do: stored === undefined || isDecided ? "nothing" : "remove" };
   const endpoints = holding.flatMap(({ reports }) => endpointsOf(reports, nodeID));
@@ -108,12 +108,12 @@ function isDecidedByUser(stored: StoredPeer | undefined): boolean {
 }
 
 /**
- * One ArchiveNode's position on the peer. `vouches`: it knows the peer. `silent`: it owns the object, but does not
- * report the peer now. `refuses`: its `deny` names the peer, or it has no room for it.
+ * What one ArchiveNode reports about the peer. `vouches`: it knows the peer. `silent`: it owns the object, but does
+ * not report the peer now. `refuses`: its `deny` lists the peer, or it has reached its peer limit.
  */
-export type Stance = "vouches" | "silent" | "refuses" | "none";
+export type ReportState = "vouches" | "silent" | "refuses" | "none";
 
-export function stanceOf(reporter: Reporter, { nodeID, stored }: DiscoveryView): Stance {
+export function reportStateOf(reporter: Reporter, { nodeID, stored }: DiscoveryView): ReportState {
   const { node, reports, allotment } = reporter;
   const isOwner = owns(reporter, stored);
   if (!proposes(node)) return isOwner ? "silent" : "none";

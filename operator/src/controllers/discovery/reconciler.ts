@@ -65,7 +65,7 @@ function decideStep({ silence, clock }: DiscoveryDeps, id: string, view: Discove
     silence.forget(id);
     return { step: { do: "nothing" }, expiresInMs: undefined };
   }
-  const { expired, leftMs } = silence.look(id, view, clock.monotonicMs());
+  const { expired, leftMs } = silence.update(id, view, clock.monotonicMs());
   const step = nextStep(view, expired);
   const admission = step.do === "remove" ? undefined : ruleAdmission(view);
   return {

@@ -3,7 +3,7 @@ import { API_VERSION, LABEL_VALUES, LABELS } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { isAdmittedByRule, isMarked, ruleCovers } from "../../model/admission-rule.ts";
 import { discoveriesById } from "../../model/report-index.ts";
-import { type DiscoveryView, isForeign, type StoredPeer, stanceOf } from "./desired-peer.ts";
+import { type DiscoveryView, isForeign, reportStateOf, type StoredPeer } from "./desired-peer.ts";
 
 /** What the rule's own field manager applies: the approval and its label, or neither. */
 export interface RuleAdmission extends KubeObject {
@@ -27,7 +27,7 @@ export function ruleAdmission(view: DiscoveryView): RuleAdmission | undefined {
   if (stored.spec.admission !== undefined) return undefined;
   const isProven = covering.some(
     (reporter) =>
-      stanceOf(reporter, view) === "vouches" &&
+      reportStateOf(reporter, view) === "vouches" &&
       reporter.reports.some(
         ({ discoveries }) => discoveries && discoveriesById(discoveries).get(view.nodeID)?.certified === true,
       ),

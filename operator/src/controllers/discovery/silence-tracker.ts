@@ -3,7 +3,7 @@
  * node no longer vouches for the peer.
  */
 import { durationMs } from "../../cluster/duration.ts";
-import { type DiscoveryView, stanceOf } from "./desired-peer.ts";
+import { type DiscoveryView, reportStateOf } from "./desired-peer.ts";
 
 const DEFAULT_TTL = "72h";
 
@@ -19,9 +19,11 @@ export class SilenceTracker {
   readonly #since = new Map<string, ReadonlyMap<string, number>>();
 
   /** @param nowMs - monotonic; the first check of a silent node starts its timer */
-  look(id: string, view: DiscoveryView, nowMs: number): SilentNodes {
+  update(id: string, view: DiscoveryView, nowMs: number): SilentNodes {
     const before = this.#since.get(id);
-    const silent = view.reporters.filter((reporter) => stanceOf(reporter, view) === "silent").map(({ node }) => node);
+    const silent = view.reporters
+      .filter((reporter) => reportStateOf(reporter, view) === "silent")
+      .map(({ node }) => node);
     const since = new Map(silent.map(({ metadata: { uid } }) => [uid, before?.get(uid) ?? nowMs]));
     if (since.size === 0) this.#since.delete(id);
     else this.#since.set(id, since);

@@ -7,10 +7,10 @@ import type { FactChange } from "../../model/facts.ts";
 import type { Neighbourhoods } from "../../model/neighbourhoods.ts";
 import { changedPeers } from "../../model/report-index.ts";
 import type { ResolvedPeer } from "../../model/resolved-peers.ts";
+import { peersOfNode } from "../../wiring/affected-objects.ts";
 import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
-import { peersOfNode } from "../../wiring/concerned-objects.ts";
 import { notesOfReport } from "../../wiring/transitions.ts";
-import { concernedSources, keysIn, nodeSources, ownSources, progressSources } from "../../wiring/watches.ts";
+import { keysIn, nodeSources, ownSources, progressSources, relatedSources } from "../../wiring/watches.ts";
 import { type ControllerContext, statusWriter, viewOfPeer, type WiredController } from "../../wiring/wiring.ts";
 import { createFederationPeerReconciler } from "./reconciler.ts";
 import { viewOf } from "./view.ts";
@@ -47,7 +47,7 @@ export function federationPeerController(context: ControllerContext): WiredContr
     }),
     sources: [
       ...ownSources(caches, "FederationPeer", resyncMs),
-      ...concernedSources(caches, "FederationPeer", duplicatesOf),
+      ...relatedSources(caches, "FederationPeer", duplicatesOf),
       ...nodeSources(caches, peersIn),
       ...progressSources(caches, peersOf),
       topicSource(facts.changes, affectedBy),

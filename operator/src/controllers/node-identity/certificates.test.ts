@@ -116,8 +116,8 @@ test("operator and pod trust each other over TLS", async () => {
 });
 
 test("a client of another authority is rejected, though its CA has the same name", async () => {
-  const stranger = await issueClient(await makeAuthority("ca", PERIOD), "archive-operator", PERIOD);
-  const seen = await shakeHands(server, { ...pem(stranger), ca: authority.certificate, servername });
+  const untrustedClient = await issueClient(await makeAuthority("ca", PERIOD), "archive-operator", PERIOD);
+  const seen = await shakeHands(server, { ...pem(untrustedClient), ca: authority.certificate, servername });
   expect(seen.authorized).toBe(false);
 });
 

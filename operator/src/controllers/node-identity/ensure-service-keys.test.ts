@@ -105,8 +105,8 @@ test("a certificate that is lost or damaged is still served, also when the servi
   const before = await ensure(NAMED);
   lose("mine");
   const lost = await ensure(NAMED);
-  expect(lost.certificate.trouble?.reason).toBe("SecretNotFound");
-  expect(lost.certificate.trouble?.message).toContain("Secret mine");
+  expect(lost.certificate.problem?.reason).toBe("SecretNotFound");
+  expect(lost.certificate.problem?.message).toContain("Secret mine");
   expect(lost.service).toBe(before.service);
   pass(61);
   const renewed = await ensure(NAMED);
@@ -114,7 +114,7 @@ test("a certificate that is lost or damaged is still served, also when the servi
   expect(renewed.served).toMatchObject(pair);
   give("mine", { ...(await issued()), [KEY_FILES.tlsKey]: pair[KEY_FILES.tlsKey] ?? "" });
   const damaged = await ensure(NAMED);
-  expect(damaged.certificate.trouble?.message).toContain("tls.crt does not match the key in tls.key");
+  expect(damaged.certificate.problem?.message).toContain("tls.crt does not match the key in tls.key");
   expect(damaged.served).toMatchObject(pair);
 });
 
@@ -122,7 +122,7 @@ test("a node whose certificate does not exist yet starts with a self-signed one"
   const { ensure, give } = setUp();
   const waiting = await ensure({ certManager: { issuerRef: { name: "ca" } } });
   expect(waiting.cert).toContain("BEGIN CERTIFICATE");
-  expect(waiting.certificate.trouble?.message).toContain("kubectl describe certificate alpha-certificate");
+  expect(waiting.certificate.problem?.message).toContain("kubectl describe certificate alpha-certificate");
   const pair = await issued();
   give("alpha-certificate", pair);
   const given = await ensure({ certManager: { issuerRef: { name: "ca" } } });

@@ -77,7 +77,7 @@ export function certificateFact(node: ArchiveNode, keys: ServiceKeysState, given
     renewAfter: wholeSeconds(renewAfter),
     serial,
     ...(source === undefined ? {} : { source }),
-    ...(given?.state === "awaited" ? { trouble: given.trouble } : {}),
+    ...(given?.state === "awaited" ? { problem: given.problem } : {}),
   };
 }
 

@@ -10,8 +10,8 @@ import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { CacheState } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
-import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import { KEY_FILES, tokenProblem } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import { childNames, podHost } from "../../cluster/names.ts";
@@ -204,7 +204,7 @@ async function reconcileKeys(deps: NodeIdentityDeps, node: ArchiveNode, signal: 
     return { recheckMs: undefined };
   }
   if (isSuspended) return reportKeys(deps, node, identity, signal);
-  const [keys, adminDue] = await together([
+  const [keys, adminDue] = await awaitAll([
     ensureServiceKeys(deps, node, identity, signal),
     ensureAdminTls(deps, node, signal),
     ensureAccess(deps, node, signal),

@@ -13,7 +13,7 @@ export type UserCertificate =
   | { readonly state: "none" }
   /** `tls.key` and `tls.crt` of the Secret. */
   | { readonly state: "given"; readonly pair: SecretData }
-  | { readonly state: "awaited"; readonly trouble: CertificateProblem };
+  | { readonly state: "awaited"; readonly problem: CertificateProblem };
 
 /** Name of the Secret in the node's namespace; undefined when the operator generates the certificate. */
 export function certificateSecretName({ metadata, spec }: ArchiveNode): string | undefined {
@@ -30,7 +30,7 @@ export async function readUserCertificate(
   if (name === undefined) return { state: "none" };
   const secret = await secrets.read({ namespace: node.metadata.namespace, name }, signal);
   if (secret === undefined)
-    return { state: "awaited", trouble: { reason: "SecretNotFound", message: notFoundMessage(node, name) } };
+    return { state: "awaited", problem: { reason: "SecretNotFound", message: notFoundMessage(node, name) } };
   return pairOf(name, secret);
 }
 
@@ -43,7 +43,7 @@ function notFoundMessage({ metadata, spec }: ArchiveNode, name: string): string 
 function pairOf(name: string, { data = {} }: SecretObject): UserCertificate {
   const invalid = (problem: string): UserCertificate => {
     const message = `Secret ${name}: ${problem}; it must contain a PEM key and its certificate, as in a Secret of type kubernetes.io/tls`;
-    return { state: "awaited", trouble: { reason: "SecretInvalid", message } };
+    return { state: "awaited", problem: { reason: "SecretInvalid", message } };
   };
   const { tlsKey, tlsCert } = KEY_FILES;
   try {

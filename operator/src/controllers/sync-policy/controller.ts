@@ -2,17 +2,17 @@
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { FactChange } from "../../model/facts.ts";
+import { policiesOfNode } from "../../wiring/affected-objects.ts";
 import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
-import { policiesOfNode } from "../../wiring/concerned-objects.ts";
 import { notesOfReport } from "../../wiring/transitions.ts";
 import {
   collectionSources,
-  concernedSources,
   inNamespaceOf,
   keysIn,
   nodeSources,
   ownSources,
   progressSources,
+  relatedSources,
 } from "../../wiring/watches.ts";
 import { type ControllerContext, statusWriter, viewOfPolicy, type WiredController } from "../../wiring/wiring.ts";
 import { createSyncPolicyReconciler } from "./reconciler.ts";
@@ -43,8 +43,8 @@ export function syncPolicyController(context: ControllerContext): WiredControlle
     }),
     sources: [
       ...ownSources(caches, "SyncPolicy", resyncMs),
-      ...concernedSources(caches, "SyncPolicy", inNamespaceOf(policiesIn)),
-      ...concernedSources(caches, "FederationPeer", inNamespaceOf(policiesIn)),
+      ...relatedSources(caches, "SyncPolicy", inNamespaceOf(policiesIn)),
+      ...relatedSources(caches, "FederationPeer", inNamespaceOf(policiesIn)),
       ...nodeSources(caches, policiesIn),
       ...collectionSources(caches, policiesIn),
       ...progressSources(caches, policiesOf),

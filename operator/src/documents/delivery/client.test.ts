@@ -156,9 +156,9 @@ test("an expired certificate is refused", async () => {
 });
 
 test("a certificate of another CA is refused", async () => {
-  const stranger = await testAuthority("another-ca");
+  const untrusted = await testAuthority("another-ca");
   const error = await failure(
-    await pod(answerStatus, await stranger.issue({ commonName: SERVER_NAME, usage: "serverAuth" })),
+    await pod(answerStatus, await untrusted.issue({ commonName: SERVER_NAME, usage: "serverAuth" })),
   );
   expect(error.code).toBe("TLS_FAILED");
 });
@@ -169,8 +169,8 @@ test("a server that knows no TLS 1.3 is refused", async () => {
 });
 
 test("a pod that does not accept the operator's certificate is distinguished from an unresponsive one", async () => {
-  const stranger = await (await testAuthority("another-ca")).issue({ commonName: "x", usage: "clientAuth" });
-  const error = await failure(await pod(answerStatus), client({ shows: stranger }));
+  const untrusted = await (await testAuthority("another-ca")).issue({ commonName: "x", usage: "clientAuth" });
+  const error = await failure(await pod(answerStatus), client({ shows: untrusted }));
   expect(["TLS_FAILED", "CUT"]).toContain(error.code); // TLS 1.3 servers judge after the client may send
 });
 

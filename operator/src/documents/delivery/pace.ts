@@ -19,7 +19,7 @@ export class Pace {
   readonly #clock: Clock;
   readonly #intervalMs: number;
   readonly #burstMs: number;
-  /** When the next call is due if calls came evenly; may lie in the past by as much as the burst is worth. */
+  /** When the next call is due at the steady rate. Unused capacity counts for at most one burst. */
   #dueMs = -Infinity;
 
   constructor(clock: Clock, { perSecond, burst }: PaceOptions) {
@@ -28,7 +28,7 @@ export class Pace {
     this.#burstMs = (burst - 1) * this.#intervalMs;
   }
 
-  /** Resolves when it is the caller's turn, or at once when `signal` aborts: the turn is spent either way. */
+  /** Resolves when the caller may proceed, or immediately when `signal` aborts. The slot is used in both cases. */
   async turn(signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     const dueMs = Math.max(this.#dueMs, nowMs - this.#burstMs);

@@ -56,8 +56,8 @@ export function bucketJournal(parts: BucketJournalParts): JournalService {
       const entries = lastLines(lines).filter((line) => "size" in line);
       return withFiles(entries, { fetch, signal }, (from) => journal.take(lines, from, signal));
     },
-    takeMissing: (entry, fetch, signal) =>
-      withFiles([entry], { fetch, signal }, (from) => journal.takeMissing(entry, from, signal)),
+    ingestMissing: (entry, fetch, signal) =>
+      withFiles([entry], { fetch, signal }, (from) => journal.ingestMissing(entry, from, signal)),
   };
 }
 
@@ -91,7 +91,7 @@ async function locate(
 /**
  * For a primary that lost its volume. Nothing is evicted while it recovers the journal, so files stay in the bucket.
  */
-export function takeBackJournal({
+export function recoveryJournal({
   config: { objectStore },
   ...parts
 }: Pick<BucketJournalParts, "journal" | "blobs" | "identity"> & { readonly config: NodeConfig }): JournalService {

@@ -53,7 +53,7 @@ export function createBucketReader(parts: ReaderParts): BucketReader {
       page: (...call) => services.journal.page(...call),
       place: (...call) => exclusively(() => services.journal.place(...call)),
       take: (...call) => exclusively(() => services.journal.take(...call)),
-      takeMissing: (...call) => exclusively(() => services.journal.takeMissing(...call)),
+      ingestMissing: (...call) => exclusively(() => services.journal.ingestMissing(...call)),
     },
     spareBytes: async () => (await volumeSpace(dataDir, objectStore)).spareBytes,
     isBucketUsable: () => probe.status.isWell !== false,

@@ -34,7 +34,7 @@ async function taken(answer: Uint8Array) {
     },
     intake: {
       checkRoom: async () => {},
-      takeSmall: async (files: readonly { readonly hash: string; readonly bytes: Uint8Array }[]) => {
+      ingestSmallFiles: async (files: readonly { readonly hash: string; readonly bytes: Uint8Array }[]) => {
         for (const file of files) expect(hash("sha256", file.bytes)).toBe(file.hash);
         together.push(...files.map((file) => file.hash));
         return new Map(files.map((file) => [file.hash, { created: true }]));

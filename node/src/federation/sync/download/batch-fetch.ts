@@ -19,7 +19,7 @@ export interface BatchFetchDeps extends FailureClock {
   readonly files: Pick<ItemFetch, "fetch" | "claim" | "slot">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly restorable: WantedStore["restorable"];
-  readonly intake: Pick<IntakeService, "takeSmall" | "checkRoom">;
+  readonly intake: Pick<IntakeService, "ingestSmallFiles" | "checkRoom">;
   /** Called with the number of bytes received. */
   readonly received: (bytes: number) => void;
   /** Called for each file stored in the archive. */
@@ -128,7 +128,10 @@ export class BatchFetch {
     for (const item of items) phase(item, "transferring");
     const { files, cut } = await this.#download(request, signal);
     for (const item of items) if (files.has(item.hash)) phase(item, "verifying");
-    const taken = await intake.takeSmall([...files.values()], { collection, onlySound: policy.onlySound === true });
+    const taken = await intake.ingestSmallFiles([...files.values()], {
+      collection,
+      onlySound: policy.onlySound === true,
+    });
     for (const item of items) {
       const outcome = this.#outcomeOf(taken.get(item.hash), request, item, signal);
       if (outcome !== undefined) outcomes.set(item.hash, outcome);

@@ -1,4 +1,4 @@
-/** A download from several peers that lie, vanish or join late: the file is intact and only liars are blamed. */
+/** A download from several peers that lie, vanish or join late: the file is intact and only dishonest peers are blamed. */
 import { generateKeyPairSync, hash, randomBytes } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -150,7 +150,7 @@ test("three holders serve the file together, with almost no duplicate bytes", as
   expect(bytes - FILE.length).toBeLessThanOrEqual(MIB);
 });
 
-/** A liar's faults. The second list may be missing, because a peer is not blamed for what was not requested. */
+/** A dishonest peer's faults. The second list may be missing, because a peer is not blamed for what was not requested. */
 test.each<[string, Readonly<Record<string, Peer>>, readonly string[], readonly string[]]>([
   ["sends a wrong byte", { a: {}, b: { sends: flipped(7 * MIB) }, c: {} }, [], ["b: piece"]],
   ["sends nothing but wrong bytes", { a: {}, b: { sends: randomBytes(FILE.length) }, c: {} }, ["b: piece"], []],
@@ -251,9 +251,9 @@ test("while its peer is offline, a peer that sends corrupt data cannot cause dow
 test("while the honest holder is offline, a lying peer whose list matches its data destroys nothing, and is blamed immediately", async () => {
   await writeFile(partPath(folder, HASH), FILE.subarray(0, 9 * MIB));
   await expect(fetched({ a: { fails: goneAfter(0) } })).rejects.toThrow("gone");
-  const liar = { signs: flipped(12 * MIB), sends: flipped(12 * MIB) };
+  const dishonest = { signs: flipped(12 * MIB), sends: flipped(12 * MIB) };
   const blamed: string[] = [];
-  const away = fetched({ a: { signs: "away", fails: goneAfter(0) }, b: liar }, { blamed });
+  const away = fetched({ a: { signs: "away", fails: goneAfter(0) }, b: dishonest }, { blamed });
   await expect(away).rejects.toThrow("gone");
   expect([blamed, await readdir(folder)]).toEqual([["b: list"], [`${HASH}.pieces`]]);
   const { isWhole, bytes } = await fetched({ a: {} });

@@ -39,13 +39,13 @@ export function challengeOf({ hash, size }: AuditedFile, random: () => number): 
 /** @throws {StorageError} of this node's own copy; the signal's reason */
 export async function auditPeer(
   parts: AuditParts,
-  { peer, file, question }: { readonly peer: string; readonly file: AuditedFile; readonly question: AuditChallenge },
+  { peer, file, challenge }: { readonly peer: string; readonly file: AuditedFile; readonly challenge: AuditChallenge },
   signal: AbortSignal,
 ): Promise<AuditOutcome> {
   const { calls, contents } = parts;
   const timeout = AbortSignal.timeout(AUDIT.responseMs);
   const options = { maxBytes: AUDIT.responseBytes, signal: AbortSignal.any([signal, timeout]) };
-  const call = { method: "POST", path: AUDIT.path, body: question } as const;
+  const call = { method: "POST", path: AUDIT.path, body: challenge } as const;
   const response = await calls.json(peer, call, options).catch((error: unknown) => {
     signal.throwIfAborted();
     if (timeout.aborted) return "late" as const;
@@ -55,7 +55,7 @@ export async function auditPeer(
   if (typeof response === "string") return response;
   if (response.status === 404 || response.status === 410) return "absent";
   if (response.status !== 200 || !Value.Check(AuditResponseSchema, response.body)) return "unclear";
-  const own = await auditDigest(question, (range) => contents.read(file.collection, file.hash, range, signal));
+  const own = await auditDigest(challenge, (range) => contents.read(file.collection, file.hash, range, signal));
   if (own === undefined) return "unclear";
   if (own === response.body.digest) return "passed";
   return (await isIntact(parts, file.hash, signal)) ? "wrong" : "unclear";

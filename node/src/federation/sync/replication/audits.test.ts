@@ -23,10 +23,10 @@ function auditing(file: string, change: Partial<AuditsParts> = {}) {
   const outcomes: AuditOutcome[] = [];
   const asked: string[] = [];
   const json: AuditsParts["calls"]["json"] = async (_peer, { body }, { signal }) => {
-    const question = body as AuditChallenge;
-    asked.push(question.hash);
+    const challenge = body as AuditChallenge;
+    asked.push(challenge.hash);
     signal.throwIfAborted();
-    return { status: 200, headers: {}, body: { digest: await auditDigest(question, async () => someBytes()) } };
+    return { status: 200, headers: {}, body: { digest: await auditDigest(challenge, async () => someBytes()) } };
   };
   const audits = new Audits({
     calls: { json },

@@ -33,7 +33,7 @@ const MAX_PEERS_PER_FILE = 5;
 interface Challenge {
   readonly peer: string;
   readonly file: AuditedFile;
-  readonly question: AuditChallenge;
+  readonly challenge: AuditChallenge;
 }
 
 export class Audits {
@@ -63,7 +63,7 @@ export class Audits {
 
   /** Audits a peer for one file. @throws as `auditPeer` */
   async ask(peer: string, file: AuditedFile, signal: AbortSignal): Promise<AuditOutcome> {
-    return this.#audit({ peer, file, question: challengeOf(file, this.#parts.random) }, signal);
+    return this.#audit({ peer, file, challenge: challengeOf(file, this.#parts.random) }, signal);
   }
 
   async #auditNext(signal: AbortSignal): Promise<void> {

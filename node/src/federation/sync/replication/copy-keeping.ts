@@ -149,8 +149,8 @@ export class CopyKeeping {
       intake: {
         ...intake,
         take: async (file, options) => this.#own(options.collection, await intake.take(file, options)),
-        takeWacz: async (file, options, signal) =>
-          this.#own(options.collection, await intake.takeWacz(file, options, signal)),
+        ingestWacz: async (file, options, signal) =>
+          this.#own(options.collection, await intake.ingestWacz(file, options, signal)),
       },
     };
   }

@@ -16,8 +16,8 @@ import {
   type ObjectKey,
   type ResourceType,
 } from "@archivestream/kube-runtime/client/objects.ts";
+import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
-import { together } from "@archivestream/kube-runtime/runtime/together.ts";
 import { childNames, DATA_VOLUME, podName } from "../../../cluster/names.ts";
 import { isOwnedBy } from "../../../cluster/ownership.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
@@ -107,7 +107,7 @@ export class DataRetention {
     const deletion = this.#deletions.get(keyText(node));
     if (deletion === undefined || !this.isDeleting(node)) return;
     if (!(await this.#isInUse(node, deletion.uid, signal)))
-      await together(deletion.leftovers.map((one) => this.#delete(one, signal)));
+      await awaitAll(deletion.leftovers.map((one) => this.#delete(one, signal)));
     if (this.#deletions.get(keyText(node)) === deletion) this.#deletions.delete(keyText(node));
   }
 

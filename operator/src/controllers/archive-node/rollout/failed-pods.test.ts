@@ -12,7 +12,7 @@ const FAILING: ObservedPod = {
   revision: "mistaken",
   createdAt: "2026-11-24T00:00:00Z",
   restarted: false,
-  trouble: "cannot be scheduled",
+  problem: "cannot be scheduled",
 };
 
 function threePods(changed: readonly Partial<ObservedPod>[]): ObservedState {
@@ -21,7 +21,7 @@ function threePods(changed: readonly Partial<ObservedPod>[]): ObservedState {
 }
 
 test("pods that failed before the spec was corrected are replaced from the last to the first", () => {
-  const corrected = { revision: "corrected", trouble: "" };
+  const corrected = { revision: "corrected", problem: "" };
   expect(podToReplace(threePods([{}, {}, {}]))?.name).toBe("alpha-2");
   expect(podToReplace(threePods([{}, {}, corrected]))?.name).toBe("alpha-1");
   expect(podToReplace(threePods([{}, corrected, corrected]))?.name).toBe("alpha-0");
@@ -33,15 +33,15 @@ test("a pod that was ready before stays, because the newer spec may be the mista
 });
 
 test("a pod that was ready before is replaced when it fails, while all pods of the newer spec work", () => {
-  const working = { revision: "corrected", trouble: "", ready: true, wasReady: true };
-  const crashing = { wasReady: true, restarted: true, trouble: "the archive ends again and again" };
+  const working = { revision: "corrected", problem: "", ready: true, wasReady: true };
+  const crashing = { wasReady: true, restarted: true, problem: "the archive ends again and again" };
   expect(podToReplace(threePods([{ ...working, revision: "older" }, crashing, working]))?.name).toBe("alpha-1");
-  expect(podToReplace(threePods([working, { ...crashing, trouble: "" }, working]))).toBeUndefined();
+  expect(podToReplace(threePods([working, { ...crashing, problem: "" }, working]))).toBeUndefined();
 });
 
 test("a pod that is starting stays", () => {
-  expect(podToReplace(threePods([{}, {}, { trouble: "" }]))).toBeUndefined();
-  expect(podToReplace(threePods([{}, {}, { trouble: "", restarted: true }]))?.name).toBe("alpha-2");
+  expect(podToReplace(threePods([{}, {}, { problem: "" }]))).toBeUndefined();
+  expect(podToReplace(threePods([{}, {}, { problem: "", restarted: true }]))?.name).toBe("alpha-2");
 });
 
 test("while a pod is missing or terminating, no other is deleted", () => {

@@ -22,7 +22,7 @@ export function podToReplace({ statefulSet, pods, leavingPods }: ObservedPods): 
   if (outdated === undefined || outdated.ready) return undefined;
   // Keep a pod that has worked while pods with the newer spec fail, because the newer spec may be the wrong one.
   if (outdated.wasReady)
-    return outdated.trouble !== "" && pods.every((pod) => isOutdated(pod) || pod.ready) ? outdated : undefined;
-  const isFailing = outdated.trouble !== "" || outdated.restarted;
+    return outdated.problem !== "" && pods.every((pod) => isOutdated(pod) || pod.ready) ? outdated : undefined;
+  const isFailing = outdated.problem !== "" || outdated.restarted;
   return isFailing ? outdated : undefined;
 }

@@ -39,7 +39,7 @@ test("the first archive with an image is alone until it serves", () => {
   expect(beginNext("b", "c", "d")).toEqual(["b", "c"]);
 });
 
-test("nobody begins while one is late, and the next ones are told when it is ready after all, or gone", () => {
+test("no rollout starts while one is overdue, and waiting nodes are notified when it becomes ready or is deleted", () => {
   const { rollout, told, begin } = rolloutOf(3);
   begin("a");
   rollout.note(key("a"), "late");

@@ -101,8 +101,8 @@ interface Change {
 export function waitsForTurn(rollout: FleetRollout, { object, node, observed, podsHash }: Change): boolean {
   const { metadata, status } = object;
   const isSame = observed.statefulSet === undefined || observed.statefulSet.podsHash === podsHash;
-  const isAskedFor = metadata.generation !== status?.observedGeneration;
-  if (isSame || isAskedFor || !replacesPods(node) || !allServe(node, observed, status)) return false;
+  const isSpecChange = metadata.generation !== status?.observedGeneration;
+  if (isSame || isSpecChange || !replacesPods(node) || !allServe(node, observed, status)) return false;
   return !rollout.begin(node);
 }
 

@@ -36,7 +36,7 @@ test.each<[string, StatusParts["observed"]]>([
 test.each<[string, StatusParts["observed"]]>([
   ["served before", { pods: [{ ...POD, ready: false, createdAt: HOUR_AGO }] }],
   ["has ended since", { pods: [{ ...POD, ready: false, createdAt: JUST_NOW, restarted: true }] }],
-  ["has trouble", { pods: [{ ...POD, ready: false, createdAt: JUST_NOW, trouble: "cannot be scheduled" }] }],
+  ["has a problem", { pods: [{ ...POD, ready: false, createdAt: JUST_NOW, problem: "cannot be scheduled" }] }],
 ])("a pod that is not ready and %s is a warning", (_what, observed) => {
   const status = without(observed);
   expect(condition(status, "Available")).toMatchObject({ status: "False", reason: "MinimumReplicasUnavailable" });
@@ -65,14 +65,14 @@ test("a pod that is stuck terminating is reported with its machine, or with the 
 });
 
 test("a missing restore Secret is reported with the pod's problem, until the archive has started once", () => {
-  const trouble = "was killed for its memory";
-  const observed = { statefulSet: NONE_READY, pods: [{ ...POD, ready: false, trouble }], facts: { pods: new Map() } };
+  const problem = "was killed for its memory";
+  const observed = { statefulSet: NONE_READY, pods: [{ ...POD, ready: false, problem }], facts: { pods: new Map() } };
   const message = "Secret former, which spec.restoreFrom.backupRef names, is not there; create it";
   const backup = { servers: [], problem: undefined, restoreProblem: { reason: "SecretNotFound", message } } as const;
   const saidOf = (status?: typeof AVAILABLE) =>
     condition(statusOf({ ...(status && { status }), observed, input: { backup } }), "Available")?.message;
   expect(saidOf()).toMatch(/pod alpha-0: was killed for its memory; .*; Secret former, .* create it$/);
-  expect(saidOf(AVAILABLE)).toContain(trouble);
+  expect(saidOf(AVAILABLE)).toContain(problem);
   expect(saidOf(AVAILABLE)).not.toContain("Secret former");
 });
 
@@ -94,12 +94,12 @@ test("a serving pod's warning is reported, and kept after an operator restart un
 });
 
 test("a browser pod that does not start is named, and the archive stays ready", () => {
-  const trouble = "image example.test/archive-browser:7 cannot be pulled";
-  const pod = { ...POD, name: "alpha-browser-0", ready: false, trouble };
+  const problem = "image example.test/archive-browser:7 cannot be pulled";
+  const pod = { ...POD, name: "alpha-browser-0", ready: false, problem };
   const status = statusOf({ observed: { browser: { statefulSet: NONE_READY, pods: [pod], leavingPods: [] } } });
   expect(condition(status, "Available")).toMatchObject({
     status: "True",
-    message: `1 of 1 pods ready; pod alpha-browser-0: ${trouble}; kubectl describe pod alpha-browser-0`,
+    message: `1 of 1 pods ready; pod alpha-browser-0: ${problem}; kubectl describe pod alpha-browser-0`,
   });
   expect(condition(status, "Ready")).toMatchObject({ status: "True" });
 });

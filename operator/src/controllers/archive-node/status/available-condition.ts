@@ -95,7 +95,7 @@ function servingCondition(observed: ObservedState, message: string, before: Cond
 
 /** Without a browser pod some crawls fail, but everything else works. */
 function browserText({ browser }: ObservedState): string {
-  const failing = browser?.pods.filter(({ ready, trouble }) => !ready && trouble !== "") ?? [];
+  const failing = browser?.pods.filter(({ ready, problem }) => !ready && problem !== "") ?? [];
   return failing.length === 0 ? "" : `; ${describePods(failing)}`;
 }
 
@@ -140,15 +140,15 @@ export function missingPods(
  * Whether the pod was created after the node was last available and has never terminated. Such a pod is not a problem
  * yet.
  */
-function isStarting({ trouble, restarted, createdAt }: ObservedPod, before: ConditionBefore | undefined): boolean {
-  if (trouble !== "" || restarted) return false;
+function isStarting({ problem, restarted, createdAt }: ObservedPod, before: ConditionBefore | undefined): boolean {
+  if (problem !== "" || restarted) return false;
   return before === undefined || STARTING_REASONS.has(before.reason) || createdAt >= before.lastTransitionTime;
 }
 
 function describePods(pods: readonly ObservedPod[]): string {
   const [first] = pods;
   if (first === undefined) return "";
-  const why = first.trouble === "" ? "is starting" : first.trouble;
+  const why = first.problem === "" ? "is starting" : first.problem;
   return `pod ${first.name}: ${why}; kubectl describe pod ${pods.map((pod) => pod.name).join(" ")}`;
 }
 
@@ -159,7 +159,7 @@ function describePods(pods: readonly ObservedPod[]): string {
 function haltedText(node: EffectiveNode, { statefulSet: set, pods }: ObservedState): string {
   const primary = pods.find(({ name }) => name === primaryPod(node));
   if (set === undefined || set.specReplicas < 2 || !set.upToDate || set.updatedReplicas >= set.specReplicas) return "";
-  if (primary === undefined || primary.ready || primary.trouble === "") return "";
+  if (primary === undefined || primary.ready || primary.problem === "") return "";
   return `; the other pods wait for pod ${primary.name}, which still has the previous spec; to recreate it: kubectl delete pod ${primary.name}`;
 }
 

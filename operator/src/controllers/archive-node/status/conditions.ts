@@ -109,17 +109,17 @@ function certificateCondition({ node, observed, now }: ConditionInput): Decision
       "no certificate can be renewed; see the Stalled condition",
     );
   if (identity.state === "awaited") return verdict("CertificateValid", "False", identity.reason, identity.message);
-  const { notAfter, renewAfter, source, trouble } = identity.certificate;
+  const { notAfter, renewAfter, source, problem } = identity.certificate;
   if (node.spec.tls?.certManager !== undefined && !observed.optionalKinds.has("Certificate")) {
     const message = `this cluster does not have the kind Certificate of cert-manager.io, so the pods keep their current certificate; install cert-manager, or use spec.tls.secretRef`;
     return verdict("CertificateValid", "False", "CertManagerNotFound", message);
   }
-  if (trouble !== undefined)
+  if (problem !== undefined)
     return verdict(
       "CertificateValid",
       "False",
-      trouble.reason,
-      `${trouble.message}; until then the pods keep their current certificate`,
+      problem.reason,
+      `${problem.message}; until then the pods keep their current certificate`,
     );
   const why = whyNotRenewed(node, source);
   if (now.getTime() >= Date.parse(notAfter))

@@ -47,8 +47,8 @@ test.each<[string, PodStatus, string]>([
     waiting("CreateContainerConfigError", 'secret "x" not found'),
     'CreateContainerConfigError: secret "x" not found',
   ],
-])("a pod that %s", (_name, status, trouble) => {
-  expect(podProblem(status, "a-0")).toBe(trouble);
+])("a pod that %s", (_name, status, problem) => {
+  expect(podProblem(status, "a-0")).toBe(problem);
 });
 
 test("a pod without its volume refers to the StorageReady condition", () => {

@@ -35,7 +35,7 @@ function three(changes: Changes = {}, updatedReplicas = 3) {
   return statusOf({ spec: { replicas: 3 }, observed });
 }
 
-const FAILING = { ready: false, trouble: "cannot be scheduled" };
+const FAILING = { ready: false, problem: "cannot be scheduled" };
 
 test("replicas that are a few files behind count as synced", () => {
   const status = three();
@@ -67,7 +67,7 @@ test("while the primary is unavailable, reads are served and the archive is not 
 
 test("the reason why the primary is not serving is reported", () => {
   const says = { phase: "Starting", message: "it takes files back" } as const;
-  const pods = { ...FAILING, trouble: "" };
+  const pods = { ...FAILING, problem: "" };
   expect(condition(three({ 0: { ...pods, says } }), "Available")?.message).toContain(
     "pod alpha-0: it takes files back",
   );

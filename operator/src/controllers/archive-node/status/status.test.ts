@@ -64,7 +64,7 @@ test.each<[string, StatusParts, ArchiveNodeConditionType, string, string]>([
     {
       observed: {
         statefulSet: { ...RUNNING.statefulSet!, readyReplicas: 0 },
-        pods: [{ ...POD, ready: false, trouble: "ImagePullBackOff" }],
+        pods: [{ ...POD, ready: false, problem: "ImagePullBackOff" }],
       },
     },
     "Available",
@@ -182,7 +182,7 @@ test("a missing user Secret is awaited, and is reported before the pods that wai
   const status = statusOf({
     observed: {
       facts: { identity: { state: "awaited", reason: "SecretNotFound", message }, pods: new Map() },
-      pods: [{ ...POD, ready: false, trouble: "ContainerCreating" }],
+      pods: [{ ...POD, ready: false, problem: "ContainerCreating" }],
     },
   });
   expect(condition(status, "CertificateValid")).toMatchObject({ status: "False", reason: "SecretNotFound", message });

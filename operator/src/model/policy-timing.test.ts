@@ -1,6 +1,6 @@
 /** Detects well-formed schedules that never fire. */
 import { expect, test } from "vitest";
-import { neverBegins } from "./policy-rhythm.ts";
+import { neverBegins } from "./policy-timing.ts";
 
 test.each([
   "5-1 * * * *",

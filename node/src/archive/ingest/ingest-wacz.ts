@@ -7,7 +7,7 @@ import type { FinishedFile, IngestReceipt, IngestRequest } from "./ingest-servic
 import { pageTexts } from "./page-texts.ts";
 import { openWacz, type PackedFile, type WaczFile } from "./wacz-file.ts";
 
-export interface TakeWaczDeps {
+export interface IngestWaczDeps {
   /** Writes a stream to a temporary file. */
   readonly receive: (body: AsyncIterable<Uint8Array>, signal: AbortSignal) => Promise<ReceivedBlob>;
   readonly ingest: (
@@ -38,18 +38,18 @@ interface Unpacked {
  * @throws {IngestError} it is not what was announced, not a WACZ file, or all its archive files were rejected
  * @throws as {@link IngestService.ingest}; files before the failure stay
  */
-export function takeWacz(
-  deps: TakeWaczDeps,
+export function ingestWacz(
+  deps: IngestWaczDeps,
   body: AsyncIterable<Uint8Array>,
   request: IngestRequest,
   signal: AbortSignal,
 ): Promise<WaczReceipt> {
-  return withTemporaryFile(deps, body, signal, (file) => takeWaczFile(deps, file, request, signal));
+  return withTemporaryFile(deps, body, signal, (file) => ingestWaczFile(deps, file, request, signal));
 }
 
 /** The same for a package that is on the volume already, and stays there. */
-export async function takeWaczFile(
-  deps: TakeWaczDeps,
+export async function ingestWaczFile(
+  deps: IngestWaczDeps,
   file: FinishedFile,
   request: IngestRequest,
   signal: AbortSignal,
@@ -70,7 +70,7 @@ interface Package {
 }
 
 async function unpack(
-  deps: TakeWaczDeps,
+  deps: IngestWaczDeps,
   { file: { path, ...found }, request, depth }: Package,
   signal: AbortSignal,
 ): Promise<Unpacked> {
@@ -92,7 +92,7 @@ async function unpack(
 
 /** Stores the rendered texts of the pages as a separate archive file. */
 async function takeTexts(
-  deps: TakeWaczDeps,
+  deps: IngestWaczDeps,
   wacz: WaczFile,
   request: IngestRequest,
   signal: AbortSignal,
@@ -111,7 +111,7 @@ async function takeTexts(
 
 /** Stores a package on the volume for the duration of `work`. */
 async function withTemporaryFile<T>(
-  { receive }: TakeWaczDeps,
+  { receive }: IngestWaczDeps,
   body: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
   work: (file: FinishedFile) => Promise<T>,
@@ -125,7 +125,7 @@ async function withTemporaryFile<T>(
 }
 
 async function takeFile(
-  deps: TakeWaczDeps,
+  deps: IngestWaczDeps,
   { file, request, depth }: { readonly file: PackedFile; readonly request: IngestRequest; readonly depth: number },
   signal: AbortSignal,
 ): Promise<Unpacked> {

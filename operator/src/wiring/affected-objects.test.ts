@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { proposes } from "../model/admission-rule.ts";
 import { resolvePeer } from "../model/resolved-peers.ts";
 import { resolvePolicies } from "../model/resolved-policies.ts";
-import { nodesOfPeer, nodesOfPolicy, peersOfNode, policiesOfNode } from "./concerned-objects.ts";
+import { nodesOfPeer, nodesOfPolicy, peersOfNode, policiesOfNode } from "./affected-objects.ts";
 
 const NAMESPACE = "archives";
 const only = (pool: string) => ({ nodeSelector: { matchLabels: { pool } } });

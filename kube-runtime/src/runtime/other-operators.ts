@@ -4,7 +4,7 @@
  * Two operators would undo each other's work endlessly. Of two cluster-wide ones, the one that led first continues and
  * the other stands by. A namespace-limited one keeps its namespaces, and others leave them alone. This only reads
  * Leases, which every leader renews anyway. An installation that lacks permission to see another's Lease detects it by
- * its conflicting writes ({@link Rivals.leave}).
+ * its conflicting writes ({@link OtherOperators.leave}).
  */
 import { KubeError } from "../client/api-errors.ts";
 import type { KubeClient } from "../client/client.ts";
@@ -15,7 +15,7 @@ import { leftTo, scopeOf } from "./lease-scope.ts";
 import type { Log } from "./log.ts";
 import { Topic } from "./topic.ts";
 
-export interface RivalsOptions {
+export interface OtherOperatorsOptions {
   readonly client: Pick<KubeClient, "request">;
   readonly clock: Clock;
   readonly log: Log;
@@ -27,7 +27,7 @@ export interface RivalsOptions {
   /** It may list Leases cluster-wide, even if it watches only some namespaces. */
   readonly seesAll?: boolean;
   /** Called after each check with the number of other cluster-wide leaders, and of namespaces left to others. */
-  readonly counted?: (rivals: number, namespacesLeft: number) => void;
+  readonly counted?: (leaders: number, namespacesLeft: number) => void;
 }
 
 const API = `/apis/${LEASES.group}/${LEASES.version}`;
@@ -60,8 +60,8 @@ interface Found {
   readonly others: readonly Lease[];
 }
 
-export class Rivals {
-  readonly #options: RivalsOptions;
+export class OtherOperators {
+  readonly #options: OtherOperatorsOptions;
   readonly #seen = new Map<string, Seen>();
   /** The result of the last list. */
   #leases: readonly Lease[] = [];
@@ -76,7 +76,7 @@ export class Rivals {
   /** Notifies when {@link left} changes. */
   readonly leftChanged = new Topic<void>();
 
-  constructor(options: RivalsOptions) {
+  constructor(options: OtherOperatorsOptions) {
     this.#options = options;
     this.#seesAll = options.watched.length === 0 || options.seesAll === true;
     options.counted?.(0, 0);
@@ -109,18 +109,18 @@ export class Rivals {
    *
    * @throws {LeadershipLostError} another installation led before us
    */
-  async yieldToElder(signal: AbortSignal): Promise<void> {
+  async yieldToEarlierLeader(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const { own, others } = await this.#check(signal);
-      const elder = others.find((lease) => isHeld(lease) && this.#stateOf(lease) === "leads" && isBefore(lease, own));
-      if (elder !== undefined) throw new LeadershipLostError(this.#standBy(elder));
+      const earlier = others.find((lease) => isHeld(lease) && this.#stateOf(lease) === "leads" && isBefore(lease, own));
+      if (earlier !== undefined) throw new LeadershipLostError(this.#standBy(earlier));
       const isUnclear = this.#leases.some((lease) => lease !== own && this.#stateOf(lease) === "unclear");
       await pause(this.#options.clock, isUnclear ? RENEWAL_MS : CHECK_MS, signal);
     }
   }
 
   /** Checks once, so that {@link left} is up to date before work begins. */
-  async look(signal: AbortSignal): Promise<void> {
+  async refresh(signal: AbortSignal): Promise<void> {
     await this.#check(signal);
   }
 

@@ -1,7 +1,7 @@
 /** Every key gets one turn per period, evenly spread and stable across restarts. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { hasTurn, phaseOf } from "./turns.ts";
+import { isDueIn, phaseOf } from "./periodic-schedule.ts";
 
 const PERIOD_MS = 1_800_000;
 
@@ -14,7 +14,7 @@ test("an object has exactly one turn per period, wherever the period begins and 
       (uid, startMs, slices) => {
         const edge = (index: number) => startMs + (index * PERIOD_MS) / slices;
         const turns = Array.from({ length: slices }, (_, index) =>
-          hasTurn(uid, PERIOD_MS, { fromMs: edge(index), toMs: edge(index + 1) }),
+          isDueIn(uid, PERIOD_MS, { fromMs: edge(index), toMs: edge(index + 1) }),
         );
         expect(turns.filter(Boolean)).toHaveLength(1);
       },
@@ -25,7 +25,7 @@ test("an object has exactly one turn per period, wherever the period begins and 
 test("a process that starts later gives an object the same moments as one that ran all the time", () => {
   const nextTurn = (uid: string, fromMs: number) => {
     const steps = Array.from({ length: 1_800 }, (_, second) => fromMs + second * 1_000);
-    return steps.find((atMs) => hasTurn(uid, PERIOD_MS, { fromMs: atMs, toMs: atMs + 1_000 }));
+    return steps.find((atMs) => isDueIn(uid, PERIOD_MS, { fromMs: atMs, toMs: atMs + 1_000 }));
   };
   const uid = "6f1c9b1e-7a54-4c6f-9f0e-1f6b5b8f2a11";
   const turn = nextTurn(uid, 0) ?? -1;
@@ -50,7 +50,7 @@ test.each([
 test("nothing is due in an empty span, nor when the clock went back", () => {
   fc.assert(
     fc.property(fc.uuid(), fc.integer({ min: 0, max: 2e12 }), fc.nat(PERIOD_MS), (uid, atMs, backMs) => {
-      expect(hasTurn(uid, PERIOD_MS, { fromMs: atMs, toMs: atMs - backMs })).toBe(false);
+      expect(isDueIn(uid, PERIOD_MS, { fromMs: atMs, toMs: atMs - backMs })).toBe(false);
     }),
   );
 });

@@ -19,13 +19,13 @@ export function phaseOf(uid: string): number {
   return ((hash ^ (hash >>> 12)) >>> 0) / 2 ** 32;
 }
 
-/** True when a turn of `uid` lies in `(fromMs, toMs]`; milliseconds since any fixed moment, such as 1970. */
-export function hasTurn(
+/** Whether the periodic work of `uid` is due in `(fromMs, toMs]`; milliseconds since any fixed moment, such as 1970. */
+export function isDueIn(
   uid: string,
   periodMs: number,
   span: { readonly fromMs: number; readonly toMs: number },
 ): boolean {
   const offsetMs = phaseOf(uid) * periodMs;
-  const turns = (atMs: number) => Math.floor((atMs - offsetMs) / periodMs);
-  return turns(span.toMs) > turns(span.fromMs);
+  const periods = (atMs: number) => Math.floor((atMs - offsetMs) / periodMs);
+  return periods(span.toMs) > periods(span.fromMs);
 }

@@ -18,10 +18,10 @@ const SHORTEST_SECONDS = 10;
 /** Limit of the federation document. */
 const LONGEST_SECONDS = 31_536_000;
 
-export type Rhythm = Pick<PolicyEntry, "intervalSeconds" | "schedule" | "timeZone">;
+export type PolicyTiming = Pick<PolicyEntry, "intervalSeconds" | "schedule" | "timeZone">;
 
 /** @returns undefined when the schedule has an unknown name */
-export function rhythmOf({ schedule, interval, timeZone }: SyncPolicy["spec"]): Rhythm | undefined {
+export function timingOf({ schedule, interval, timeZone }: SyncPolicy["spec"]): PolicyTiming | undefined {
   if (interval !== undefined) {
     const seconds = Math.round(durationMs(interval) / 1_000);
     return { intervalSeconds: Math.min(LONGEST_SECONDS, Math.max(SHORTEST_SECONDS, seconds)) };

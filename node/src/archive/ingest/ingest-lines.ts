@@ -14,7 +14,7 @@ import { type RecoveryDeps, recover } from "./recovery.ts";
 /** The bytes of a file; `undefined` when the primary no longer holds it, because a later line withdraws it. */
 export type FetchFile = (hash: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array> | undefined>;
 
-export interface TakeLinesDeps extends RecoveryDeps {
+export interface IngestLinesDeps extends RecoveryDeps {
   readonly blobs: Pick<BlobStore, "checkRoom" | "receive" | "markUnsettled">;
   readonly follow: (lines: JournalLines) => Promise<void>;
 }
@@ -26,8 +26,8 @@ export interface TakeLinesDeps extends RecoveryDeps {
  * @throws {StorageError} the volume is full or cannot be written
  * @throws whatever `fetch` throws, and the signal's reason
  */
-export async function takeLines(
-  deps: TakeLinesDeps,
+export async function ingestLines(
+  deps: IngestLinesDeps,
   lines: JournalLines,
   fetch: FetchFile,
   signal: AbortSignal,
@@ -48,10 +48,10 @@ export async function takeLines(
  * Fetches a file whose line was applied without it. Does nothing if the primary no longer holds it.
  *
  * @param journalEnd - the end of the whole journal, which already contains the line
- * @throws as `takeLines`
+ * @throws as `ingestLines`
  */
-export async function takeMissing(
-  deps: TakeLinesDeps,
+export async function ingestMissing(
+  deps: IngestLinesDeps,
   { entry, journalEnd }: { readonly entry: JournalEntry; readonly journalEnd: number },
   fetch: FetchFile,
   signal: AbortSignal,
@@ -62,7 +62,7 @@ export async function takeMissing(
 }
 
 async function receive(
-  { blobs }: TakeLinesDeps,
+  { blobs }: IngestLinesDeps,
   { hash, size }: JournalEntry,
   fetch: FetchFile,
   signal: AbortSignal,

@@ -2,9 +2,9 @@
 import type { ArchiveServices } from "../archive/archive.ts";
 import { MissingFiles } from "../archive/replica/missing-files.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
+import { PrimaryRecovery } from "../archive/replica/primary-recovery.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { replicaUrls } from "../archive/replica/replica-urls.ts";
-import { TakeBack } from "../archive/replica/take-back.ts";
 import { readToken } from "../federation/identity/access-token.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
@@ -14,7 +14,7 @@ import type { Logger } from "../platform/observability/logging.ts";
 import { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
 
-interface TakeBackParts {
+interface PrimaryRecoveryParts {
   readonly loaded: LoadedConfig;
   readonly identity: NodeIdentity;
   readonly services: Pick<ArchiveServices, "journal" | "holdings" | "withdrawals">;
@@ -23,11 +23,11 @@ interface TakeBackParts {
   readonly restart: () => void;
 }
 
-export function createTakeBack(parts: TakeBackParts): TakeBack {
+export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecovery {
   const { identity, services, state, logger, restart } = parts;
   const { config } = parts.loaded;
   const urls = config.primary === undefined ? [] : replicaUrls(config.primary, config.objectStore !== undefined);
-  return new TakeBack({
+  return new PrimaryRecovery({
     journal: services.journal,
     state,
     logger,

@@ -44,7 +44,7 @@ interface ReadyFile {
 }
 
 /** @returns the outcome of each file, by hash */
-export async function takeSmall(
+export async function ingestSmallFiles(
   deps: TakeSmallDeps,
   locks: KeyedLock,
   files: readonly SmallFile[],

@@ -6,7 +6,7 @@ import { LeadershipLostError } from "./leader-election.ts";
 import type { Lease } from "./lease.ts";
 import { withScope } from "./lease-scope.ts";
 import { SILENT } from "./log.ts";
-import { Rivals } from "./rivals.ts";
+import { OtherOperators } from "./other-operators.ts";
 
 const DEADLINE = { deadlineMs: 20_000, everyMs: 1 };
 
@@ -27,8 +27,8 @@ function world() {
   };
   let count = -1;
   let leftCount = -1;
-  const counted = (rivals: number, left: number) => {
-    count = rivals;
+  const counted = (leaders: number, left: number) => {
+    count = leaders;
     leftCount = left;
   };
   const own = { namespace: "ours", name: "archive-operator", watched: [] };
@@ -36,7 +36,7 @@ function world() {
   return {
     clock,
     leases,
-    rivals: new Rivals(options),
+    otherOperators: new OtherOperators(options),
     refuse: (isRefused = true) => {
       refused = isRefused;
     },
@@ -57,36 +57,36 @@ function world() {
   };
 }
 
-test("alone, an operator begins at once, and so does one that may not look", async () => {
-  const { rivals, refuse, count } = world();
-  await rivals.untilNone(new AbortController().signal);
+test("an operator starts immediately if it is alone or may not list Leases", async () => {
+  const { otherOperators, refuse, count } = world();
+  await otherOperators.untilNone(new AbortController().signal);
   refuse();
-  await rivals.untilNone(new AbortController().signal);
-  expect([count(), rivals.problem]).toEqual([0, undefined]);
+  await otherOperators.untilNone(new AbortController().signal);
+  expect([count(), otherOperators.problem]).toEqual([0, undefined]);
 });
 
 test("a second installation stands by, reports why, and starts when the first is permanently gone", async () => {
-  const { leases, rivals, until, count } = world();
+  const { leases, otherOperators, until, count } = world();
   leases.set("theirs", { acquireTime: "2026-01-01", leads: true });
   let begun = false;
-  const waiting = rivals.untilNone(new AbortController().signal).then(() => {
+  const waiting = otherOperators.untilNone(new AbortController().signal).then(() => {
     begun = true;
   });
-  await until("the first one to be noticed", () => rivals.problem !== undefined);
-  expect(rivals.problem).toContain("leads from namespace theirs");
+  await until("the first one to be noticed", () => otherOperators.problem !== undefined);
+  expect(otherOperators.problem).toContain("leads from namespace theirs");
   expect([begun, count()]).toEqual([false, 1]);
   leases.set("theirs", { acquireTime: "2026-01-01", leads: false });
   await until("the second to begin", () => begun);
   await waiting;
-  expect([rivals.problem, count()]).toEqual([undefined, 0]);
+  expect([otherOperators.problem, count()]).toEqual([undefined, 0]);
 });
 
 test("neither a leader change in the first installation nor a short API outage starts the second", async () => {
-  const { leases, rivals, refuse, until, looks } = world();
+  const { leases, otherOperators, refuse, until, looks } = world();
   const first = { acquireTime: "2026-01-01", leads: true };
   leases.set("theirs", first);
   let begun = false;
-  void rivals.untilNone(new AbortController().signal).then(() => {
+  void otherOperators.untilNone(new AbortController().signal).then(() => {
     begun = true;
   });
   const looksAgain = async () => {
@@ -94,7 +94,7 @@ test("neither a leader change in the first installation nor a short API outage s
     await until("two more looks", () => begun || looks() >= before + 2);
     expect(begun).toBe(false);
   };
-  await until("the first one to be noticed", () => rivals.problem !== undefined);
+  await until("the first one to be noticed", () => otherOperators.problem !== undefined);
   leases.set("theirs", { ...first, leads: false, holder: "" });
   await looksAgain();
   leases.set("theirs", first);
@@ -108,11 +108,11 @@ test("neither a leader change in the first installation nor a short API outage s
 });
 
 test("a Lease left by a crashed operator does not block others for long", async () => {
-  const { clock, leases, rivals, until } = world();
+  const { clock, leases, otherOperators, until } = world();
   leases.set("theirs", { acquireTime: "2026-01-01", leads: false });
   let begun = false;
   const startedMs = clock.monotonicMs();
-  void rivals.untilNone(new AbortController().signal).then(() => {
+  void otherOperators.untilNone(new AbortController().signal).then(() => {
     begun = true;
   });
   await until("it to begin", () => begun);
@@ -120,11 +120,11 @@ test("a Lease left by a crashed operator does not block others for long", async 
 });
 
 test("of two that lead the younger one ends, and the elder one counts it", async () => {
-  const { leases, rivals, until, count } = world();
+  const { leases, otherOperators, until, count } = world();
   leases.set("ours", { acquireTime: "2026-01-02", leads: true });
   leases.set("younger", { acquireTime: "2026-01-03", leads: true });
   let ended: unknown;
-  void rivals.yieldToElder(new AbortController().signal).catch((error: unknown) => {
+  void otherOperators.yieldToEarlierLeader(new AbortController().signal).catch((error: unknown) => {
     ended = error;
   });
   await until("the younger to be counted", () => count() === 1);
@@ -136,52 +136,52 @@ test("of two that lead the younger one ends, and the elder one counts it", async
 });
 
 test("a namespace-limited installation blocks no other, and keeps its namespaces until it is permanently gone", async () => {
-  const { leases, rivals, until, count } = world();
+  const { leases, otherOperators, until, count } = world();
   const told: string[] = [];
-  rivals.leftChanged.listen(() => told.push([...rivals.left.keys()].join()));
+  otherOperators.leftChanged.listen(() => told.push([...otherOperators.left.keys()].join()));
   const limited = { acquireTime: "2026-01-01", leads: true, watched: ["a", "b"] };
   leases.set("theirs", limited);
-  await rivals.untilNone(new AbortController().signal);
-  const shown = () => Object.fromEntries(rivals.left);
+  await otherOperators.untilNone(new AbortController().signal);
+  const shown = () => Object.fromEntries(otherOperators.left);
   expect([shown(), count()]).toEqual([{ a: "theirs", b: "theirs" }, 0]);
   const stop = new AbortController();
-  const leading = rivals.yieldToElder(stop.signal);
+  const leading = otherOperators.yieldToEarlierLeader(stop.signal);
   leases.set("theirs", { ...limited, watched: ["b"] });
-  await until("a to come back", () => !rivals.left.has("a"));
+  await until("a to come back", () => !otherOperators.left.has("a"));
   expect(shown()).toEqual({ b: "theirs" });
   leases.set("theirs", { ...limited, leads: false });
-  await until("b to come back", () => rivals.left.size === 0);
+  await until("b to come back", () => otherOperators.left.size === 0);
   expect(told).toEqual(["a,b", "b", "a,b", ""]);
   stop.abort();
   await leading;
 });
 
 test("a failed check takes no namespace from one that is limited to it", async () => {
-  const { leases, rivals, refuse, until, looks } = world();
+  const { leases, otherOperators, refuse, until, looks } = world();
   leases.set("theirs", { acquireTime: "2026-01-01", leads: true, watched: ["a"] });
   const stop = new AbortController();
-  const leading = rivals.yieldToElder(stop.signal);
+  const leading = otherOperators.yieldToEarlierLeader(stop.signal);
   await until("it to be seen leading", () => looks() >= 3);
   refuse();
   const before = looks();
   await until("a failed check", () => looks() > before);
   refuse(false);
-  await until("another look", () => !rivals.left.has("a") || looks() > before + 1);
-  expect(Object.fromEntries(rivals.left)).toEqual({ a: "theirs" });
+  await until("another look", () => !otherOperators.left.has("a") || looks() > before + 1);
+  expect(Object.fromEntries(otherOperators.left)).toEqual({ a: "theirs" });
   stop.abort();
   await leading;
 });
 
 test("a namespace in which another one undoes our work is left for an hour", async () => {
-  const { clock, rivals, until, leftCount } = world();
+  const { clock, otherOperators, until, leftCount } = world();
   const stop = new AbortController();
-  const leading = rivals.yieldToElder(stop.signal);
+  const leading = otherOperators.yieldToEarlierLeader(stop.signal);
   const startedMs = clock.monotonicMs();
-  rivals.leave("a");
-  expect([Object.fromEntries(rivals.left), leftCount()]).toEqual([{ a: "unknown" }, 1]);
+  otherOperators.leave("a");
+  expect([Object.fromEntries(otherOperators.left), leftCount()]).toEqual([{ a: "unknown" }, 1]);
   await until("it to be tried again", () => {
-    if (rivals.left.size > 0) clock.advance(59_000);
-    return rivals.left.size === 0;
+    if (otherOperators.left.size > 0) clock.advance(59_000);
+    return otherOperators.left.size === 0;
   });
   expect(clock.monotonicMs() - startedMs).toBeGreaterThanOrEqual(3_600_000);
   stop.abort();

@@ -4,12 +4,12 @@ import { text } from "node:stream/consumers";
 import { expect, test, vi } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
-import type { FetchFile } from "../ingest/take-lines.ts";
+import type { FetchFile } from "../ingest/ingest-lines.ts";
 import { lastLines } from "./line-groups.ts";
 import { MissingFiles } from "./missing-files.ts";
+import { PrimaryRecovery, type ReplicaSource } from "./primary-recovery.ts";
 import { ReplicaProgress } from "./progress.ts";
 import { replicaUrls } from "./replica-urls.ts";
-import { type ReplicaSource, TakeBack } from "./take-back.ts";
 
 // The pauses between tries take no time.
 vi.mock("node:timers/promises", () => ({ setTimeout: () => new Promise((resolve) => setImmediate(resolve)) }));
@@ -55,7 +55,7 @@ const absent: Replica = {
 
 /** A primary whose journal only counts bytes, and that takes files with the text "good". Each look at the clock takes a second. */
 async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0, unfinished = "" } = {}) {
-  const dir = await tempDir("take-back");
+  const dir = await tempDir("primary-recovery");
   const unfinishedFile = join(dir.path, "taking-back");
   if (unfinished !== "") await writeFile(unfinishedFile, unfinished);
   const state = new NodeState();
@@ -72,7 +72,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
   const memory = new ReplicaProgress(join(dir.path, "replica.json"));
   const logger = { info: () => {}, warn: () => {} };
   let atMs = 0;
-  const takeBack = new TakeBack({
+  const recovery = new PrimaryRecovery({
     state,
     unfinishedFile,
     logger,
@@ -81,7 +81,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
       state,
       logger,
       memory,
-      journal: { takeMissing: async ({ hash }, fetch) => receive(hash, fetch) },
+      journal: { ingestMissing: async ({ hash }, fetch) => receive(hash, fetch) },
       holdings: { heldOf: async (_collection, hashes) => new Set(hashes.filter((hash) => held.has(hash))) },
       withdrawals: { withdrawnAt: async () => undefined },
     }),
@@ -102,15 +102,15 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
     })),
   });
   const end = async () => {
-    await takeBack.stop();
+    await recovery.stop();
     await dir.remove();
   };
-  return { takeBack, journal, held, memory, state, restart, close, [Symbol.asyncDispose]: end };
+  return { recovery, journal, held, memory, state, restart, close, [Symbol.asyncDispose]: end };
 }
 
 test("a fully recovered primary does not wait for unresponsive replicas", async () => {
   await using one = await primary({ full: having(ALL), silent });
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   expect(one.journal.bytes).toBe(ALL.length);
 });
 
@@ -119,7 +119,7 @@ test("a partial recovery is completed from the replica that has the rest, howeve
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   const begun = { bytes: LINES[0].length, unfinished: `late ${ALL.length}\n` };
   await using one = await primary({ other: having(LINES[0]), late }, begun);
-  const starting = one.takeBack.start(signal);
+  const starting = one.recovery.start(signal);
   await expect.poll(() => one.state.message).toContain("is waiting for late");
   isThere = true;
   await starting;
@@ -131,7 +131,7 @@ test.each([
   ["has damaged", "bad"],
 ])("a file that one replica %s comes from another", async (_what, bytes) => {
   await using one = await primary({ full: { ...having(ALL), ...giving(bytes) }, behind: having(LINES[0]) });
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   expect([one.held.size, one.memory.missing]).toEqual([LINES.length, []]);
 });
 
@@ -140,7 +140,7 @@ test.each([
   ["can read", "bad"],
 ])("a file that no replica %s is reported until it is uploaded again", async (_what, bytes) => {
   await using one = await primary({ full: { ...having(ALL), ...giving(bytes) } });
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   expect([one.journal.bytes, one.memory.missing.length]).toEqual([ALL.length, LINES.length]);
   expect(one.state.message).toContain("no read replica could serve 3 files");
   for (const { hash } of one.memory.missing) one.held.add(hash);
@@ -151,7 +151,7 @@ test("a serving primary without files restarts when a replica with files appears
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   await using one = await primary({ late });
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   expect(one.journal.bytes).toBe(0);
   expect(one.restart).not.toHaveBeenCalled();
   isThere = true;
@@ -162,7 +162,7 @@ test("a primary that has stored a file does not restart for the files of a repli
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   await using one = await primary({ late });
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   one.journal.bytes = LINES[0].length;
   isThere = true;
   await expect.poll(() => one.close.mock.calls.length).toBe(1);
@@ -177,11 +177,11 @@ test("every possible pod of an archive is queried, unless the first ones do not 
     "https://library-31.pods.archive.svc:8443",
   ]);
   await using last = await primary(Object.fromEntries(urls.map((url, at) => [url, at === 30 ? having(ALL) : silent])));
-  await last.takeBack.start(signal);
+  await last.recovery.start(signal);
   expect(last.journal.bytes).toBe(ALL.length);
   const asked = vi.fn(absent.page!);
   await using alone = await primary(Object.fromEntries(urls.map((url) => [url, { page: asked }])), { bytes: 1 });
-  await alone.takeBack.start(signal);
+  await alone.recovery.start(signal);
   expect(asked).toHaveBeenCalledTimes(8);
 });
 
@@ -189,6 +189,6 @@ test("a primary with a bucket queries its readers, although it is the only pod o
   const urls = replicaUrls({ name: "library-0", url: "https://library-0.pods.archive.svc:8443" }, true);
   const isReader = (url: string) => url === "https://library-reader-0.pods.archive.svc:8443";
   await using one = await primary(Object.fromEntries(urls.map((url) => [url, isReader(url) ? having(ALL) : absent])));
-  await one.takeBack.start(signal);
+  await one.recovery.start(signal);
   expect(one.journal.bytes).toBe(ALL.length);
 });

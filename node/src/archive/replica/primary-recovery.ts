@@ -19,7 +19,7 @@ import type { Primary } from "./primary.ts";
 /** A read replica, which serves the same calls as a primary. */
 export type ReplicaSource = Primary & { readonly url: string; readonly close: () => Promise<void> };
 
-export interface TakeBackParts {
+export interface PrimaryRecoveryParts {
   readonly journal: Pick<JournalService, "place" | "page" | "take">;
   readonly replicas: readonly ReplicaSource[];
   readonly missing: Pick<MissingFiles, "load" | "follow" | "skip" | "take" | "watch">;
@@ -63,9 +63,9 @@ interface Goal {
   readonly bytes: number;
 }
 
-export class TakeBack implements Component {
+export class PrimaryRecovery implements Component {
   readonly name = "files of the read replicas";
-  readonly #parts: TakeBackParts;
+  readonly #parts: PrimaryRecoveryParts;
   readonly #note: ReturnType<NodeState["note"]>;
   readonly #attempts = new Map<string, number>();
   #left: number | undefined;
@@ -77,7 +77,7 @@ export class TakeBack implements Component {
   #watching: Promise<void> = Promise.resolve();
   #problem: string | undefined;
 
-  constructor(parts: TakeBackParts) {
+  constructor(parts: PrimaryRecoveryParts) {
     this.#parts = parts;
     this.#note = parts.state.note();
   }
@@ -90,7 +90,7 @@ export class TakeBack implements Component {
   async start(signal: AbortSignal): Promise<void> {
     if (this.#parts.replicas.length === 0) return;
     try {
-      await this.#takeBack(signal);
+      await this.#recover(signal);
     } catch (error) {
       // `stop` is not called for a component that failed to start.
       await this.#close();
@@ -99,7 +99,7 @@ export class TakeBack implements Component {
     this.#watching = this.#watch(this.#lifetime.signal);
   }
 
-  async #takeBack(signal: AbortSignal): Promise<void> {
+  async #recover(signal: AbortSignal): Promise<void> {
     const { unfinishedFile, missing, monotonicMs } = this.#parts;
     await missing.load();
     this.#goal = goalOf(await readIfExists(unfinishedFile));
