@@ -5,6 +5,8 @@ COPY app /app
 ENV NODE_ENV=production
 # glibc keeps a heap for each thread that asks for memory, and each keeps what was freed: 20 to 30 MB less with one.
 ENV MALLOC_ARENA_MAX=1
+# Large buffers, such as pages of lists, are mapped one by one, so that their memory is returned.
+ENV MALLOC_MMAP_THRESHOLD_=65536
 WORKDIR /app
 # A number, so that the kubelet can check `runAsNonRoot`. Nothing is written anywhere.
 USER 65532:65532

@@ -200,7 +200,7 @@ export const ATTACKS: readonly Attack[] = [
     name: "eclipse: all gossip that a node receives comes from one owner",
     guard: {
       file: "node/src/federation/gossip/partners.ts",
-      text: "firstOf(drawn(anchors, random), (nodeId) => nodeId !== tried)",
+      text: "firstOf(inRandomOrder(anchors, random), (nodeId) => nodeId !== tried)",
       instead: "firstOf([], isTried)",
     },
     test: "test/simulation/eclipse.test.ts",

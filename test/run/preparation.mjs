@@ -89,13 +89,8 @@ export async function prepareTests(projects, env) {
     );
   return async (project) => {
     if (project === "unit") return;
-    // The cluster starts during the preceding tests, and not sooner: it uses CPU even when idle.
-    const isNext = projects[projects.indexOf(project) + 1] === "e2e" || project === "e2e";
-    if (isNext && !prepared.has("e2e"))
-      prepared.set(
-        "e2e",
-        startBeside(() => prepared.get("integration").then(startCluster)),
-      );
-    await prepared.get(project);
+    // The cluster starts no sooner than needed: it uses CPU even when idle.
+    if (project === "e2e") await startBeside(() => prepared.get("integration").then(startCluster));
+    else await prepared.get(project);
   };
 }

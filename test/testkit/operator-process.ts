@@ -43,7 +43,9 @@ export async function startOperatorProcess(options: OperatorProcessOptions): Pro
     stdio: ["ignore", "inherit", "inherit"],
     env: {
       PATH: process.env["PATH"],
-      MALLOC_ARENA_MAX: "1", // as in its image
+      // As in its image.
+      MALLOC_ARENA_MAX: "1",
+      MALLOC_MMAP_THRESHOLD_: "65536",
       KUBERNETES_SERVICE_HOST: hostname,
       KUBERNETES_SERVICE_PORT: port,
       SERVICE_ACCOUNT_FOLDER: serviceAccountFolder,

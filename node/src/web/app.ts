@@ -220,7 +220,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
 /** Limits the time in which the rest of a rejected body is drained. */
 export function closeAfterLinger({ raw }: FastifyRequest): void {
   const timer = setTimeout(() => {
-    if (!raw.complete) raw.socket.destroy();
+    if (!raw.complete) raw.destroy();
   }, LINGER_MS);
   raw.once("close", () => clearTimeout(timer));
 }

@@ -59,14 +59,17 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
       this.reset();
       for (const [kind, types, list] of kinds) {
         for (const type of types) for (const status of STATUSES) this.set({ kind, type, status }, 0);
-        // Counted first: prom-client takes long for each change of a series.
-        for (const [type, ofType] of Map.groupBy(list().flatMap(conditionsOf), (condition) => condition.type)) {
-          for (const [status, { length }] of Map.groupBy(ofType, (condition) => condition.status))
-            this.set({ kind, type, status }, length);
-        }
+        for (const { count, ...labels } of countByTypeAndStatus(list())) this.set({ kind, ...labels }, count);
       }
     },
   });
+}
+
+/** Incrementing a series of prom-client for each condition would take a percent of a core in large clusters. */
+function countByTypeAndStatus(objects: readonly WithConditions[]) {
+  return [...Map.groupBy(objects.flatMap(conditionsOf), ({ type }) => type)].flatMap(([type, ofType]) =>
+    [...Map.groupBy(ofType, ({ status }) => status)].map(([status, { length }]) => ({ type, status, count: length })),
+  );
 }
 
 function conditionsOf({ status }: WithConditions): readonly ConditionSummary[] {

@@ -25,6 +25,7 @@ import type { Config } from "../config/config.ts";
 import { createObjectMetrics } from "../observability/object-metrics.ts";
 import { createRegistry } from "../observability/registry.ts";
 import { addControllers, type PollingOverrides } from "./controllers.ts";
+import { compactHeapWhenIdle } from "./heap-compaction.ts";
 import { mountedCertificate, selfSignedCertificate } from "./serving-certificate.ts";
 
 /** What tests replace. */
@@ -178,6 +179,7 @@ function operatorOf(config: Config, parts: RunParts): Operator {
       port = health.port;
       await using secure = await startSecureMetrics(config, parts);
       securePort = secure?.port;
+      using _compaction = compactHeapWhenIdle();
       try {
         await manager.run(signal);
       } finally {

@@ -44,7 +44,7 @@ test.each([
 
 test("a download that receives no data is abandoned", async () => {
   await using service = await bucketOf((_request, response) => void response.end());
-  await expect(service.bucket.read(OBJECT, service.signal).toArray()).rejects.toThrow("nothing of one");
+  await expect(service.bucket.read(OBJECT, service.signal).toArray()).rejects.toThrow("no data for one");
 });
 
 /** A folder as a Secret is mounted, whose files can change. */

@@ -85,6 +85,6 @@ test("every error of the volume and the indexes becomes a problem with its own m
       known: 1,
     } as never);
     expect(toProblem(error), code).toMatchObject({ code: "storage-unavailable", message: error.message });
-    expect(error.message, "what to do").toMatch(/: .*(run|check|restore|end) /);
+    expect(error.message, "what to do").toMatch(/: .*(run|check|restore|stop|free) /);
   }
 });

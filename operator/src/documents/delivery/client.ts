@@ -47,10 +47,10 @@ const DEADLINE_MS = 5_000;
 const KEEP_ALIVE_MS = 8_000;
 /**
  * A resumed TLS session authenticates the pod with two thirds of the CPU time of a full handshake (2.3 ms vs. 3.5 ms
- * per call), and polls are most of an idle operator's work. Each takes 1.2 kB. Pods accept a session for five
- * minutes, and fewer than this number are routinely polled in that time.
+ * per call), and polls are most of an idle operator's work. Each keeps 10 kB of memory. Pods accept a session
+ * for five minutes, so sessions are of no use in large clusters, where each pod is polled less often.
  */
-const SESSIONS = 1_000;
+const SESSIONS = 300;
 /** A status is under 4 KiB; a larger response is invalid. */
 const BODY_LIMIT_BYTES = 64 * 1024;
 /** 4,000 peers with long addresses. */

@@ -67,7 +67,7 @@ function discoveryLimited({ node, isOverBudget }: PeeringInput): Verdict<"Discov
   const isInStatus = node.status?.conditions?.some(({ reason }) => reason === "DiscoveryBudgetExceeded") ?? false;
   // A node without pods discovers no peers.
   if (node.spec.replicas === 0 || !(isOverBudget ?? isInStatus)) return undefined;
-  const message = `more peers were discovered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) allows, so no further FederationPeer is created; raise it, or name those that you do not want in spec.discovery.deny`;
+  const message = `more peers were discovered than spec.discovery.maxPeers (${maxDiscoveredPeers(node)}) allows, so no further FederationPeers are created; raise it, or list unwanted peers in spec.discovery.deny`;
   return verdict("DiscoveryLimited", "True", "DiscoveryBudgetExceeded", message);
 }
 
@@ -108,6 +108,6 @@ function trustProblem({ node, federation: { trust }, allowed, authorities }: Pee
   const { authorities: general, peerAuthorities } = trust.members;
   if ((require !== "CA" && require !== "KeyAndCA") || general !== undefined || peerAuthorities !== undefined)
     return undefined;
-  const message = `spec.trust.require is ${require} and no authority is named, so no peer is admitted; name one in spec.trust.caBundleRefs`;
+  const message = `spec.trust.require is ${require} but no CA is configured, so no peer is admitted; add one to spec.trust.caBundleRefs`;
   return verdict("TrustSynced", "False", "NoAuthority", message);
 }
