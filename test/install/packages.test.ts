@@ -161,7 +161,7 @@ async function hasBoth(folder: TempDir): Promise<void> {
   await makesArchives(folder, "archive-operator/pulumi");
 }
 
-test("the package of the whole repository has both", async () => {
+test("the package of the whole repository has both", { tags: "full" }, async () => {
   await using folder = await tempDir("whole-package");
   await install(folder, await pack("."));
   await hasBoth(folder);

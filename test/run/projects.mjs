@@ -74,7 +74,9 @@ async function runVitest(project, { env, signal, reports, files = [] }, before =
   const retries = RETRIED_PROJECTS.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/retried-tests.mjs")}`;
   const reporters = ["--reporter=default", noting, "--reporter=json", `--outputFile.json=${report}`];
-  const args = ["run", "--project", project, "--passWithNoTests", ...retries, ...reporters, ...files];
+  // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.
+  const tags = env.ARCHIVE_TEST_FULL === "1" ? [] : ["--tags-filter=!full"];
+  const args = ["run", "--project", project, "--passWithNoTests", ...tags, ...retries, ...reporters, ...files];
   const [program, ...all] = [...before, "vitest", ...args];
   const code = await shown(program, all, { cwd: ROOT, env, signal });
   return countTests(readReport(report), code, env.ARCHIVE_TEST_FULL === "1");

@@ -203,7 +203,7 @@ test("a configured crawl waits for its session, and the node reports that", asyn
   };
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
   await using waiting = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
-  const isTold = async () => JSON.stringify(await configured.status()).includes("crawl members waits");
+  const isTold = async () => JSON.stringify(await configured.status()).includes("crawl members is waiting");
   await waitUntil("the note", isTold, { deadlineMs: 30_000 });
   expect(site.asked).toEqual([]);
   const login = { exported: `127.0.0.1\tFALSE\t/\tFALSE\t0\tsid\t${SAVED}` };
