@@ -11,7 +11,7 @@ import { isMainThread } from "node:worker_threads";
 
 const { listen } = Server.prototype;
 Server.prototype.listen = function (options, ...more) {
-  const isEveryAddress = options?.host === "0.0.0.0";
+  const isEveryAddress = options?.host === "0.0.0.0" || options?.host === "::";
   return listen.call(this, isEveryAddress ? { ...options, host: process.env["ARCHIVE_POD_IP"] } : options, ...more);
 };
 
