@@ -14,7 +14,7 @@ const require = createRequire(import.meta.url);
 
 /**
  * The schemas are built with TypeBox and need no check against the meta-schema. Compiling that, and optimizing the
- * generated code, would delay the first request to a route by a quarter of a second.
+ * generated code, would delay the first request to a route.
  */
 const QUICK_AJV = { validateSchema: false, meta: false, code: { optimize: false } };
 

@@ -65,7 +65,7 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
   });
 }
 
-/** Incrementing a series of prom-client for each condition would take a percent of a core in large clusters. */
+/** Incrementing a series of prom-client for each condition would make scrapes slow in large clusters. */
 function countByTypeAndStatus(objects: readonly WithConditions[]) {
   return [...Map.groupBy(objects.flatMap(conditionsOf), ({ type }) => type)].flatMap(([type, ofType]) =>
     [...Map.groupBy(ofType, ({ status }) => status)].map(([status, { length }]) => ({ type, status, count: length })),

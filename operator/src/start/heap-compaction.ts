@@ -1,5 +1,5 @@
 /**
- * Compacts the heap while the operator is idle. Filling the caches and reconciling every object leaves a third of the heap
+ * Compacts the heap while the operator is idle. Filling the caches and reconciling every object leaves much of the heap
  * unused, and V8 would keep that memory indefinitely.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
@@ -7,7 +7,7 @@ import { runInNewContext } from "node:vm";
 
 const INTERVAL_MS = 10_000;
 const MAX_UTILIZATION = 0.15;
-/** A compaction takes about a second with 5,000 archives, so it waits for this much growth. */
+/** A compaction blocks the event loop, so it waits for this much growth. */
 const MIN_GROWTH_BYTES = 24 * 1024 ** 2;
 /** A smaller heap is not worth it, and a larger one would pause the renewal of the lease for too long. */
 const HEAP_BYTES = { min: 96 * 1024 ** 2, max: 512 * 1024 ** 2 };

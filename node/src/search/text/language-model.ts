@@ -1,6 +1,6 @@
 /**
  * The language model of the package eld, as flat arrays. The package does not export it, so its files are loaded by path.
- * The large one is an object literal with 80,000 entries. Evaluating it takes half a second, so it is scanned as text.
+ * The large one is an object literal with 80,000 entries. Evaluating it is slow, so it is scanned as text.
  */
 import { readFileSync } from "node:fs";
 import { appendByte, PartTable } from "./part-table.ts";

@@ -8,7 +8,7 @@ import { HttpProblem } from "../responses/problem.ts";
 /** No route supports TRACE. It stands for every method that is not listed. */
 const METHODS = ["DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"];
 
-/** Node parses 35 methods. Routes that reject each of them on each path would take a fifth of a node's start. */
+/** Node parses 35 methods. Routes that reject each of them on each path would slow down a node's start. */
 export function routableMethod(method = "GET"): string {
   return METHODS.includes(method) ? method : "TRACE";
 }
