@@ -23,7 +23,7 @@ const OPTIONS = new Set(process.argv.slice(2).filter((word) => word.startsWith("
 const NAMES = process.argv.slice(2).filter((word) => !word.startsWith("--"));
 const IS_FULL = OPTIONS.has("--full");
 const REPORTS = join(CACHE, IS_FULL ? "test-reports-full" : "test-reports");
-const RETRIED = join(REPORTS, "retried.ndjson");
+const FAILURES = join(REPORTS, "failures.ndjson");
 /** A run must end within 80 minutes, whatever hangs. `--full` may take as long as it needs, within a day. */
 const DEADLINE_MS = (IS_FULL ? 24 * 60 : 80) * 60_000;
 /**
@@ -105,9 +105,9 @@ async function runAll({ check, files }, env, signal) {
   return parts;
 }
 
-function retriedTests() {
-  if (!existsSync(RETRIED)) return [];
-  const lines = readFileSync(RETRIED, "utf8").split("\n");
+function failures() {
+  if (!existsSync(FAILURES)) return [];
+  const lines = readFileSync(FAILURES, "utf8").split("\n");
   return lines.filter((line) => line !== "").map((line) => JSON.parse(line));
 }
 
@@ -126,13 +126,13 @@ async function main() {
   const start = performance.now();
   const signal = startDeadline();
   mkdirSync(REPORTS, { recursive: true });
-  for (const file of [join(REPORTS, "total.json"), RETRIED]) rmSync(file, { force: true });
+  for (const file of [join(REPORTS, "total.json"), FAILURES]) rmSync(file, { force: true });
   await installDependencies();
-  const env = { ...toolEnv(), ARCHIVE_RETRIED_TESTS: RETRIED, ...(IS_FULL ? { ARCHIVE_TEST_FULL: "1" } : {}) };
+  const env = { ...toolEnv(), ARCHIVE_TEST_FAILURES: FAILURES, ...(IS_FULL ? { ARCHIVE_TEST_FULL: "1" } : {}) };
   const parts = await runAll(await plan(env), env, signal);
   const total = totalOf(parts, Math.round(performance.now() - start));
   writeFileSync(join(REPORTS, "total.json"), JSON.stringify(total, undefined, 1));
-  process.stdout.write(`${closingLines(total, retriedTests(), REPORTS)}\n`);
+  process.stdout.write(`${closingLines(total, failures(), REPORTS)}\n`);
   const mayRunNone = OPTIONS.has("--changed");
   return total.failed === 0 && (mayRunNone || total.passed > 0) ? 0 : 1;
 }

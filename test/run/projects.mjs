@@ -72,7 +72,7 @@ async function runVitest(project, { env, signal, reports, files = [] }, before =
   const report = join(reports, `${project}.json`);
   rmSync(report, { force: true });
   const retries = RETRIED_PROJECTS.includes(project) ? ["--retry=1"] : [];
-  const noting = `--reporter=${join(ROOT, "test/run/retried-tests.mjs")}`;
+  const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
   const reporters = ["--reporter=default", noting, "--reporter=json", `--outputFile.json=${report}`];
   // The tag's own `skip` is not enough: `runIf` and `skipIf` override it.
   const tags = env.ARCHIVE_TEST_FULL === "1" ? [] : ["--tags-filter=!full"];

@@ -2,12 +2,13 @@
 import { formatDuration } from "./steps.mjs";
 
 const SLOWEST_FILES = 20;
+const LISTED_FAILURES = 30;
 /** A part that ran no test and was done at once is not worth a line. */
 const WORTH_MS = 1_000;
 
 /**
  * @typedef {import("./projects.mjs").Counts & {name: string, durationMs: number}} Part
- * @typedef {{name: string, reason: string, place?: string}} RetriedTest what failed at the first try, and where
+ * @typedef {{outcome: string, name: string, reason: string, place?: string}} Failure of the first try
  */
 
 /** @param {Part[]} parts */
@@ -34,21 +35,23 @@ function partLine({ name, passed, failed, skipped, durationMs }) {
   return `  ${name.padEnd(16)}${formatDuration(durationMs).padEnd(16)}${passed} passed, ${failed} failed, ${skipped} skipped`;
 }
 
+/** @param {Failure} failure */
+function failureLines({ outcome, name, reason, place }) {
+  return `${outcome}: ${name}\n  ${reason}${place === undefined ? "" : ` (${place})`}`;
+}
+
 /**
  * @param {ReturnType<typeof totalOf>} total
- * @param {RetriedTest[]} retried
+ * @param {Failure[]} failures
  * @param {string} reports folder
  * @returns {string} several lines; continuous integration reads the last one
  */
-export function closingLines(total, retried, reports) {
+export function closingLines(total, failures, reports) {
   const slowest = slowestFiles(total.parts);
   return [
     ...total.skippedNames.map((name) => `skipped: ${name}`),
-    ...retried.map(
-      ({ name, reason, place }) =>
-        `passed on retry: ${name}\n  first failure: ${reason}${place === undefined ? "" : ` (${place})`}`,
-    ),
     ...(slowest.length === 0 ? [] : ["", "Slowest test files:", ...slowest]),
+    ...(failures.length === 0 ? [] : ["", ...failures.slice(0, LISTED_FAILURES).map(failureLines)]),
     "",
     ...total.parts.filter((one) => one.files.length > 0 || one.failed > 0 || one.durationMs > WORTH_MS).map(partLine),
     "",

@@ -20,6 +20,7 @@ const GIGABYTE = 1024 ** 3;
 let dir: TempDir;
 let folder: string;
 let archive: Awaited<ReturnType<typeof startedArchive>>;
+let changes: ChangeLog;
 let uploads: PartialUploads;
 let freeBytes: number;
 /** The number of checks that fail regardless of free space. */
@@ -34,11 +35,18 @@ beforeEach(async () => {
   );
   freeBytes = 64 * GIGABYTE;
   nowMs = Date.now();
+  changes = new ChangeLog({
+    edits: archive.services.edits,
+    file: join(dir.path, "changes"),
+    now: () => new Date(nowMs),
+    failed: (error) => expect.unreachable(String(error)),
+  });
   uploads = newUploads();
   await uploads.start();
 });
 afterEach(async () => {
   await uploads.stop();
+  await changes.stop();
   await archive.stop(AbortSignal.timeout(STOP_MS));
   await dir.remove();
 });
@@ -50,12 +58,6 @@ function newUploads(): PartialUploads {
     if (isRefused) refusals -= 1;
     if (isRefused || bytes >= freeBytes) throw new StorageError("DISK_FULL", { reason: `${bytes} bytes wanted` });
   };
-  const changes = new ChangeLog({
-    edits: archive.services.edits,
-    file: join(dir.path, "changes"),
-    now: () => new Date(nowMs),
-    failed: (error) => expect.unreachable(String(error)),
-  });
   return new PartialUploads({ folder, intake: { ...intake, checkRoom }, changes, now: () => nowMs });
 }
 

@@ -1,0 +1,55 @@
+/** Runs vitest on test files that fail in different ways. */
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { succeeds } from "./command.mjs";
+import { ROOT, toolEnv } from "./dependencies.mjs";
+
+const IMPORTS = `import { existsSync, writeFileSync } from "node:fs";
+import { expect, test } from "${ROOT}node_modules/vitest/dist/index.js";
+`;
+
+async function run(code: string) {
+  await using folder = await tempDir("failures");
+  const file = join(folder.path, "failures.ndjson");
+  await writeFile(join(folder.path, "some.test.ts"), IMPORTS + code);
+  const reporter = `--reporter=${ROOT}test/run/failure-reporter.mjs`;
+  const hasPassed = await succeeds("vitest", ["run", "--retry=1", "--root", folder.path, reporter], {
+    cwd: folder.path,
+    env: { ...toolEnv(), ARCHIVE_TEST_FAILURES: file },
+  });
+  const lines = (await readFile(file, "utf8")).trim().split("\n");
+  return { hasPassed, failures: lines.map((line) => JSON.parse(line) as unknown) };
+}
+
+test("a test that passes on retry is reported with its first failure", async () => {
+  const { hasPassed, failures } = await run(`test("passes at once", () => expect(1).toBe(1));
+    test("passes at the second try", () => {
+      const wasHere = existsSync("was-here");
+      writeFileSync("was-here", "");
+      expect(wasHere).toBe(true);
+    });`);
+  expect(hasPassed).toBe(true);
+  expect(failures).toEqual([
+    {
+      outcome: "passed on retry",
+      name: "some.test.ts: passes at the second try",
+      reason: "expected false to be true // Object.is equality",
+      place: "some.test.ts:7",
+    },
+  ]);
+});
+
+test("failed tests and errors outside of tests are reported", async () => {
+  const { hasPassed, failures } = await run(`test("fails", () => expect(1).toBe(2));
+    test("leaves an error behind", async () => {
+      Promise.reject(new Error("left behind"));
+      await new Promise((resolve) => setImmediate(resolve));
+    });`);
+  expect(hasPassed).toBe(false);
+  expect(failures).toMatchObject([
+    { outcome: "failed", name: "some.test.ts: fails" },
+    { outcome: "uncaught error", name: "some.test.ts", reason: "left behind" },
+  ]);
+});
