@@ -16,7 +16,8 @@ const named = (...values: readonly string[]) => ({
 /** Creates archives that trust and reach each other. */
 async function federation(place: ScenarioNamespace, ...names: readonly string[]): Promise<void> {
   await Promise.all(names.map((name) => place.archive(name)));
-  for (const from of names) for (const to of names) if (from !== to) await place.trust(from, to);
+  // One object for each archive: of several for the same archive, only the first applies.
+  for (const name of names) await place.objects.peer(name, { nodeRef: { name } }, { name });
   for (const name of names) await place.becomes(name, "PeersReachable", "True");
 }
 

@@ -117,7 +117,7 @@ export const OPERATOR_FAULTS: Scenarios = {
     const patch = [{ op: "replace", path: "/spec/versions/0/schema/openAPIV3Schema/properties/spec", value }];
     await admin.patch(definition, patch, { contentType: "application/json-patch+json", fieldManager: "test" }, signal);
     try {
-      const malformed = { nodeSelector: {}, peerSelector: {}, interval: "1h", windows: 5 };
+      const malformed = { nodeSelector: {}, peerSelector: {}, interval: "1h", collections: { include: "news" } };
       await place.eventually("the malformed policy to be stored", () =>
         place.objects.policy("malformed", malformed as never).then(() => true),
       );

@@ -1,5 +1,6 @@
 /** Faults of the services that an archive uses: S3, Redis and OpenSearch. */
 import { readFile } from "node:fs/promises";
+import { expect } from "vitest";
 import { hasOpenSearch, startOpenSearch } from "../../testkit/opensearch-server.ts";
 import { startRedis } from "../../testkit/redis-server.ts";
 import { s3Proxy } from "../../testkit/s3-proxy.ts";
@@ -68,7 +69,7 @@ export const SERVICE_FAULTS: Scenarios = {
   },
 
   ArchiveRedisUnhealthy: async ({ alert, place }) => {
-    await using redis = await startRedis({ settings: { appendonly: "yes", appendfsync: "always" } });
+    await using redis = await startRedis();
     const [url = "", ca = ""] = await Promise.all([redis.urlFile, redis.caFile].map((path) => readFile(path, "utf8")));
     await place.secret("redis", { url, "ca.crt": ca });
     await place.archive("alpha", { coordination: { redis: { urlRef: { name: "redis" }, caRef: { name: "redis" } } } });
@@ -77,7 +78,14 @@ export const SERVICE_FAULTS: Scenarios = {
     await redis.server.stop(0);
     await place.becomes("alpha", "RedisHealthy", "False");
     await alert.fires({ node: `${place.namespace}/alpha` });
+    // Without persistence it comes back empty, which is reported for longer than the alert waits.
     await redis.server.startAgain();
+    const isLost = async () => (await place.condition("alpha", "RedisHealthy"))?.reason === "DataLost";
+    await place.eventually("the loss to be reported", isLost);
+    await place.pod("alpha-0").skip(6 * MINUTE_MS);
+    await place.nudge("alpha");
+    expect(await isLost()).toBe(true);
+    await place.pod("alpha-0").skip(5 * MINUTE_MS);
     await place.becomes("alpha", "RedisHealthy", "True");
     await alert.resolves();
   },
