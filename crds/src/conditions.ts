@@ -161,6 +161,8 @@ export const SYNC_POLICY_CONDITIONS = {
       NotResolved: "See the ResolvedRefs condition.",
       NoMatchingCollection: "See the ResolvedRefs condition.",
       NotProgrammed: "See the Programmed condition.",
+      NothingOffered:
+        "No peer offers a collection that a node has and the policy selects. Add one to `spec.collections` of the ArchiveNode, or correct the policy.",
       RunsFail:
         "No node could copy anything in its last run. The message names nodes and causes; a misspelt collection is one.",
     },

@@ -49,6 +49,8 @@ export const ANNOTATIONS = {
    * replaced.
    */
   podsHash: `${GROUP}/pods-hash`,
+  /** On a StatefulSet whose pod exceeds a quota: when the operator last made Kubernetes try again. */
+  retriedAt: `${GROUP}/retried-at`,
   /** On an ArchiveNode and its claims after a promotion, by the operator: which pod is the primary, as JSON. */
   primary: `${GROUP}/primary`,
   /** On an ArchiveNode, by users: `POD@TERM` makes this pod the primary if `status.primary.term` is still TERM. */

@@ -1,5 +1,5 @@
 /** Pods that are not created or do not terminate: cause and recovery are reported. An ordinary restart is not a Warning. */
-import type { ArchiveNodeSpec } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNodeSpec } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -94,6 +94,13 @@ test("a missing PriorityClass is reported, and the pod is created once it exists
 test("an exhausted quota is reported, and the pod is created once the quota allows it", async () => {
   const quota = await setQuota(world.admin, { namespace: NAMESPACE, name: "few", hard: { pods: "0" } }, world.signal);
   await named("crowded", /ResourceQuota few is exceeded by the request for pods=1; raise that quota/);
+  // The StatefulSet controller would wait longer after each failure, so the operator makes it retry.
+  const retriedAt = async () =>
+    (await world.get("StatefulSet", "crowded"))?.metadata.annotations?.[ANNOTATIONS.retriedAt];
+  const first = await waitUntil("a retry", retriedAt, WAIT);
+  aheadMs += 30_000;
+  await waitUntil("the next retry", async () => (await retriedAt()) !== first, WAIT);
+  aheadMs -= 30_000;
   await quota.remove();
   await world.ready("crowded");
 });

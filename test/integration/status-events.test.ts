@@ -9,7 +9,7 @@ import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
 import { beforeAll, expect, test } from "vitest";
 import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { transitionNotes } from "../../operator/src/controllers/archive-node/status/transitions.ts";
-import { createAnnouncedStatus } from "../../operator/src/wiring/announced-status.ts";
+import { createAnnouncedStatus } from "../../operator/src/wiring/status-writer.ts";
 import type { ApiServer } from "../cluster/api-server-handle.ts";
 import { newNode } from "../testkit/operator-installation.ts";
 import { type ProxiedNamespace, proxiedNamespace } from "../testkit/proxied-namespace.ts";

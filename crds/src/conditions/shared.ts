@@ -28,7 +28,7 @@ export const reconciling = {
 export const stalled = {
   InvalidSpec: "Retrying cannot help. Change the field that the message names.",
   Forbidden:
-    "The API server denied a request of the operator: RBAC, quota or an admission policy. Grant what the message names; the request is retried after at most 30 minutes.",
+    "The API server denied a request of the operator: RBAC, quota or an admission policy. Grant what the message names; the request is retried within five minutes.",
 } as const;
 
 export const suspended = {

@@ -1,5 +1,4 @@
 /** The documents that this process issued to a node, as the controllers pass them around. */
-import type { Members } from "./document-members.ts";
 
 /** A sequenced document, with the fields that the status needs. */
 export interface Document {
@@ -19,4 +18,33 @@ export interface Documents {
   readonly federation: Document & { readonly members: Members };
   readonly configText: string;
   readonly configDigest: string;
+}
+
+/** `sequence` 0: the document had it when this process began. */
+export interface Member {
+  readonly content: string;
+  readonly sequence: number;
+}
+
+export type Members = ReadonlyMap<string, Member>;
+
+export interface MembersInput {
+  /** By key; the content is compared as JSON. */
+  readonly members: readonly (readonly [key: string, content: object])[];
+  /** Members of the previous document that this process issued. */
+  readonly before: Members | undefined;
+  readonly sequence: number;
+  /** This process gave the document its sequence number; otherwise an earlier process did. */
+  readonly isNew: boolean;
+}
+
+export function membersSince({ members, before, sequence, isNew }: MembersInput): Members {
+  return new Map(
+    members.map(([key, value]) => {
+      const content = JSON.stringify(value);
+      const known = before?.get(key);
+      if (known?.content === content) return [key, known];
+      return [key, { content, sequence: before !== undefined || isNew ? sequence : 0 }];
+    }),
+  );
 }

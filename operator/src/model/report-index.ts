@@ -19,10 +19,9 @@ export const discoveriesById = indexOnce(({ discoveries }: AdminDiscoveries) => 
 
 /** Node ids whose entries differ between the two pages. */
 export function changedPeers(now: AdminPeers | undefined, before: AdminPeers | undefined): readonly string[] {
-  const [new_, old] = [now, before].map((page) => (page === undefined ? new Map() : peersById(page))) as [
-    ById<AdminPeers["peers"][number]>,
-    ById<AdminPeers["peers"][number]>,
-  ];
-  const ids = new Set([...new_.keys(), ...old.keys()]);
-  return [...ids].filter((id) => JSON.stringify(new_.get(id)) !== JSON.stringify(old.get(id)));
+  const entriesOf = (page?: AdminPeers): ById<AdminPeers["peers"][number]> => (page ? peersById(page) : new Map());
+  const current = entriesOf(now);
+  const old = entriesOf(before);
+  const ids = new Set([...current.keys(), ...old.keys()]);
+  return [...ids].filter((id) => JSON.stringify(current.get(id)) !== JSON.stringify(old.get(id)));
 }

@@ -2,19 +2,18 @@
  * The dependencies of each controller, and what it provides: its reconciler, event sources and background tasks. The
  * composition root is then just a list of controllers.
  */
-import { type ArchiveNode, type FederationPeer, FIELD_MANAGERS, type SyncPolicy } from "@archivestream/crds";
+import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { Clock } from "@archivestream/kube-runtime/client/clock.ts";
 import type { KubeMetrics } from "@archivestream/kube-runtime/client/metrics.ts";
-import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
-import { createStatusWriter, type WriteStatus } from "@archivestream/kube-runtime/client/status.ts";
+import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { ControllerOptions } from "@archivestream/kube-runtime/runtime/controller.ts";
 import type { RecordEvent } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import type { Log } from "@archivestream/kube-runtime/runtime/log.ts";
 import type { Background, ManagedController } from "@archivestream/kube-runtime/runtime/manager.ts";
 import type { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import type { Caches } from "../cluster/caches.ts";
-import { type KnownKind, RESOURCES } from "../cluster/resource-types.ts";
+import type { KnownKind } from "../cluster/resource-types.ts";
 import type { Documents } from "../documents/issued-documents.ts";
 import { type FactBoard, federationReports, type NodeFacts, nodeFacts } from "../model/facts.ts";
 import type { FederationReports } from "../model/federation-facts.ts";
@@ -86,17 +85,6 @@ function viewOf(
     reports: (node) => federationReports(facts, node),
     issued,
   };
-}
-
-type Reporting = KubeObject & { readonly status?: object | undefined };
-
-/** Writes the status of one kind, as only one controller does. */
-export function statusWriter(
-  { client, clock, metrics }: Pick<ControllerContext, "client" | "clock" | "metrics">,
-  kind: KnownKind,
-): WriteStatus<Reporting, object> {
-  const options = { client, clock, metrics, resource: RESOURCES[kind], fieldManager: FIELD_MANAGERS.status };
-  return createStatusWriter<Reporting, object>(options);
 }
 
 /** Publishes for an ArchiveNode's status which controllers are throttling it. */

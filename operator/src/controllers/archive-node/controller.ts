@@ -1,8 +1,7 @@
 /** Wires the ArchiveNode controller: its event sources, and the state that they share with the reconciler. */
-import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
+import type { FederationPeer, SyncPolicy } from "@archivestream/crds";
 import { type KubeObject, keyOf, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { type BoundSource, topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
-import { childNames, podName } from "../../cluster/names.ts";
 import { OPTIONAL_KINDS } from "../../cluster/resource-types.ts";
 import type { AdminClient } from "../../documents/delivery/client.ts";
 import { departBy } from "../../documents/delivery/departure.ts";
@@ -10,36 +9,44 @@ import { type PolledPod, polledPods } from "../../documents/delivery/polled-pod.
 import type { AdminPoller } from "../../documents/delivery/poller.ts";
 import { identityOf } from "../../model/facts.ts";
 import { nodesOfPeer, nodesOfPolicy } from "../../wiring/affected-objects.ts";
+import { statusWriter } from "../../wiring/status-writer.ts";
 import { childSources, nodeSources, ownSources, relatedSources } from "../../wiring/watches.ts";
 import { type ControllerContext, heldBackFacts, type WiredController } from "../../wiring/wiring.ts";
+import { Children } from "./children/children.ts";
 import { watchForeignObjects } from "./children/foreign-objects.ts";
-import { effectiveNode, type OperatorSettings } from "./effective.ts";
-import { archivePods, observedBrowser, observedStatefulSet } from "./observe.ts";
-import { createArchiveNodeReconciler, forgetInputs, type ReconcilerParts } from "./reconciler.ts";
-import { browserRolloutsInProgress } from "./rollout/browser-rollout.ts";
-import { FleetRollout, type FoundArchive, rolloutsInProgress } from "./rollout/fleet-rollout.ts";
-import { hasImagePullFailure } from "./status/pod-problems.ts";
+import type { DataRetention } from "./deletion/data-retention.ts";
+import { announceDeparture, updateDepartureFinalizer } from "./deletion/departure-announcement.ts";
+import type { DocumentIssuer } from "./documents.ts";
+import type { OperatorSettings } from "./effective.ts";
+import { archivePods } from "./observe.ts";
+import { createArchiveNodeReconciler } from "./reconciler.ts";
+import type { References } from "./references/references.ts";
+import { Rollouts } from "./rollout/rollouts.ts";
+import { transitionNotes } from "./status/transitions.ts";
 
-export interface ArchiveNodeParts
-  extends Pick<ReconcilerParts, "settings" | "issuer" | "dataRetention" | "references"> {
+export interface ArchiveNodeParts {
+  readonly settings: OperatorSettings;
+  readonly issuer: DocumentIssuer;
+  readonly references: References;
+  readonly dataRetention: DataRetention;
   /** Access to the admin port of the pods. */
   readonly admin: { readonly client: AdminClient; readonly poller: AdminPoller; readonly port: number };
 }
 
 const NAME = "archive-node";
 
-export function archiveNodeController(
-  context: ControllerContext,
-  { admin, ...parts }: ArchiveNodeParts,
-): WiredController {
-  const { archiveNodes, caches, facts, resyncMs } = context;
-  const { dataRetention, references, settings } = parts;
+export function archiveNodeController(context: ControllerContext, parts: ArchiveNodeParts): WiredController {
+  const { archiveNodes, caches, client, facts, now, recordEvent, resyncMs } = context;
+  const { admin, dataRetention, issuer, references, settings } = parts;
   const foreignObjects = watchForeignObjects(context);
-  const rollout = fleetRollout(context, settings);
-  const browserRollout = rolloutOfBrowsers(context, settings);
-  dataRetention.follow(caches.reflectorsOf("ArchiveNode"), context.isOurs, (node) =>
-    forgetInputs({ facts, foreignObjects, references }, node),
-  );
+  const rollouts = new Rollouts(context, settings);
+  /** A new node with the name of a deleted one must not inherit these. */
+  const forgetInputs = (key: ObjectKey): void => {
+    facts.forget(keyText(key));
+    foreignObjects.follow(key, undefined);
+    references.forget(key);
+  };
+  dataRetention.follow(caches.reflectorsOf("ArchiveNode"), context.isOurs, forgetInputs);
   const podsOf = (key: ObjectKey): readonly PolledPod[] => {
     const node = archiveNodes.get(key);
     if (node === undefined) return [];
@@ -49,8 +56,27 @@ export function archiveNodeController(
       documents: context.issued(node.metadata.uid),
     });
   };
-  const depart = departBy(admin.client, podsOf);
-  const reconcile = createArchiveNodeReconciler(context, { ...parts, foreignObjects, rollout, browserRollout, depart });
+  const departure = { client, now, recordEvent, depart: departBy(admin.client, podsOf) };
+  const reconcile = createArchiveNodeReconciler({
+    client,
+    caches,
+    facts,
+    archiveNodes,
+    now,
+    settings,
+    issuer,
+    references,
+    rollouts,
+    children: new Children(context),
+    watchBlocker: (node, blocked) => foreignObjects.follow(node, blocked),
+    writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
+    deletion: {
+      deleteData: (key, signal) => dataRetention.deleteData(key, signal),
+      updateFinalizer: (node, signal) => updateDepartureFinalizer(departure, node, signal),
+      announce: (node, signal) => announceDeparture(departure, node, signal),
+      forgetInputs,
+    },
+  });
   const allNodes = () => caches.archiveNodes.list().map(keyOf);
   return {
     name: NAME,
@@ -67,8 +93,8 @@ export function archiveNodeController(
       ...foreignObjects.sources,
       // A report page that disappears triggers no reconcile until another page reports something different.
       topicSource(facts.changes, ({ kind, node, now }) => (kind === "federation" && now === undefined ? [] : [node])),
-      topicSource(rollout.turns, (node) => [node]),
-      topicSource(browserRollout.turns, (node) => [node]),
+      topicSource(rollouts.archives.turns, (node) => [node]),
+      topicSource(rollouts.browsers.turns, (node) => [node]),
       topicSource(context.ownNodesChanged, allNodes, -100),
       // When an optional kind is installed after the operator has started, every node gets its objects of that kind.
       ...OPTIONAL_KINDS.flatMap(caches.reflectorsOf).map(({ served }) => topicSource(served, allNodes, -100)),
@@ -89,31 +115,4 @@ function neighbourSources({ caches, neighbourhoods }: ControllerContext): readon
     ),
     ...nodeSources(caches, (namespace) => (neighbourhoods.hasReferences(namespace) ? nodesIn(namespace) : [])),
   ];
-}
-
-function fleetRollout({ caches, isOurs }: ControllerContext, settings: OperatorSettings): FleetRollout {
-  const found = (object: KubeObject & ArchiveNode): FoundArchive => {
-    const { namespace, name } = object.metadata;
-    const set = caches.statefulSets.get({ namespace, name: childNames(name).statefulSet });
-    const node = effectiveNode(object, settings);
-    const pods = Array.from({ length: node.replicas }, (_, ordinal) => podName(name, ordinal));
-    return {
-      node,
-      status: object.status,
-      statefulSet: set && observedStatefulSet(set),
-      lacksImage: pods.some((pod) => hasImagePullFailure(caches.pods.get({ namespace, name: pod })?.status ?? {})),
-    };
-  };
-  const underWay = () => rolloutsInProgress(caches.archiveNodes.list().filter(isOurs).map(found));
-  return new FleetRollout({ atOnce: settings.archivesAtOnce, underWay });
-}
-
-function rolloutOfBrowsers({ caches, isOurs }: ControllerContext, settings: OperatorSettings): FleetRollout {
-  const found = ({ metadata }: KubeObject & ArchiveNode) => ({
-    node: metadata,
-    statefulSet: observedBrowser(metadata, caches)?.statefulSet,
-  });
-  const underWay = () =>
-    browserRolloutsInProgress(caches.archiveNodes.list().filter(isOurs).map(found), settings.browserImage);
-  return new FleetRollout({ atOnce: settings.archivesAtOnce, underWay });
 }

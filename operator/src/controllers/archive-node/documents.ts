@@ -12,22 +12,22 @@ import {
   archivedSitesProblem,
   type BackupRequests,
   canonicalJson,
-  collectionTrouble,
+  collectionExclusionProblem,
   crawlPatternProblem,
   documentDigest,
-  exclusionTrouble,
   type FederationDocument,
   FederationDocumentSchema,
   NodeConfigSchema,
   type TrustDocument,
   TrustDocumentSchema,
+  targetCollectionProblem,
   toStoredText,
 } from "@archivestream/node/contract";
 import type { TSchema } from "typebox";
 import { Value } from "typebox/value";
-import { membersSince } from "../../documents/document-members.ts";
 import type { NodeFederation } from "../../documents/federation-content.ts";
 import type { Document, Documents } from "../../documents/issued-documents.ts";
+import { membersSince } from "../../documents/issued-documents.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
 import type { EffectiveNode } from "./effective.ts";
 import { ArchiveNodeError } from "./errors.ts";
@@ -94,8 +94,8 @@ export class DocumentIssuer {
     if (configText !== before?.documents.configText) {
       check("config", NodeConfigSchema, config);
       const unusable =
-        exclusionTrouble(config) ??
-        collectionTrouble(config) ??
+        collectionExclusionProblem(config) ??
+        targetCollectionProblem(config) ??
         crawlPatternProblem(config) ??
         archivedSitesProblem(config);
       if (unusable !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", { document: "config", ...unusable });

@@ -4,7 +4,7 @@ import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/arc
 import { SETTINGS } from "../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "./effective.ts";
 import { podTemplate } from "./resources/pod-template.ts";
-import { serviceMonitor } from "./resources/service-monitor.ts";
+import { serviceMonitor } from "./resources/services.ts";
 
 const DIGEST = `sha256:${"ab".repeat(32)}`;
 const settings = {

@@ -108,6 +108,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     claim: claimTemplate(spec.volumeClaimTemplates?.[0]?.spec ?? {}),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],
+    retriedAt: metadata.annotations?.[ANNOTATIONS.retriedAt],
     upToDate: status?.observedGeneration === metadata.generation,
     specReplicas: spec.replicas ?? 1,
     replicas: status?.replicas ?? 0,

@@ -22,6 +22,8 @@ export interface ObservedStatefulSet {
   readonly image: string;
   /** Digest of these pods; absent where an older release applied them. */
   readonly podsHash?: string | undefined;
+  /** RFC 3339: when the operator last made the StatefulSet controller retry a pod that exceeded a quota. */
+  readonly retriedAt?: string | undefined;
   /** The StatefulSet controller has observed the latest spec. */
   readonly upToDate: boolean;
   /** Desired number of pods; `replicas` is the actual number. */

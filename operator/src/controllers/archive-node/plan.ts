@@ -23,8 +23,7 @@ import {
 import { certificate } from "./resources/certificate.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
 import { httpRoute, isRouted, tlsRoute } from "./resources/routes.ts";
-import { serviceMonitor } from "./resources/service-monitor.ts";
-import { clientService, headlessService, readService } from "./resources/services.ts";
+import { clientService, headlessService, readService, serviceMonitor } from "./resources/services.ts";
 import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
 import { configConfigMap, federationConfigMap, trustSecret } from "./resources/stored-documents.ts";
 import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";

@@ -6,7 +6,7 @@ import { NO_KUBE_METRICS } from "@archivestream/kube-runtime/client/metrics.ts";
 import type { KubeObject, ObjectKey, ResourceType } from "@archivestream/kube-runtime/client/objects.ts";
 import type { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { SILENT } from "@archivestream/kube-runtime/runtime/log.ts";
-import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { DONE, TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { expect, test } from "vitest";
 import { type ArchiveNodeParts, archiveNode } from "../../../../test/testkit/archive-node-builder.ts";
@@ -16,14 +16,16 @@ import { createCaches } from "../../cluster/caches.ts";
 import type { KnownKind } from "../../cluster/resource-types.ts";
 import { FactBoard } from "../../model/facts.ts";
 import { Neighbourhoods } from "../../model/neighbourhoods.ts";
+import { statusWriter } from "../../wiring/status-writer.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";
-import { DataRetention } from "./deletion/data-retention.ts";
+import { Children } from "./children/children.ts";
 import { DocumentIssuer } from "./documents.ts";
 import { ArchiveNodeError } from "./errors.ts";
 import { createArchiveNodeReconciler } from "./reconciler.ts";
 import { watchReferences } from "./references/references.ts";
 import { RESTARTED_AT } from "./resources/stateful-set.ts";
-import { FleetRollout } from "./rollout/fleet-rollout.ts";
+import { Rollouts } from "./rollout/rollouts.ts";
+import { transitionNotes } from "./status/transitions.ts";
 
 const KEY = { namespace: "archives", name: "alpha" };
 const FIVE_MINUTES_MS = 300_000;
@@ -48,7 +50,6 @@ const RUNNING = [
 ];
 
 function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly cached?: readonly KubeObject[] } = {}) {
-  const rollout = new FleetRollout({ atOnce: 1, underWay: () => [] });
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
@@ -97,15 +98,22 @@ function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly ca
     issued: (uid) => issuer.issued(uid),
     now: () => new Date("2026-11-24T00:00:00Z"),
   };
-  const reconcile = createArchiveNodeReconciler(context, {
+  const rollouts = new Rollouts(context, { ...SETTINGS, archivesAtOnce: 1 });
+  const reconcile = createArchiveNodeReconciler({
+    ...context,
     settings: SETTINGS,
     issuer,
     references: watchReferences(context, { readSecret: async () => undefined, isOverBudget: () => undefined }),
-    foreignObjects: { follow: (_node, blocked) => void blockers.push(blocked?.reason), sources: [], backgrounds: [] },
-    dataRetention: new DataRetention({ client, clock, claims: caches.claims, secrets: caches.secrets }),
-    rollout,
-    browserRollout: new FleetRollout({ atOnce: 1, underWay: () => [] }),
-    depart: async () => "no-pod",
+    children: new Children(context),
+    rollouts,
+    watchBlocker: (_node, blocked) => void blockers.push(blocked?.reason),
+    writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
+    deletion: {
+      deleteData: async () => {},
+      updateFinalizer: async () => {},
+      announce: async () => DONE,
+      forgetInputs: () => {},
+    },
   });
   return {
     /** Stores a node and reconciles it; undefined deletes the node. */
@@ -124,7 +132,7 @@ function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly ca
     pods: () => pods,
     replaced,
     blockers,
-    rollout,
+    rollout: rollouts.archives,
   };
 }
 

@@ -8,10 +8,10 @@ import type { Neighbourhoods } from "../../model/neighbourhoods.ts";
 import { changedPeers } from "../../model/report-index.ts";
 import type { ResolvedPeer } from "../../model/resolved-peers.ts";
 import { peersOfNode } from "../../wiring/affected-objects.ts";
-import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
+import { statusWriter } from "../../wiring/status-writer.ts";
 import { notesOfReport } from "../../wiring/transitions.ts";
 import { keysIn, nodeSources, ownSources, progressSources, relatedSources } from "../../wiring/watches.ts";
-import { type ControllerContext, statusWriter, viewOfPeer, type WiredController } from "../../wiring/wiring.ts";
+import { type ControllerContext, viewOfPeer, type WiredController } from "../../wiring/wiring.ts";
 import { createFederationPeerReconciler } from "./reconciler.ts";
 import { viewOf } from "./view.ts";
 
@@ -38,11 +38,11 @@ export function federationPeerController(context: ControllerContext): WiredContr
         neighbourhoods.isLeftToOthers(peer.metadata.namespace)
           ? undefined
           : viewOf({ ...viewOfPeer(context, peer), peer: neighbourhoods.peer(peer.metadata) }),
-      writeStatus: createAnnouncedStatus({
-        write: statusWriter(context, "FederationPeer"),
-        announce: context.recordEvent,
-        notes: notesOfReport(["Moved", "Banned", "Shadowed"], ["Suspended", "Blocked", "AdmissionPending", "Pending"]),
-      }),
+      writeStatus: statusWriter(
+        context,
+        "FederationPeer",
+        notesOfReport(["Moved", "Banned", "Shadowed"], ["Suspended", "Blocked", "AdmissionPending", "Pending"]),
+      ),
       now: context.now,
     }),
     sources: [

@@ -3,7 +3,7 @@ import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import type { FactChange } from "../../model/facts.ts";
 import { policiesOfNode } from "../../wiring/affected-objects.ts";
-import { createAnnouncedStatus } from "../../wiring/announced-status.ts";
+import { statusWriter } from "../../wiring/status-writer.ts";
 import { notesOfReport } from "../../wiring/transitions.ts";
 import {
   collectionSources,
@@ -14,7 +14,7 @@ import {
   progressSources,
   relatedSources,
 } from "../../wiring/watches.ts";
-import { type ControllerContext, statusWriter, viewOfPolicy, type WiredController } from "../../wiring/wiring.ts";
+import { type ControllerContext, viewOfPolicy, type WiredController } from "../../wiring/wiring.ts";
 import { createSyncPolicyReconciler } from "./reconciler.ts";
 import { policyViewOf } from "./view.ts";
 
@@ -34,11 +34,7 @@ export function syncPolicyController(context: ControllerContext): WiredControlle
         neighbourhoods.isLeftToOthers(policy.metadata.namespace)
           ? undefined
           : policyViewOf(policy, viewOfPolicy(context, policy)),
-      writeStatus: createAnnouncedStatus({
-        write: statusWriter(context, "SyncPolicy"),
-        announce: context.recordEvent,
-        notes: notesOfReport(["Conflicted"], ["Suspended", "Pending"]),
-      }),
+      writeStatus: statusWriter(context, "SyncPolicy", notesOfReport(["Conflicted"], ["Suspended", "Pending"])),
       now: context.now,
     }),
     sources: [

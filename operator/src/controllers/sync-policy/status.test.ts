@@ -1,5 +1,5 @@
 /** When a SyncPolicy is ready. */
-import type { SyncPolicy } from "@archivestream/crds";
+import type { SyncPolicy, SyncPolicyStatus } from "@archivestream/crds";
 import type { SyncTarget } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import { resolvePolicies } from "../../model/resolved-policies.ts";
@@ -8,25 +8,34 @@ import type { PolicyAtNode } from "./view.ts";
 
 const PEER = "1".repeat(64);
 
-function readyAfter(...states: readonly SyncTarget["state"][]) {
+const run = (state: SyncTarget["state"], rest: Partial<SyncTarget> = {}): SyncTarget => ({
+  peer: PEER,
+  collection: "misspelt",
+  state,
+  ...rest,
+});
+
+/** @param runsOfNodes - for each node its runs, or undefined if it has not reported */
+function statusAfter(runsOfNodes: readonly PolicyAtNode["runs"][], stored: SyncPolicyStatus = {}) {
   const object = {
     metadata: { namespace: "archives", name: "nightly", uid: "u", generation: 1 },
     spec: { interval: "1h" },
+    status: stored,
   } as SyncPolicy;
   const [policy] = resolvePolicies([object]);
   if (policy === undefined) throw new Error("the policy was not resolved");
-  const nodes = states.map(
-    (state, index): PolicyAtNode => ({
+  const nodes = runsOfNodes.map(
+    (runs, index): PolicyAtNode => ({
       node: `node-${index}`,
       pairs: 1,
       sequence: 1,
       observed: 1,
       isIssued: true,
-      runs: [{ peer: PEER, collection: "misspelt", state }],
+      runs,
       dryRun: undefined,
     }),
   );
-  const status = policyStatus({
+  return policyStatus({
     policy,
     nodes,
     matchedPeers: 1,
@@ -35,8 +44,20 @@ function readyAfter(...states: readonly SyncTarget["state"][]) {
     notImplemented: [],
     now: new Date("2026-11-24T00:00:00Z"),
   });
-  return status.conditions?.find(({ type }) => type === "Ready");
 }
+
+const readyOf = ({ conditions }: SyncPolicyStatus) => conditions?.find(({ type }) => type === "Ready");
+const readyAfter = (...states: readonly SyncTarget["state"][]) => readyOf(statusAfter(states.map((one) => [run(one)])));
+
+test.each([
+  ["one of two peers is offline", [run("Failed"), run("Synced")], "Ready"],
+  ["no file can be copied", [run("Failed"), run("Incomplete", { reason: "access-wider", isStuck: true })], "RunsFail"],
+  ["no collection is selected", [], "NothingOffered"],
+])("%s: the reason stays the same after a restart of the operator", (_name, runs, reason) => {
+  const status = statusAfter([runs]);
+  expect(readyOf(status)).toMatchObject({ status: reason === "Ready" ? "True" : "False", reason });
+  expect(statusAfter([undefined], status)).toEqual(status);
+});
 
 test("a policy whose runs all fail is not ready, and names the nodes", () => {
   const ready = readyAfter("Failed", "Failed");

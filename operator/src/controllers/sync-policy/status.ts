@@ -15,6 +15,7 @@ import {
   byProblem,
   incompleteMessage,
   isProgrammed,
+  type RunResult,
   resultOf,
   storedTargets,
   type Target,
@@ -41,7 +42,8 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const isActive = isProgrammable(input.policy);
   const targets = isActive ? active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem) : [];
   const merged = mergeConditions<SyncPolicyConditionType>(before, decide(input, targets), context);
-  const ready = readyOf(input, merged, targets);
+  const result = resultOf(active, targets, stored.lastRun?.result);
+  const ready = readyOf(input, merged, { targets, result });
   const isPropagating = ready.reason === "NotProgrammed" && merged.some(({ reason }) => reason === "Propagating");
   const summary: PolicyVerdict[] = [
     ready,
@@ -51,7 +53,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
     ...(ready.reason === "NotAccepted" ? [verdict("Stalled", "True", "InvalidSpec", ready.message)] : []),
   ];
   const { lastRun: lastBefore, dryRun: _before, ...rest } = stored;
-  const lastRun = lastRunOf(targets, lastBefore, input.now);
+  const lastRun = lastRunOf(result, lastBefore, input.now);
   return {
     ...rest,
     observedGeneration: context.generation,
@@ -70,8 +72,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   };
 }
 
-function lastRunOf(targets: readonly Target[], before: SyncPolicyStatus["lastRun"], now: Date) {
-  const result = resultOf(targets);
+function lastRunOf(result: RunResult | undefined, before: SyncPolicyStatus["lastRun"], now: Date) {
   if (result === undefined || result === before?.result) return before;
   return { result, since: wholeSeconds(now) };
 }
@@ -176,9 +177,9 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
 }
 
 function readyOf(
-  { policy }: PolicyStatusInput,
+  { policy, nodes }: PolicyStatusInput,
   conditions: readonly { type: string; status: string; reason: string; message: string }[],
-  targets: readonly Target[],
+  { targets, result }: { readonly targets: readonly Target[]; readonly result: RunResult | undefined },
 ): PolicyVerdict {
   const of = (type: SyncPolicyConditionType) => conditions.find((one) => one.type === type);
   const no = (reason: SyncPolicyReason<"Ready">, type: SyncPolicyConditionType) =>
@@ -191,11 +192,22 @@ function readyOf(
   if (of("Programmed")?.status === "False") return no("NotProgrammed", "Programmed");
   if (of("Programmed")?.status !== "True")
     return verdict("Ready", "Unknown", "Pending", of("Programmed")?.message ?? "waiting");
-  if (resultOf(targets) === "Failed") {
-    const message = `all runs fail${incompleteMessage(targets)}; check spec.collections and whether the peers are reachable`;
+  if (selectsNothing(nodes, policy.object)) {
+    const message =
+      "the peers offer none of the selected collections; give the ArchiveNodes collections with the peers' names, or correct spec.collections";
+    return verdict("Ready", "False", "NothingOffered", message);
+  }
+  if (result === "Failed") {
+    const message = `all runs fail${incompleteMessage(targets)}; check spec.collections and whether the peers are reachable, or run kubectl archive why`;
     return verdict("Ready", "False", "RunsFail", message);
   }
   return verdict("Ready", "True", "Ready", `every matched node runs the policy${incompleteMessage(targets)}`);
+}
+
+/** For a node that has not reported, as after a restart of the operator, the stored condition applies. */
+function selectsNothing(nodes: PolicyView["nodes"], { status }: SyncPolicy): boolean {
+  const wasSo = status?.conditions?.some(({ reason }) => reason === "NothingOffered") ?? false;
+  return nodes.every(({ pairs, runs }) => pairs === 0 || (runs === undefined ? wasSo : runs.length === 0));
 }
 
 function verdict<T extends SyncPolicyConditionType>(

@@ -6,7 +6,16 @@ import type { PolicyAtNode } from "./view.ts";
 
 /** A node whose document has the policy since before this process, and whose pods have not reported any runs yet. */
 function silent(node: string, known: Partial<PolicyAtNode> = {}): PolicyAtNode {
-  return { node, pairs: 1, sequence: undefined, observed: 4, dryRun: undefined, isIssued: false, runs: [], ...known };
+  return {
+    node,
+    pairs: 1,
+    sequence: undefined,
+    observed: 4,
+    dryRun: undefined,
+    isIssued: false,
+    runs: undefined,
+    ...known,
+  };
 }
 
 const shown = (node: string): NonNullable<SyncPolicyStatus["targets"]>[number] => ({

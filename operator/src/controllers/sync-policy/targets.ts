@@ -33,7 +33,7 @@ export function targetOf(at: PolicyAtNode, stored: StoredTarget | undefined): Ta
     node: at.node,
     ...(sequence === undefined ? {} : { sequence }),
     ...(observed === undefined ? {} : { observed }),
-    ...runOf(worstOf(at.runs), stored),
+    ...(at.runs?.length === 0 ? {} : runOf(worstOf(at.runs ?? []), stored)),
   };
 }
 
@@ -75,12 +75,26 @@ function worstOf(runs: readonly SyncTarget[]): SyncTarget | undefined {
 
 export type RunResult = "Succeeded" | "Partial" | "Failed";
 
-/** Undefined while no run has ended. */
-export function resultOf(targets: readonly Target[]): RunResult | undefined {
-  const ended = targets.flatMap(({ state }) =>
-    state === "Synced" || state === "Incomplete" || state === "Failed" ? [state] : [],
-  );
+/**
+ * A target shows only the worst run of its node, so `Failed` is decided from all runs.
+ *
+ * @param before - the stored result, which stands in for the runs of nodes that have not reported
+ * @returns undefined while no run has ended
+ */
+export function resultOf(
+  nodes: readonly PolicyAtNode[],
+  targets: readonly Target[],
+  before: RunResult | undefined,
+): RunResult | undefined {
+  const ended = targets.filter(({ state }) => state === "Synced" || state === "Incomplete" || state === "Failed");
   if (ended.length === 0) return undefined;
-  if (ended.every((state) => state === "Synced")) return "Succeeded";
-  return ended.every((state) => state === "Failed") ? "Failed" : "Partial";
+  if (ended.every(({ state }) => state === "Synced")) return "Succeeded";
+  const runsByNode = new Map(nodes.map(({ node, runs }) => [node, runs]));
+  const hasFailed = ({ node, state }: Target): boolean =>
+    runsByNode.get(node)?.every(copiesNothing) ?? (state !== "Synced" && before === "Failed");
+  return ended.every(hasFailed) ? "Failed" : "Partial";
+}
+
+function copiesNothing({ state, isStuck }: SyncTarget): boolean {
+  return state === "Failed" || state === "Pending" || isStuck === true;
 }

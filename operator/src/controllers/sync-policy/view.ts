@@ -22,8 +22,8 @@ export interface PolicyAtNode {
   readonly observed: number | undefined;
   /** This process has issued a document to the node. */
   readonly isIssued: boolean;
-  /** The policy's runs, as its pods report them. */
-  readonly runs: readonly SyncTarget[];
+  /** The policy's runs; undefined until a pod has reported the policy, and empty if it selects no collection. */
+  readonly runs: readonly SyncTarget[] | undefined;
   /** What its pods would copy in a dry run; undefined until one has reported. */
   readonly dryRun: DryRun | undefined;
 }
@@ -72,7 +72,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     report.state === "answered" ? [report.status.federation.sequence] : [],
   );
   const reports = input.reports(key);
-  const reported = reports.flatMap(({ policies }) => policies?.policies ?? []);
+  const reported = reports.flatMap(({ policies }) => policies?.policies ?? []).filter(({ uid }) => uid === policy.uid);
   const counted = reports.flatMap(({ policies }) => policies?.dryRuns ?? []);
   return {
     node: node.metadata.name,
@@ -80,7 +80,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     sequence: document?.members.get(policy.uid)?.sequence,
     observed: answered.length === 0 ? node.status?.federation?.observedConfigSequence : Math.min(...answered),
     isIssued: document !== undefined,
-    runs: reported.filter(({ uid }) => uid === policy.uid).flatMap(({ targets }) => targets),
+    runs: reported.length === 0 ? undefined : reported.flatMap(({ targets }) => targets),
     dryRun: counted.find(({ uid }) => uid === policy.uid),
   };
 }

@@ -1,11 +1,18 @@
 /**
- * Reads why the StatefulSet controller could not create a pod. Kubernetes reports this only in Events. They are fetched
- * by the UID of the StatefulSet while pods are missing, and are never watched.
+ * Reads why the StatefulSet controller could not create a pod, and makes it try again. Kubernetes reports the cause only
+ * in Events. They are fetched by the UID of the StatefulSet while pods are missing, and are never watched.
  */
+import { ANNOTATIONS, type ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { EVENTS } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
+import { childNames } from "../../../cluster/names.ts";
+import { MERGE_PATCH } from "../../../cluster/ownership.ts";
+import { RESOURCES } from "../../../cluster/resource-types.ts";
+import { wholeSeconds } from "../../../model/kstatus.ts";
+import type { EffectiveNode } from "../effective.ts";
+import type { ObservedState } from "../observed.ts";
 
 interface EventObject extends KubeObject {
   readonly note?: string;
@@ -14,7 +21,14 @@ interface EventObject extends KubeObject {
   readonly deprecatedLastTimestamp?: string | null;
 }
 
-export interface MissingPods {
+interface Archive {
+  readonly object: ArchiveNode;
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+  readonly now: Date;
+}
+
+interface MissingPods {
   readonly namespace: string;
   /** UID of the StatefulSet. */
   readonly uid: string;
@@ -27,8 +41,45 @@ const MAX_EVENTS = 100;
 /** Allowed skew between this clock and that of the StatefulSet controller. */
 const CLOCK_SKEW_MS = 30_000;
 
+export const CREATION_RETRY_MS = 30_000;
+
+/** Adds why no pod can be created, if there are too few. Pods that are being deleted count as present. */
+export async function withRefusal(
+  client: Pick<KubeClient, "list">,
+  { object, node, observed, now }: Archive,
+  signal: AbortSignal,
+): Promise<ObservedState> {
+  const { statefulSet, pods, leavingPods } = observed;
+  if (statefulSet === undefined || pods.length + leavingPods.length >= node.replicas) return observed;
+  const isLacking = ({ type, status }: { readonly type: string; readonly status: string }) =>
+    (type === "Available" || type === "Ready") && status !== "True";
+  const since = object.status?.conditions?.find(isLacking)?.lastTransitionTime ?? wholeSeconds(now);
+  const refusal = await lastRefusal(client, { namespace: node.namespace, uid: statefulSet.uid, since }, signal);
+  return refusal === undefined ? observed : { ...observed, refusal };
+}
+
+export function isQuotaRefusal(refusal: string | undefined): boolean {
+  return refusal?.includes("exceeded quota") ?? false;
+}
+
+/**
+ * The StatefulSet controller does not watch quotas, and its back-off grows to 17 minutes. Any change to the StatefulSet
+ * makes it try again at once.
+ */
+export async function retryAfterQuota(
+  client: Pick<KubeClient, "patch">,
+  { node, observed: { statefulSet, refusal }, now }: Archive,
+  signal: AbortSignal,
+): Promise<void> {
+  if (statefulSet === undefined || !isQuotaRefusal(refusal)) return;
+  if (Math.abs(now.getTime() - Date.parse(statefulSet.retriedAt ?? "")) < CREATION_RETRY_MS) return;
+  const key = { namespace: node.namespace, name: childNames(node.name).statefulSet };
+  const body = { metadata: { annotations: { [ANNOTATIONS.retriedAt]: wholeSeconds(now) } } };
+  await client.patch({ resource: RESOURCES.StatefulSet, key }, body, MERGE_PATCH, signal);
+}
+
 /** @returns the latest message; undefined if there is none, or the operator may not read Events */
-export async function lastRefusal(
+async function lastRefusal(
   client: Pick<KubeClient, "list">,
   { namespace, uid, since }: MissingPods,
   signal: AbortSignal,

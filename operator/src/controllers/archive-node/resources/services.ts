@@ -16,7 +16,7 @@ const POD_PORTS: readonly PortName[] = ["federation", "mtls", "web", "replay", "
 const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 
 /** Marks the Service that the ServiceMonitor selects, so that each pod is scraped once. */
-export const METRICS_LABELS = { [LABELS.appComponent]: "pods" } as const;
+const METRICS_LABELS = { [LABELS.appComponent]: "pods" } as const;
 
 function servicePorts(node: EffectiveNode, names: readonly PortName[]) {
   return openPorts(node, names).map(({ name, port }) => ({ name, port, targetPort: name, protocol: "TCP" }));
@@ -72,6 +72,21 @@ export function readService(node: EffectiveNode): Child {
       ...ipFamilies(node),
       selector: podSelector(node.name),
       ports: servicePorts(node, READ_PORTS),
+    },
+  };
+}
+
+/** Tells a Prometheus operator to scrape the pods; created only if that kind is installed. */
+export function serviceMonitor(node: EffectiveNode): Child {
+  const interval = node.spec.monitoring?.interval;
+  const metadata = childMetadata(node, childNames(node.name).statefulSet);
+  return {
+    apiVersion: "monitoring.coreos.com/v1",
+    kind: "ServiceMonitor",
+    metadata: { ...metadata, labels: { ...node.monitorLabels, ...metadata.labels } },
+    spec: {
+      selector: { matchLabels: { ...podSelector(node.name), ...METRICS_LABELS } },
+      endpoints: [{ port: "metrics", path: "/metrics", ...(interval === undefined ? {} : { interval }) }],
     },
   };
 }

@@ -1,16 +1,16 @@
-/** Whether a node can use the bucket of `spec.storage.objectStore`, according to its pods. Pure. */
+/** Whether the pods can use their bucket and their Redis, according to their reports. Pure. */
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { podResponses, primaryResponse } from "../pod-reports.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
-interface ObjectStoreInput {
+interface BackendInput {
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
 }
 
 /** @returns undefined when no bucket is configured */
-export function objectStoreCondition({ node, observed }: ObjectStoreInput): Decision | undefined {
+export function objectStoreCondition({ node, observed }: BackendInput): Decision | undefined {
   if (node.spec.storage?.objectStore === undefined) return undefined;
   const problem = otherProblem(observed);
   if (problem !== undefined) return problem;
@@ -31,4 +31,18 @@ function otherProblem(observed: ObservedState): Decision | undefined {
   const reason = objectStore?.reason;
   if (reason === "Slow" || reason === "SnapshotFailed") return verdict("ObjectStoreHealthy", "False", reason, message);
   return member === "replica" ? verdict("ObjectStoreHealthy", "False", "Failed", message) : undefined;
+}
+
+/** @returns no conditions if Redis is not configured */
+export function redisConditions({ node, observed }: BackendInput): readonly Decision[] {
+  if (node.spec.coordination?.redis === undefined) return [];
+  const reports = podResponses(observed).flatMap(({ pod, report: { status } }) =>
+    status.redis ? { pod, ...status.redis } : [],
+  );
+  for (const reason of ["Unavailable", "DataLost"] as const) {
+    const found = reports.find(({ state }) => state === reason);
+    if (found !== undefined) return [verdict("RedisHealthy", "False", reason, `pod ${found.pod}: ${found.message}`)];
+  }
+  if (reports.length === 0) return [storedOrPending("RedisHealthy", "waiting for the pods to report")];
+  return [verdict("RedisHealthy", "True", "Connected", "the pods are connected to Redis")];
 }
