@@ -25,7 +25,7 @@ function layerRules(program, layers, pathOf) {
     const above = layers.slice(position + 1).join("|");
     return forbid(
       `${program}-layer-${layer}`,
-      `${layer} imports only from the folders below it`,
+      `${layer} imports only from the folders before it in docs/internals/architecture.md`,
       { path: pathOf(layer), pathNot: TESTS },
       { path: pathOf(above) },
     );
@@ -69,7 +69,7 @@ export default {
     ),
     forbid(
       "peers-answer-locally",
-      "a peer's question is answered from the local index and never asked on",
+      "a peer's query is answered from the local index and never forwarded",
       {
         path: "^node/src/(web/routes/federation/(search|captures)|search/(leaf|local)-search|start/archive/full-text)\\.ts$",
       },
@@ -86,7 +86,7 @@ export default {
     ),
     forbid(
       "node-edge",
-      "http calls services by the interfaces it declares",
+      "web calls services through the interfaces that it declares",
       { path: node("web"), pathNot: TESTS },
       {
         path: "^node/src/(?!contract|protocol|platform|archive/(access|caller)\\.ts|web|.*/errors\\.ts)",
@@ -145,8 +145,8 @@ export default {
       { path: "node_modules/@(aws-sdk|smithy)/" },
     ),
     forbid(
-      "fastify-in-http",
-      "fastify is known to http only",
+      "fastify-in-web",
+      "only web imports fastify",
       { path: "^node/src/(?!web)", pathNot: TESTS },
       { path: "node_modules/(@?fastify)" },
     ),

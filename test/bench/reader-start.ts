@@ -1,6 +1,6 @@
 /**
  * Bench `reader-start`: how long a new read replica takes to start from an index snapshot in a real S3 service. It works on a copy
- * of the archive with 100,000 pages and a million captures that the bench `scale` has kept in `BENCH_SCALE_DIR`.
+ * of the archive that the bench `scale` has kept in `BENCH_SCALE_DIR`.
  */
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import { NodeArchive } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 import { processorMs } from "./processes.ts";
 import { CAPTURES_PER_PAGE, resourceUrl } from "./scale/files.ts";
-import { copyFolder, EMBEDDED } from "./scale/folders.ts";
+import { copyFolder, currentFolder, EMBEDDED } from "./scale/folders.ts";
 import { loadedPages, readProgress } from "./scale/progress.ts";
 import { makePage } from "./synthetic-pages.ts";
 import { table } from "./table.ts";
@@ -23,7 +23,9 @@ const BUCKET = "bench";
 const MB = 1e6;
 
 export async function run(): Promise<void> {
-  const source = copyFolder(process.env["BENCH_SCALE_DIR"] ?? "", Number(process.env["BENCH_READER_PAGES"] ?? 100_000));
+  const root = process.env["BENCH_SCALE_DIR"] ?? "";
+  const size = process.env["BENCH_READER_PAGES"];
+  const source = size === undefined ? currentFolder(root) : copyFolder(root, Number(size));
   const pages = loadedPages(await readProgress(source));
   if (pages === 0)
     throw new Error(`${source} has no archive: run the bench scale first, with the same BENCH_SCALE_DIR`);

@@ -130,25 +130,42 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
     expect(rows).toContainEqual([time, nodeId]);
   });
 
-  test.runIf(canSearch)("moves its full text to OpenSearch, which then serves the searches of all pods", async () => {
-    await using server = await startOpenSearchInCluster(cluster, name);
-    const openSearch = { enabled: true, endpoints: [server.endpoint], embeddedIndex: "Delete" };
-    await archives.patch("library", { index: { openSearch } });
-    await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexDeleted");
-    await expect.poll(() => reasonOf("OpenSearchHealthy"), POLL).toBe("Healthy");
-
-    const third = sampleFile({ name: "third", pages: 1 });
-    await archives.upload("library", third);
-    for (const pod of ["library-0", "library-reader-0"]) {
-      const usesOpenSearch = async () => {
-        for (const file of [first, third]) await untilFound(pod, file);
-        return (await metric(pod, 'archivestream_opensearch_searches_total{engine="opensearch"}')) > 0;
+  test.runIf(canSearch)(
+    "moves its full text to OpenSearch, back, and there again, and serves all searches",
+    async () => {
+      await using server = await startOpenSearchInCluster(cluster, name);
+      const image = await archives.field("pod/library-0", "{.spec.containers[0].image}");
+      const url = `http://library-read.${NAMESPACE}.svc:8080/api/v1/search?q=${first.word}`;
+      const searcher = await readInCluster(cluster, { namespace: NAMESPACE, image, url, name: "searcher" });
+      const configure = async (openSearch: object) => {
+        await archives.patch("library", { index: { openSearch: { endpoints: [server.endpoint], ...openSearch } } });
+        await archives.ready("archivenode/library");
       };
-      await waitUntil(`${pod} to search in OpenSearch`, usesOpenSearch, CLUSTER_WAIT);
-    }
-    const { count } = await server.call<{ count: number }>("GET", `/archive_${NAMESPACE}_library.search/_count`);
-    expect(count).toBeGreaterThanOrEqual(first.urls.length + third.urls.length);
-    await archives.ready("archivenode/library");
-    await expectNoFailedRead();
-  });
+      await configure({ enabled: true });
+      await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexKept");
+      await configure({ enabled: false });
+      await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("");
+      await untilFound("library-0", first);
+
+      await configure({ enabled: true, embeddedIndex: "Delete" });
+      await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexDeleted");
+      await expect.poll(() => reasonOf("OpenSearchHealthy"), POLL).toBe("Healthy");
+
+      const third = sampleFile({ name: "third", pages: 1 });
+      await archives.upload("library", third);
+      for (const pod of ["library-0", "library-reader-0"]) {
+        const usesOpenSearch = async () => {
+          for (const file of [first, third]) await untilFound(pod, file);
+          return (await metric(pod, 'archivestream_opensearch_searches_total{engine="opensearch"}')) > 0;
+        };
+        await waitUntil(`${pod} to search in OpenSearch`, usesOpenSearch, CLUSTER_WAIT);
+      }
+      const { count } = await server.call<{ count: number }>("GET", `/archive_${NAMESPACE}_library.search/_count`);
+      expect(count).toBeGreaterThanOrEqual(first.urls.length + third.urls.length);
+      await archives.ready("archivenode/library");
+      await expectNoFailedRead();
+      const searches = await searcher.soFar();
+      expect([searches.answered > 0, searches.failures]).toEqual([true, []]);
+    },
+  );
 });

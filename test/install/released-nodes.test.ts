@@ -41,6 +41,22 @@ const VERSIONS = [
 ] as const;
 
 describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
+  test.each(["node/src/contract/index.ts", "crds/src/index.ts", "pulumi/src/index.ts"])(
+    "%s still has all exports",
+    async (entry) => {
+      const namesIn = async (program: string) => {
+        const file = JSON.stringify(join(program, "../../..", entry));
+        const { stdout } = await run(process.execPath, [
+          "-e",
+          `import(${file}).then((all) => console.log(Object.keys(all).join()))`,
+        ]);
+        return stdout.trim().split(",");
+      };
+      expect(await namesIn(CURRENT)).toEqual(expect.arrayContaining(await namesIn(await releasedProgram(commit))));
+    },
+    TEST_MS,
+  );
+
   test(
     "what it stored opens completely, and stays withdrawn",
     async () => {

@@ -25,7 +25,7 @@ const PLANTED = {
   "node-layer-archive": { "node/src/archive/planted-layer.ts": 'import "../search/local-search.ts";\n' },
   "operator-layer-model": { "operator/src/model/planted-layer.ts": 'import "../wiring/wiring.ts";\n' },
   "kube-runtime-alone": { "kube-runtime/src/runtime/planted.ts": 'import "../../../crds/src/index.ts";\n' },
-  "fastify-in-http": { "node/src/archive/warc/planted-web.ts": 'import "fastify";\n' },
+  "fastify-in-web": { "node/src/archive/warc/planted-web.ts": 'import "fastify";\n' },
   "peers-answer-locally": { "node/src/search/local-search.ts": 'import "../federation/search/peer-client.ts";\n' },
   "sqlite-in-storage": { "node/src/archive/warc/planted-sql.ts": 'import "node:sqlite";\n' },
 };

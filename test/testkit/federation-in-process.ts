@@ -53,7 +53,7 @@ export interface FederationOptions {
   /** Hits of peers that this archive does not show; default: none. */
   readonly withheld?: Withheld;
   /** Of files withdrawn from the queried archive. */
-  readonly textOutUpTo?: () => number;
+  readonly textRemovedUpTo?: () => number;
 }
 
 export const SELF = "self";
@@ -124,7 +124,10 @@ export function federationOf(
     mayAskAnonymously: options.mayAskAnonymously ?? (() => true),
     statistics,
     checks,
-    cache: new SearchCache(options.store ?? new InMemoryStore(clock.monotonicMs), () => `${options.textOutUpTo?.()}`),
+    cache: new SearchCache(
+      options.store ?? new InMemoryStore(clock.monotonicMs),
+      () => `${options.textRemovedUpTo?.()}`,
+    ),
     health,
     clock,
     metrics,

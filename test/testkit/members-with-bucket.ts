@@ -12,6 +12,7 @@ import { NodeArchive } from "./uploads.ts";
 interface StartOptions {
   /** `null`: the member has no object store. */
   readonly objectStore?: Partial<ObjectStoreConfig> | null;
+  readonly openSearch?: NodeConfig["openSearch"];
   readonly killed?: AbortSignal;
 }
 
@@ -27,12 +28,12 @@ export async function membersWithBucket(count: number) {
   const member = async (number: number) => {
     const proxy = cleanUp.use(await s3Proxy(s3.endpoint));
     const dataDir = places[number]?.dataDir ?? "";
-    const start = async ({ objectStore = {}, ...options }: StartOptions = {}) => {
+    const start = async ({ objectStore = {}, openSearch, ...options }: StartOptions = {}) => {
       const own = objectStore && {
         objectStore: { ...place, endpoint: proxy.endpoint, freePercent: 100, ...objectStore },
       };
       const file = `${configFile}.${number}.json`;
-      await writeFile(file, JSON.stringify({ ...config, ...own }));
+      await writeFile(file, JSON.stringify({ ...config, ...own, openSearch }));
       const port = Number(new URL(urls[number] ?? "").port);
       const env = { ARCHIVE_MEMBER: `library-${number}` };
       const node = await startArchiveNode({ dataDir, port, args: ["--config", file], env, ...options });

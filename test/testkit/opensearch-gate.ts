@@ -15,9 +15,11 @@ export interface OpenSearchGate extends AsyncDisposable {
   /** `USER METHOD PATH` of each request that was forwarded. */
   readonly passed: readonly string[];
   /** The most searches that were running at once. */
-  mostSearches: number;
+  maxSearches: number;
   /** While it returns true, a request reaches OpenSearch, but its response is withheld. */
   withhold: (path: string) => boolean;
+  /** While true, connections are closed without a response. */
+  isCut: boolean;
 }
 
 /** @param passwords - by user */
@@ -30,6 +32,7 @@ export async function openSearchGate(
   const passed: string[] = [];
   let searches = 0;
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    if (gate.isCut) return void response.destroy();
     const { method, url: path = "", headers } = request;
     const body = await text(request).catch(() => "");
     const [user = "", password] = atob(headers.authorization?.replace("Basic ", "") ?? "").split(":");
@@ -41,7 +44,7 @@ export async function openSearchGate(
     if (!named.every((name) => name.startsWith(`${user}.`))) return void response.writeHead(403).end("Forbidden");
     const isSearch = /\.search\/_m?search/.test(path);
     if (isSearch) searches += 1;
-    gate.mostSearches = Math.max(gate.mostSearches, searches);
+    gate.maxSearches = Math.max(gate.maxSearches, searches);
     const sent = forward(`${target}${path}`, { method, headers }, (upstream) => {
       if (isSearch) searches -= 1;
       passed.push(`${user} ${method} ${path}`);
@@ -56,8 +59,9 @@ export async function openSearchGate(
     url: `https://localhost:${(server.address() as AddressInfo).port}`,
     caPem: authority.ca,
     passed,
-    mostSearches: 0,
+    maxSearches: 0,
     withhold: () => false,
+    isCut: false,
     [Symbol.asyncDispose]: async () => {
       server.closeAllConnections();
       await once(server.close(), "close");

@@ -41,12 +41,19 @@ const ask = (url) => new Promise((resolve, reject) => {
   }
 })();`;
 
-/** @param image - of the node: it has the runtime */
+interface ReaderOptions {
+  readonly namespace: string;
+  /** Of the node: it has the runtime. */
+  readonly image: string;
+  readonly url: string;
+  /** Of the pod. */
+  readonly name?: string;
+}
+
 export async function readInCluster(
   cluster: E2eCluster,
-  { namespace, image, url }: { readonly namespace: string; readonly image: string; readonly url: string },
+  { namespace, image, url, name = "reader" }: ReaderOptions,
 ): Promise<ClusterReader> {
-  const name = "reader";
   const container = {
     name,
     image,

@@ -26,7 +26,12 @@ export const ADMIN_PATHS = {
    * 404.
    */
   departure: "/admin/v1/departure",
+  /** POST: the node accepts no more writes until its restart. Responds when running work has ended, or after `deadlineMs`. */
+  drain: "/admin/v1/drain",
 } as const;
+
+export const DrainRequestSchema = Type.Object({ deadlineMs: Type.Integer({ minimum: 0, maximum: 600_000 }) });
+export type DrainRequest = Static<typeof DrainRequestSchema>;
 
 /** Response to POST departure. */
 export const AdminDepartureSchema = Type.Object({

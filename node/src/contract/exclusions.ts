@@ -30,7 +30,7 @@ export function exclusionProblem(text: string): string | undefined {
 }
 
 /** Returns the JSON pointer and problem of the first invalid exclusion in a configuration. */
-export function exclusionTrouble({
+export function collectionExclusionProblem({
   collections,
 }: Pick<NodeConfig, "collections">): { readonly path: string; readonly problem: string } | undefined {
   for (const [index, { exclude }] of collections.entries())

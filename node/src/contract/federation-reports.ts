@@ -138,6 +138,8 @@ export const SyncTargetSchema = Type.Object({
   ]),
   /** The most severe reason among the missing files. */
   reason: Type.Optional(MissingReasonSchema),
+  /** With `Incomplete`: no file can be copied, and waiting will not change that. */
+  isStuck: Type.Optional(Type.Boolean()),
 });
 export type SyncTarget = Static<typeof SyncTargetSchema>;
 

@@ -1,7 +1,7 @@
 import { RE2JS } from "re2js";
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type SourceConfig } from "./config-schema.ts";
-import { collectionTrouble, crawlPatternProblem } from "./source-and-crawl-checks.ts";
+import { crawlPatternProblem, targetCollectionProblem } from "./source-and-crawl-checks.ts";
 
 const collections = [{ name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] }];
 const source = (name: string, url = "https://example.org/a.warc"): SourceConfig => ({
@@ -16,7 +16,7 @@ test("reports the path of a duplicate name and of an invalid URL", () => {
     [source("a"), source("a")],
     [source("a", "http://[")],
     [source("a", "https://me:secret@example.org/a.warc")],
-  ].map((sources) => collectionTrouble({ sources, collections }));
+  ].map((sources) => targetCollectionProblem({ sources, collections }));
   expect(paths.map((trouble) => trouble?.path)).toEqual([
     undefined,
     "/sources/1/name",
@@ -46,7 +46,7 @@ test.each([
   if (path === undefined) compile();
   else expect(compile).toThrow();
   // A node still starts with it, and skips the crawl.
-  expect(collectionTrouble({ crawls, collections })).toBeUndefined();
+  expect(targetCollectionProblem({ crawls, collections })).toBeUndefined();
 });
 
 test("a crawl needs seeds, and a shared one may not have too many", () => {
@@ -66,6 +66,6 @@ test("a crawl needs seeds, and a shared one may not have too many", () => {
     { ...crawl, seedsFile: "/seeds.txt", share: "Federation" as const },
     { ...crawl, seeds: many },
     { ...crawl, seeds: many, share: "Federation" as const },
-  ].map((one) => collectionTrouble({ crawls: [one], collections })?.path);
+  ].map((one) => targetCollectionProblem({ crawls: [one], collections })?.path);
   expect(paths).toEqual(["/crawls/0/seeds", undefined, "/crawls/0/seeds", undefined, "/crawls/0/seeds"]);
 });

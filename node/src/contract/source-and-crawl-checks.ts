@@ -7,7 +7,7 @@ interface FieldProblem {
 }
 
 /** Returns the JSON pointer and problem of the first invalid source or crawl. */
-export function collectionTrouble({
+export function targetCollectionProblem({
   sources = [],
   crawls = [],
   collections,

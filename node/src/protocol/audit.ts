@@ -13,7 +13,7 @@ export const AUDIT = {
   ranges: 3,
   rangeBytes: 64 * 1024,
   /** Maximum number of ranges in a request. */
-  mostRanges: 4,
+  maxRanges: 4,
   responseBytes: 4 * 1024,
   responseMs: 30_000,
   /** Number of most recent faults that are reported. */
@@ -27,7 +27,7 @@ export const AuditRequestSchema = Type.Object({
   nonce: Type.String({ pattern: "^[A-Za-z0-9_-]{22,64}$" }),
   ranges: Type.Array(Type.Object({ offset: Whole, length: Type.Integer({ minimum: 1, maximum: AUDIT.rangeBytes }) }), {
     minItems: 1,
-    maxItems: AUDIT.mostRanges,
+    maxItems: AUDIT.maxRanges,
   }),
 });
 export type AuditChallenge = Static<typeof AuditRequestSchema>;

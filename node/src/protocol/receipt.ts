@@ -11,9 +11,9 @@ import { Sha256Hex } from "../contract/sha256.ts";
 import { isSignedBy, signValue } from "../contract/signature.ts";
 import { ASFP_LIMITS } from "./limits.ts";
 
-export const RETAIN = { days: 30, mostDays: 90, responseBytes: 4 * 1024 } as const;
+export const RETAIN = { days: 30, maxDays: 90, responseBytes: 4 * 1024 } as const;
 
-export const RetainRequestSchema = Type.Object({ until_days: Type.Integer({ minimum: 1, maximum: RETAIN.mostDays }) });
+export const RetainRequestSchema = Type.Object({ until_days: Type.Integer({ minimum: 1, maximum: RETAIN.maxDays }) });
 
 const Time = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 

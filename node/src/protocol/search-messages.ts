@@ -29,8 +29,8 @@ export const SEARCH_LIMITS = {
   valueChars: 255,
   /** Upper bound for the documents of one archive. */
   documents: 100_000_000_000,
-  leastTimeoutMs: 50,
-  mostTimeoutMs: 10_000,
+  minTimeoutMs: 50,
+  maxTimeoutMs: 10_000,
   defaultTimeoutMs: 2_000,
   /** For untrusted callers, per address or node id. */
   perSecond: 10,

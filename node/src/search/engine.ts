@@ -4,6 +4,8 @@ import type { FullTextIndex } from "./query/reader-pool.ts";
 
 export interface FullTextEngine extends Indexing {
   readonly index: FullTextIndex;
+  /** The embedded index has the files up to this sequence number; `undefined` if there is no such index. */
+  readonly embeddedUpTo: () => number | undefined;
 }
 
 /** The writing side of an engine. Sequence numbers are positions in the catalog's commit order. */
@@ -21,7 +23,7 @@ export interface Indexing {
   /** Resolves once the text of what was withdrawn up to this sequence number is deleted. */
   readonly withoutText: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Searches do not find what was withdrawn up to this sequence number. */
-  readonly textOutUpTo: () => number;
+  readonly textRemovedUpTo: () => number;
   /** Call when a file was committed. */
   readonly committed: (sequence: number) => void;
   readonly start: (signal: AbortSignal) => Promise<void>;

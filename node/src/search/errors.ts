@@ -1,5 +1,6 @@
 /** Failures of a search. Codes are wire- and log-stable: add, never rename. */
 import { type CodedErrorOf, errorKind } from "../contract/coded-error.ts";
+import { FullTextError } from "./index/errors.ts";
 
 export interface SearchErrorDetails {
   /** The query is invalid; `hint` says what to change. */
@@ -27,4 +28,17 @@ export function badQuery(hint: string): SearchError<"BAD_QUERY"> {
 export function isTimeout(error: unknown): boolean {
   if (error instanceof SearchError) return error.code === "DEADLINE_EXCEEDED";
   return error instanceof Error && error.name === "TimeoutError";
+}
+
+/** Turns errors of the full-text index into errors of a search. */
+export function toSearchError(error: unknown): unknown {
+  if (!(error instanceof FullTextError)) return error;
+  if (error.code === "QUERY_TIMEOUT") {
+    return new SearchError("DEADLINE_EXCEEDED", error.details, { cause: error });
+  }
+  if (error.code === "OVERLOADED") {
+    return new SearchError("OVERLOADED", error.details, { cause: error });
+  }
+  if (error.code === "TOO_COMMON") return new SearchError("BAD_QUERY", { hint: error.message }, { cause: error });
+  return error;
 }

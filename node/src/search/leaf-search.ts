@@ -19,16 +19,17 @@ import {
   SearchResultSchema,
   type StatsMessage,
 } from "../protocol/search-messages.ts";
-import { SCORING_SHARE, toSearchError } from "./local-search.ts";
+import { toSearchError } from "./errors.ts";
 import { OwnProfile } from "./own-profile.ts";
-import type {
-  Candidate,
-  CandidateResult,
-  CollectionScope,
-  FacetCount,
-  FacetFilter,
-  IndexQuery,
-  PresentedDocument,
+import {
+  type Candidate,
+  type CandidateResult,
+  type CollectionScope,
+  type FacetCount,
+  type FacetFilter,
+  type IndexQuery,
+  type PresentedDocument,
+  SCORING_SHARE,
 } from "./query/index-query.ts";
 import { SCORER } from "./query/ranking.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
@@ -183,16 +184,19 @@ function toResult(candidate: Candidate, document: PresentedDocument, features: b
   };
 }
 
-function featuresOf({ level, impacts, depth, simhash, look }: Candidate): FeaturesMessage {
+function featuresOf({ level, impacts, depth, simhash, positionFeatures }: Candidate): FeaturesMessage {
   const hex = (half: number): string => half.toString(16).padStart(8, "0");
   return {
     level,
     impacts: [...impacts],
     depth,
     simhash: simhash.map(hex).join(""),
-    ...(look === undefined
+    ...(positionFeatures === undefined
       ? {}
-      : { proximity: look.proximity, title: { units: [...look.title.units], length: look.title.length } }),
+      : {
+          proximity: positionFeatures.proximity,
+          title: { units: [...positionFeatures.title.units], length: positionFeatures.title.length },
+        }),
   };
 }
 

@@ -4,10 +4,16 @@
  */
 import type { SearchHit, SearchRequest, SearchService } from "../archive/archive.ts";
 import { timestampText } from "../archive/captures/timestamp.ts";
-import { badQuery, isTimeout, SearchError, type SearchErrorCode } from "./errors.ts";
-import { FullTextError } from "./index/errors.ts";
+import { badQuery, isTimeout, SearchError, type SearchErrorCode, toSearchError } from "./errors.ts";
 import type { SearchMetrics, SearchOutcome } from "./metrics.ts";
-import type { CollectionScope, FacetFilter, IndexQuery, MatchResult, PageRange } from "./query/index-query.ts";
+import {
+  type CollectionScope,
+  type FacetFilter,
+  type IndexQuery,
+  type MatchResult,
+  type PageRange,
+  SCORING_SHARE,
+} from "./query/index-query.ts";
 import { parseQuery } from "./query-parser.ts";
 import { SnapshotSeal } from "./snapshot.ts";
 
@@ -29,8 +35,6 @@ export interface LocalSearchDeps {
 
 /** Maximum number of hits that can be paged to; deeper ones need a narrower query. */
 const MAX_PAGED = 1_000;
-/** Fraction of the time used for scoring. The rest is for presenting and sending hits. */
-export const SCORING_SHARE = 0.6;
 
 function toHit(document: MatchResult["hits"][number]): SearchHit {
   const { url, collection, title, snippet, host, mime, language, score, simhash } = document;
@@ -48,19 +52,6 @@ function toHit(document: MatchResult["hits"][number]): SearchHit {
     timestamp: timestampText(document.timestamp),
     captures: { count, first: timestampText(first), last: timestampText(last) },
   };
-}
-
-/** Turns errors of the full-text index into errors of a search. */
-export function toSearchError(error: unknown): unknown {
-  if (!(error instanceof FullTextError)) return error;
-  if (error.code === "QUERY_TIMEOUT") {
-    return new SearchError("DEADLINE_EXCEEDED", error.details, { cause: error });
-  }
-  if (error.code === "OVERLOADED") {
-    return new SearchError("OVERLOADED", error.details, { cause: error });
-  }
-  if (error.code === "TOO_COMMON") return new SearchError("BAD_QUERY", { hint: error.message }, { cause: error });
-  return error;
 }
 
 const OUTCOME_OF: Readonly<Record<SearchErrorCode, SearchOutcome>> = {

@@ -113,8 +113,15 @@ function separateSites(
 }
 
 export async function adminListener(
-  { loaded, logger, metrics, identity }: Pick<ListenerParts, "loaded" | "logger" | "metrics" | "identity">,
-  admin: Omit<AdminRoutesOptions, "offer">,
+  {
+    loaded,
+    logger,
+    metrics,
+    identity,
+    state,
+    work,
+  }: Pick<ListenerParts, "loaded" | "logger" | "metrics" | "identity" | "state"> & { readonly work: RunningWork },
+  admin: Omit<AdminRoutesOptions, "offer" | "drain">,
 ): Promise<Listener | undefined> {
   const address = loaded.config.listen.admin;
   const tls = identity.adminTls();
@@ -124,7 +131,14 @@ export async function adminListener(
     metrics,
     listener: "admin",
     tls,
-    admin: { ...admin, offer: (name, document) => identity[name].offer(document) },
+    admin: {
+      ...admin,
+      offer: (name, document) => identity[name].offer(document),
+      drain: (signal) => {
+        state.setPhase("Draining");
+        return work.finished(signal);
+      },
+    },
   });
   return new Listener("admin", app, parseHostPort(address, "listen.admin"));
 }

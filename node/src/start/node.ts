@@ -3,7 +3,7 @@
  * created in `replica.ts`.
  */
 import { AccessPolicy } from "../archive/access.ts";
-import { ChangeLog } from "../archive/edits/change-log.ts";
+import { AuditLog } from "../archive/edits/audit-log.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
@@ -122,7 +122,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     peers: { calls: peers.links, others: peers.others, directory: gossip.directory },
   });
 
-  // What the volume lost comes back from the read replicas before anybody is answered.
+  // Recovers lost files from the read replicas before any request is served.
   const outdated = new AbortController();
   const journal = recoveryJournal({ config, identity: identity.keys, journal: services.journal, blobs: archive.blobs });
   const primaryRecovery = createPrimaryRecovery({
@@ -145,11 +145,11 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     directory: gossip.directory,
     withdraw: sync.keeping.withdraw,
   });
-  const changes = new ChangeLog({
+  const changes = new AuditLog({
     edits: services.edits,
     file: dataFiles(config.dataDir).changes,
     now,
-    failed: (error) => logger.warn({ err: error }, "could not write to the change log"),
+    failed: (error) => logger.warn({ err: error }, "could not write to the audit log"),
   });
   const partialUploads = new PartialUploads({
     folder: dataFiles(config.dataDir).uploads,
@@ -242,6 +242,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       partialUploads,
       changes,
       snapshots: buckets.snapshots,
+      checkReplicas: primaryRecovery.checkReplicas,
       crawls: crawls.service,
       missingFetches,
       withdrawalRequests,
@@ -263,7 +264,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   };
   const probes = await probeListener({ loaded, logger, metrics, registry, state });
   const admin = await adminListener(
-    { loaded, logger, metrics, identity },
+    { loaded, logger, metrics, identity, state, work },
     {
       status,
       depart: () => gossip.gossip.departureNotices.depart(),

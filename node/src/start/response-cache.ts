@@ -38,8 +38,9 @@ export class ResponseCache implements Component {
   constructor({ services, store, configDigest }: ResponseCacheParts) {
     this.#services = services;
     this.cache = new SearchCache(store, () => {
-      const textOut = services.withdrawals.textOutUpTo();
-      const withdrawn = textOut === this.#withdrawn.sequence ? this.#withdrawn.digest : `${this.#process} ${textOut}`;
+      const removedUpTo = services.withdrawals.textRemovedUpTo();
+      const withdrawn =
+        removedUpTo === this.#withdrawn.sequence ? this.#withdrawn.digest : `${this.#process} ${removedUpTo}`;
       const { withdrawnPages, collectionList } = services;
       return [packageJson.version, configDigest, withdrawn, withdrawnPages.digest, collectionList.digest].join(" ");
     });
@@ -84,7 +85,7 @@ export class ResponseCache implements Component {
       const page = await offloads.withdrawnAfter(this.#withdrawn.sequence, WITHDRAWALS_PER_QUERY, signal);
       if (page.length === 0) return true;
       for (const { sequence, hash: file } of page) {
-        if (sequence > withdrawals.textOutUpTo()) return false;
+        if (sequence > withdrawals.textRemovedUpTo()) return false;
         this.#withdrawn = { sequence, digest: hash("sha256", `${this.#withdrawn.digest}${file}`) };
       }
     }

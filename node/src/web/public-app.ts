@@ -2,7 +2,7 @@
 import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices, FederatedSearchService } from "../archive/archive.ts";
-import type { ChangeLogService } from "../archive/edits/change-log.ts";
+import type { AuditLogService } from "../archive/edits/audit-log.ts";
 import type { PartialUploadService } from "../archive/ingest/partial-uploads.ts";
 import type { CaptureSearchService, RawCaptureService } from "../archive/services/raw-capture-service.ts";
 import type { CrawlService } from "../collect/crawl/crawl-service.ts";
@@ -90,7 +90,7 @@ export interface PublicAppOptions extends AppOptions {
   /** Services of the primary. Read replicas forward requests to it. */
   readonly primaryOnly?: {
     readonly partialUploads: PartialUploadService;
-    readonly changes: ChangeLogService;
+    readonly changes: AuditLogService;
     readonly crawls: CrawlService;
     readonly missingFetches: MissingFetchService;
     readonly withdrawalRequests: WithdrawalRequestPagesOptions["withdrawalRequests"];
@@ -99,6 +99,8 @@ export interface PublicAppOptions extends AppOptions {
     readonly reviews: ReviewService;
     readonly archiveState: () => Promise<ArchiveState>;
     readonly snapshots?: SnapshotRoutesOptions["snapshots"];
+    /** Checks whether a read replica has files that this archive lost. */
+    readonly checkReplicas?: () => void;
   };
   /** Set on a read replica. */
   readonly primary?: PrimaryForwarding | undefined;
@@ -174,7 +176,8 @@ async function addApiRoutes(app: FastifyInstance, options: PublicAppOptions): Pr
   await app.register(limitedRoutes, options);
   // These routes have their own limits: the service counts unauthenticated callers.
   if (options.hasReplicas === true) {
-    await app.register(memberRoutes, { ...options.services, callerOf, draining: state.draining });
+    const onUnknownPosition = options.primaryOnly?.checkReplicas;
+    await app.register(memberRoutes, { ...options.services, callerOf, draining: state.draining, onUnknownPosition });
     await app.register(snapshotRoutes, { snapshots: options.primaryOnly?.snapshots, callerOf });
     await app.register(returnedEditRoutes, { edits: options.services.edits, callerOf });
     await app.register(returnedWithdrawalRoutes, { withdrawals: options.services.withdrawals, callerOf });

@@ -59,7 +59,15 @@ function pagesRows({ pages, bytes, rate, peakBytes }: Interval): (string | numbe
         (podBytes(pods) + SERVERS * serverDisk) * PRICES.diskGbMonth) /
       GB;
     return [
-      ...[pages, engine, nodeS, serverS, peakBytes(node) / MB, serverMemory / MB],
+      ...[
+        pages,
+        engine,
+        nodeS,
+        serverS,
+        rate(node, "writtenBytes") / GB,
+        ofServer(rate("server", "writtenBytes") / GB),
+      ],
+      ...[peakBytes(node) / MB, serverMemory / MB],
       ...[podBytes(1), serverDisk].map((size) => perMillion(size) / GB),
       ((nodeS + SERVERS * serverS) / 3_600) * PRICES.coreHour,
       ...POD_COUNTS.map((pods) => perMillion(monthly(pods))),
@@ -75,7 +83,8 @@ export function costTables(progress: Progress): string {
   const intervals = intervalsOf(progress);
   const captures = ["captures", "CPU s/M", "written GB/M", "catalog GB/M", "node MB", "restart CPU s"];
   const pages = [
-    ...["pages", "index", "node CPU s/M", "server CPU s/M", "node MB", "server MB", "volume GB/M", "server GB/M"],
+    ...["pages", "index", "node CPU s/M", "server CPU s/M", "node writes GB/M", "server writes GB/M"],
+    ...["node MB", "server MB", "volume GB/M", "server GB/M"],
     "indexing $/M",
     ...POD_COUNTS.map((pods) => `$/M a month, ${pods} pod${pods === 1 ? "" : "s"}`),
   ];

@@ -225,6 +225,24 @@ test("a primary that lost its volume and started first recovers everything once 
   await waitUntil("the files to be recovered", isBack, SOON);
 });
 
+test("a primary that lost its volume and stored a file since stops serving once the replica runs", async () => {
+  const members = await membersOf(2);
+  const old = ["first", "second"].map((name) => sampleFile({ name, pages: 1 }));
+  await stored(await started(members.primary), ...old);
+  const hashes = await (await started(members.replica)).hashes();
+  await members.primary.kill();
+  await members.replica.kill();
+  await rm(members.primary.dataDir, { recursive: true });
+  const primary = await started(members.primary);
+  await stored(primary, sampleFile({ name: "since", pages: 1 }));
+  const replica = await started(members.replica);
+  const hasStopped = () => members.primary.node.log().includes("has stored others since");
+  await waitUntil("the primary to report both journals", hasStopped, SOON);
+  await expect(primary.hashes()).rejects.toThrow();
+  expect(await replica.hashes()).toEqual(hashes);
+  expect(hashes).toHaveLength(old.length);
+});
+
 test("a primary that lost its volume recovers everything from a replica before it serves requests", async () => {
   const early = sampleFile({ name: "survives", pages: 2 });
   const late = sampleFile({ name: "afterwards", pages: 1 });

@@ -271,6 +271,8 @@ test("an address that requests too many lists gets a retry time; pages, files an
     WARCS,
     "/api/v1/search?q=a",
     "/search?q=a",
+    "/timegate/http://a.example/",
+    "/wayback/available?url=a.example",
     "/default/*/http://a.example/",
     "/default/%32026*/http://a.example/",
   ]) {

@@ -12,7 +12,7 @@ const COLUMNS = "kind, key, value, collection, author, edited_at";
 export function storeEdit(database: DatabaseSync, edit: Edit): void {
   const { kind, key, value, collection, author, editedAt } = edit;
   if (value === null) {
-    prepared(database, "DELETE FROM edits WHERE kind = ? AND key = ?").run(kind, key);
+    prepared(database, "DELETE FROM edits WHERE kind = :kind AND key = :key").run({ kind, key });
     return;
   }
   prepared(
@@ -37,7 +37,7 @@ export function applySkippedEdits(database: DatabaseSync, journal: Journal): voi
 }
 
 export function editOf(database: DatabaseSync, { kind, key }: Pick<Edit, "kind" | "key">): Edit | undefined {
-  const row = prepared(database, `SELECT ${COLUMNS} FROM edits WHERE kind = ? AND key = ?`).get(kind, key);
+  const row = prepared(database, `SELECT ${COLUMNS} FROM edits WHERE kind = :kind AND key = :key`).get({ kind, key });
   return row === undefined ? undefined : toEdit(row);
 }
 

@@ -222,8 +222,11 @@ function withdrawals(database: DatabaseSync): Pick<
       found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
     wasWithdrawn: (hash) => found("w.hash = :hash LIMIT 1", { hash }).length > 0,
     withdrawnAfter: ({ sequence, limit }) =>
-      prepared(database, "SELECT sequence, blob, hash FROM withdrawn WHERE sequence > ? ORDER BY sequence LIMIT ?")
-        .all(sequence, limit)
+      prepared(
+        database,
+        "SELECT sequence, blob, hash FROM withdrawn WHERE sequence > :sequence ORDER BY sequence LIMIT :limit",
+      )
+        .all({ sequence, limit })
         .map((row) => ({ sequence: Number(row["sequence"]), blob: Number(row["blob"]), hash: String(row["hash"]) })),
     withdrawnSince: (collection, after, limit) =>
       found("c.name = :collection AND w.sequence > :after ORDER BY w.sequence LIMIT :limit", {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { configOf, startedArchive } from "../../../../test/testkit/archive-in-process.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { ChangeLog, recordOfflineChange } from "./change-log.ts";
+import { AuditLog, recordOfflineChange } from "./audit-log.ts";
 
 test("changes in the file are imported once, without truncated lines", async () => {
   await using folder = await tempDir("change-log");
@@ -12,7 +12,7 @@ test("changes in the file are imported once, without truncated lines", async () 
   const archive = await startedArchive(configOf(folder.path, []));
   await using _stopped = { [Symbol.asyncDispose]: () => archive.stop(AbortSignal.timeout(60_000)) };
   const logOf = async () => {
-    const log = new ChangeLog({
+    const log = new AuditLog({
       edits: archive.services.edits,
       file,
       now: () => new Date("2026-01-03T00:00:00Z"),

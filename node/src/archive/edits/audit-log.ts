@@ -48,7 +48,7 @@ export type ChangeAction =
 
 type ChangeDetails = Pick<Change, "action" | "collection" | "subject">;
 
-export interface ChangeLogService {
+export interface AuditLogService {
   /**
    * Never throws, because the change itself has already been made. If the node is killed, the changes of the last tenth
    * of a second may be missing.
@@ -66,7 +66,7 @@ const PER_PAGE = 1_000;
 /** Changes are batched for this long, so that a client that uploads many files does not wait for the log. */
 const BATCH_MS = 100;
 
-interface ChangeLogParts {
+interface AuditLogParts {
   readonly edits: Pick<EditService, "write" | "list">;
   /**
    * The file in which commands record changes while no node runs, and in which earlier versions recorded all changes.
@@ -78,15 +78,15 @@ interface ChangeLogParts {
   readonly failed: (error: unknown) => void;
 }
 
-export class ChangeLog implements ChangeLogService, Component {
-  readonly name = "log of changes";
-  readonly #parts: ChangeLogParts;
+export class AuditLog implements AuditLogService, Component {
+  readonly name = "audit log";
+  readonly #parts: AuditLogParts;
   #batch: readonly NewEdit[] = [];
   #timer: NodeJS.Timeout | undefined;
   /** Resolves when the previous batch is stored. */
   #storing: Promise<void> = Promise.resolve();
 
-  constructor(parts: ChangeLogParts) {
+  constructor(parts: AuditLogParts) {
     this.#parts = parts;
   }
 

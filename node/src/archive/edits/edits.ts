@@ -1,5 +1,5 @@
 /**
- * Values that users set through web pages and commands: collection descriptions, access tokens, the change log. They
+ * Values that users set through web pages and commands: collection descriptions, access tokens, the audit log. They
  * are stored as journal lines, so read replicas, backups and `archive-node rebuild` include them. A later value of the
  * same kind and key replaces an earlier one.
  *

@@ -7,7 +7,7 @@ import { configOf, startedArchive } from "../../../../test/testkit/archive-in-pr
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { sha256Of } from "../../../../test/testkit/uploads.ts";
 import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
-import { ChangeLog } from "../edits/change-log.ts";
+import { AuditLog } from "../edits/audit-log.ts";
 import { StorageError } from "../storage/errors.ts";
 import { PartialUploads } from "./partial-uploads.ts";
 
@@ -20,7 +20,7 @@ const GIGABYTE = 1024 ** 3;
 let dir: TempDir;
 let folder: string;
 let archive: Awaited<ReturnType<typeof startedArchive>>;
-let changes: ChangeLog;
+let changes: AuditLog;
 let uploads: PartialUploads;
 let freeBytes: number;
 /** The number of checks that fail regardless of free space. */
@@ -35,7 +35,7 @@ beforeEach(async () => {
   );
   freeBytes = 64 * GIGABYTE;
   nowMs = Date.now();
-  changes = new ChangeLog({
+  changes = new AuditLog({
     edits: archive.services.edits,
     file: join(dir.path, "changes"),
     now: () => new Date(nowMs),

@@ -10,7 +10,7 @@ import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { IntakeService, UploadOptions } from "../archive.ts";
-import type { ChangeLogService } from "../edits/change-log.ts";
+import type { AuditLogService } from "../edits/audit-log.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { PartFile } from "../storage/part-file.ts";
 import { IngestError } from "./errors.ts";
@@ -67,7 +67,7 @@ interface Entry {
 export interface PartialUploadsParts {
   readonly folder: string;
   readonly intake: Pick<IntakeService, "take" | "ingestWacz" | "checkRoom">;
-  readonly changes: Pick<ChangeLogService, "record">;
+  readonly changes: Pick<AuditLogService, "record">;
   readonly now: () => number;
 }
 

@@ -68,7 +68,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
     held.add(hash);
   };
   const restart = vi.fn();
-  const close = vi.fn(async () => {});
+  const close = async () => {};
   const memory = new ReplicaProgress(join(dir.path, "replica.json"));
   const logger = { info: () => {}, warn: () => {} };
   let atMs = 0;
@@ -105,7 +105,7 @@ async function primary(replicas: Readonly<Record<string, Replica>>, { bytes = 0,
     await recovery.stop();
     await dir.remove();
   };
-  return { recovery, journal, held, memory, state, restart, close, [Symbol.asyncDispose]: end };
+  return { recovery, journal, held, memory, state, restart, [Symbol.asyncDispose]: end };
 }
 
 test("a fully recovered primary does not wait for unresponsive replicas", async () => {
@@ -147,25 +147,27 @@ test.each([
   await expect.poll(() => one.state.message).toBe("");
 });
 
-test("a serving primary without files restarts when a replica with files appears", async () => {
+test.each([0, LINES[0].length])("a serving primary with %i bytes restarts when a replica has more", async (bytes) => {
   let isThere = false;
   const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
   await using one = await primary({ late });
   await one.recovery.start(signal);
-  expect(one.journal.bytes).toBe(0);
-  expect(one.restart).not.toHaveBeenCalled();
+  one.journal.bytes = bytes;
+  one.recovery.checkReplicas();
   isThere = true;
   await expect.poll(() => one.restart.mock.calls.length).toBe(1);
 });
 
-test("a primary that has stored a file does not restart for the files of a replica", async () => {
-  let isThere = false;
-  const late: Replica = { page: (...call) => (isThere ? having(ALL) : silent).page!(...call) };
-  await using one = await primary({ late });
+test("a replica that copies new lines during the check causes no restart", async () => {
+  const page = vi.fn(having(LINES[0]).page!);
+  await using one = await primary({ current: { page } }, { bytes: LINES[0].length });
   await one.recovery.start(signal);
-  one.journal.bytes = LINES[0].length;
-  isThere = true;
-  await expect.poll(() => one.close.mock.calls.length).toBe(1);
+  page.mockClear().mockImplementation((...call) => {
+    one.journal.bytes = ALL.length;
+    return having(ALL).page!(...call);
+  });
+  one.recovery.checkReplicas();
+  await expect.poll(() => page.mock.calls.length).toBeGreaterThan(1);
   expect(one.restart).not.toHaveBeenCalled();
 });
 

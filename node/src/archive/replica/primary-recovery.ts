@@ -1,7 +1,7 @@
 /**
  * Recovers what a primary's volume lost. At each start the primary asks the read replicas whether they have more of its
  * journal, and copies that with the files before it serves requests. Readers therefore never see an empty archive, and
- * no manual action is needed. While the archive has no files, replicas that start later are checked too.
+ * no manual action is needed. If a replica with more starts later, the primary restarts to do the same.
  */
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";
@@ -23,7 +23,7 @@ export interface PrimaryRecoveryParts {
   readonly journal: Pick<JournalService, "place" | "page" | "take">;
   readonly replicas: readonly ReplicaSource[];
   readonly missing: Pick<MissingFiles, "load" | "follow" | "skip" | "take" | "watch">;
-  /** Restarts the node when it has no files and a replica has some. */
+  /** Restarts the node when a replica turns out to have a longer journal. */
   readonly restart: () => void;
   /**
    * Exists while recovery is incomplete. It names the replica with the longest journal seen, and that journal's length.
@@ -40,8 +40,6 @@ const STARTING_MS = 10_000;
 const PAUSE_MS = 1_000;
 /** Names of nonexistent pods are resolved too, and a process runs only a few DNS lookups at a time. */
 const CONCURRENT_REQUESTS = 8;
-/** First and maximum poll interval while an archive without files is serving. */
-const EMPTY_PAUSE = { firstMs: 1_000, longestMs: 5 * 60_000 } as const;
 const START: JournalPosition = { bytes: 0, mark: createHash("sha256").digest("hex") };
 /** Attempts per file, each starting with a different replica. After that, recovery continues without the file. */
 const MAX_ATTEMPTS = 5;
@@ -75,6 +73,7 @@ export class PrimaryRecovery implements Component {
   #responding: readonly ReplicaSource[] = [];
   readonly #lifetime = new AbortController();
   #watching: Promise<void> = Promise.resolve();
+  #checking: Promise<void> | undefined;
   #problem: string | undefined;
 
   constructor(parts: PrimaryRecoveryParts) {
@@ -145,7 +144,8 @@ export class PrimaryRecovery implements Component {
 
   async stop(): Promise<void> {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-    await this.#watching;
+    await Promise.all([this.#watching, this.#checking]);
+    await this.#close();
   }
 
   async #close(): Promise<void> {
@@ -154,37 +154,40 @@ export class PrimaryRecovery implements Component {
 
   /** Runs while the archive is serving. */
   async #watch(signal: AbortSignal): Promise<void> {
-    const { missing, restart, logger } = this.#parts;
+    const { missing, logger } = this.#parts;
     try {
-      if (await this.#waitForReplicaWithFiles(signal)) {
-        logger.warn("this primary has no files but a read replica does; restarting to recover them");
-        restart();
-      }
       await missing.watch(signal);
     } catch (error) {
       if (!signal.aborted) logger.warn({ err: error }, "stopped checking for missing files until the next restart");
     }
   }
 
-  /**
-   * Polls while this archive has no files. Once it has one, only an administrator can decide which journal is valid.
-   *
-   * @returns whether a replica has files, and this archive none
-   */
-  async #waitForReplicaWithFiles(signal: AbortSignal): Promise<boolean> {
-    const { journal } = this.#parts;
-    // `place` would finish what uploads are doing now.
-    const isEmpty = async () => (await journal.page(START, signal))?.end === 0;
-    try {
-      for (let pauseMs: number = EMPTY_PAUSE.firstMs; await isEmpty(); ) {
-        await pause(pauseMs, undefined, { signal });
-        pauseMs = Math.min(2 * pauseMs, EMPTY_PAUSE.longestMs);
-        const found = await this.#queryAll(START, signal);
-        if (furthest(found) !== undefined) return await isEmpty();
+  /** Called when a member asks for a position that the journal lacks. A replica repeats that request until it is served. */
+  readonly checkReplicas = (): void => {
+    const { signal } = this.#lifetime;
+    if (signal.aborted) return;
+    this.#checking ??= this.#restartIfBehind(signal)
+      .catch((error: unknown) => {
+        if (!signal.aborted) this.#parts.logger.warn({ err: error }, "could not compare with the read replicas");
+      })
+      .finally(() => {
+        this.#checking = undefined;
+      });
+  };
+
+  /** Polls for a while, because a starting replica asks the primary before it opens its own listeners. */
+  async #restartIfBehind(signal: AbortSignal): Promise<void> {
+    const { journal, restart, logger, monotonicMs } = this.#parts;
+    for (const untilMs = monotonicMs() + STARTING_MS; monotonicMs() < untilMs; ) {
+      const longest = furthest(await this.#queryAll(START, signal));
+      // Read after the replicas, which may be copying new lines. `place` would wait for running uploads.
+      const own = await journal.page(START, signal);
+      if (longest !== undefined && own !== undefined && longest.page.end > own.end) {
+        logger.warn({ replica: longest.replica.url }, "a read replica has files that this primary lacks; restarting");
+        restart();
+        return;
       }
-      return false;
-    } finally {
-      await this.#close();
+      await pause(PAUSE_MS, undefined, { signal });
     }
   }
 

@@ -8,6 +8,8 @@ export interface OffloadService {
   readonly lost: Pick<LostObjects, "waiting" | "markChecked">;
   /** Identifies the order of commits. It changes when the index is rebuilt. */
   epoch(signal: AbortSignal): Promise<string>;
+  /** The embedded full-text index has the files up to this position; `undefined` if there is no such index. */
+  textUpTo(): number | undefined;
   /** Files of all collections after a position in the commit order, oldest first. */
   filesAfter(
     sequence: number,

@@ -44,7 +44,7 @@ export interface WithdrawalService {
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */
-  textOutUpTo(): number;
+  textRemovedUpTo(): number;
 }
 
 export interface WithdrawnBlob {

@@ -21,8 +21,8 @@ const calls: DatabaseCopyCalls = {
   catalogFiles: ({ file, afterHash, limit }) => {
     using database = open(file);
     return database
-      .prepare("SELECT hash, size FROM blobs WHERE hash > ? GROUP BY hash ORDER BY hash LIMIT ?")
-      .all(afterHash, limit)
+      .prepare("SELECT hash, size FROM blobs WHERE hash > :afterHash GROUP BY hash ORDER BY hash LIMIT :limit")
+      .all({ afterHash, limit })
       .map((row) => ({ hash: String(row["hash"]), size: Number(row["size"]) }));
   },
 };

@@ -32,8 +32,8 @@ export class Findings {
   countProblems(kind: ProblemKind, count: number): void {
     prepared(
       this.#database,
-      "INSERT INTO problems VALUES (?, ?) ON CONFLICT (kind) DO UPDATE SET count = count + excluded.count",
-    ).run(kind, count);
+      "INSERT INTO problems VALUES (:kind, :count) ON CONFLICT (kind) DO UPDATE SET count = count + excluded.count",
+    ).run({ kind, count });
   }
 
   /**
@@ -109,8 +109,8 @@ export class Findings {
   #examples(kind: ProblemKind): CrawlReport["problems"][number]["examples"] {
     const rows = prepared(
       this.#database,
-      "SELECT coalesce(url, key) AS url, detail FROM urls WHERE problem = ? ORDER BY id LIMIT ?",
-    ).all(kind, MAX_EXAMPLES);
+      "SELECT coalesce(url, key) AS url, detail FROM urls WHERE problem = :kind ORDER BY id LIMIT :limit",
+    ).all({ kind, limit: MAX_EXAMPLES });
     return rows.map(({ url, detail }) => ({
       url: String(url),
       ...(detail === null ? {} : { detail: String(detail) }),

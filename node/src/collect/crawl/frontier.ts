@@ -255,7 +255,9 @@ export class Frontier {
   /** Ends or pauses the run. Interrupted requests return to the queue. */
   end(state: CrawlState, nowMs: number): void {
     this.resume();
-    this.#database.prepare("UPDATE run SET state = ?, halted_ms = ?, file = NULL, file_bytes = NULL").run(state, nowMs);
+    this.#database
+      .prepare("UPDATE run SET state = :state, halted_ms = :nowMs, file = NULL, file_bytes = NULL")
+      .run({ state, nowMs });
   }
 
   unpause(nowMs: number): void {
@@ -323,7 +325,7 @@ export class Frontier {
   }
 
   #setState(id: number, state: string): void {
-    prepared(this.#database, "UPDATE urls SET state = ? WHERE id = ?").run(state, id);
+    prepared(this.#database, "UPDATE urls SET state = :state WHERE id = :id").run({ state, id });
   }
 
   #first(host: string): QueuedTarget | undefined {
@@ -374,7 +376,9 @@ export class Frontier {
 
   /** Requeues a target. @param attempts - 0 if it was not requested */
   requeue({ id }: QueuedTarget, attempts: 0 | 1): void {
-    this.#database.prepare("UPDATE urls SET state = 'waiting', attempts = attempts + ? WHERE id = ?").run(attempts, id);
+    this.#database
+      .prepare("UPDATE urls SET state = 'waiting', attempts = attempts + :attempts WHERE id = :id")
+      .run({ attempts, id });
   }
 
   /** The last payload of a URL. */

@@ -20,7 +20,7 @@ const PAGE: ScoredPage = {
     level: 0,
     impacts: Uint8Array.of(100),
     depth: 0,
-    look: { proximity: 0, title: { units: [], length: 2 } },
+    positionFeatures: { proximity: 0, title: { units: [], length: 2 } },
   },
 };
 

@@ -30,14 +30,14 @@ const MIN_TITLE_OVERLAP = 0.75;
 /** @param found - what this node found in the page itself; `undefined` if it has no text */
 export function claimHolds(claim: Claim, searched: SearchedWords, found: ScoredPage | undefined): boolean {
   if (found?.hit === undefined || !isTitleOfPage(claim, found)) return false;
-  const { level, impacts, look } = found.hit;
+  const { level, impacts, positionFeatures } = found.hit;
   const { title, features: claimed } = claim;
   return (
     claimed.level >= level &&
     claimed.impacts.every((impact, unit) => impact <= (impacts[unit] ?? 0) + TOLERANCE.impact) &&
-    (claimed.proximity ?? 0) <= (look?.proximity ?? 0) + TOLERANCE.proximity &&
+    (claimed.proximity ?? 0) <= (positionFeatures?.proximity ?? 0) + TOLERANCE.proximity &&
     (claimed.title?.units ?? []).every(
-      (unit) => look?.title.units.includes(unit) || titleHasWord(title, searched, unit),
+      (unit) => positionFeatures?.title.units.includes(unit) || titleHasWord(title, searched, unit),
     )
   );
 }

@@ -149,7 +149,12 @@ test("a complete response is cached for the configured time, an incomplete one n
   };
   let withdrawn = 0;
   const settings = { cacheMs: 1_000 };
-  const federation = federationOf(localServices, { peers: { peer }, clock, settings, textOutUpTo: () => withdrawn });
+  const federation = federationOf(localServices, {
+    peers: { peer },
+    clock,
+    settings,
+    textRemovedUpTo: () => withdrawn,
+  });
   const once = async (more: Parameters<typeof federatedRequest>[1] = {}) =>
     (await federation.search(federatedRequest("word", more), new AbortController().signal)).hits.length;
   expect([await once(), await once({ timeoutMs: 77 }), calls]).toEqual([2, 2, 1]);

@@ -209,7 +209,7 @@ function rank(copies: readonly Copy[], statistics: Statistics) {
     depth: ({ features }) => features.depth,
     tie: ({ tie }) => tie,
     key: (hit) => hit,
-    look: ({ features: { proximity, title } }) =>
+    positionFeatures: ({ features: { proximity, title } }) =>
       proximity === undefined || title === undefined ? undefined : { proximity, title },
   });
 }

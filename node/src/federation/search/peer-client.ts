@@ -85,7 +85,7 @@ export class PeerClient {
     const startedMs = clock.monotonicMs();
     const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
     const budgetMs = Math.floor(deadline.leftMs - (peer.rttMs ?? 0) - MERGE_MS);
-    const body = { ...message, timeout_ms: Math.max(SEARCH_LIMITS.leastTimeoutMs, budgetMs) };
+    const body = { ...message, timeout_ms: Math.max(SEARCH_LIMITS.minTimeoutMs, budgetMs) };
     try {
       const response = await this.#send(peer.nodeId, { method: "POST", path: "/search", body }, deadline.signal);
       if (response.status !== 200) {

@@ -26,14 +26,19 @@ export interface ReportedTarget {
   readonly missingBytes: () => Promise<number>;
 }
 
-/** A placeholder for a target that cannot start, for a reason that all targets share. */
-export function notStarted(planned: PlannedTarget, reason: MissingReason): ReportedTarget {
+/**
+ * A placeholder for a target that has not started.
+ *
+ * @param reason - why it cannot start, if it has failed to
+ */
+export function notStarted(planned: PlannedTarget, reason?: MissingReason): ReportedTarget {
   const { peer, collection } = planned;
   return {
     planned,
     isKnown: false,
     counts: { held: 0, missing: new Map(), total: 0 },
-    report: () => ({ peer, collection, state: "Failed", reason }),
+    report: () =>
+      reason === undefined ? { peer, collection, state: "Pending" } : { peer, collection, state: "Failed", reason },
     missing: async () => [],
     missingBytes: async () => 0,
   };

@@ -17,8 +17,8 @@ import {
   NodeConfigSchema,
   RESERVED_COLLECTION_NAMES,
 } from "../../contract/config-schema.ts";
-import { exclusionTrouble } from "../../contract/exclusions.ts";
-import { collectionTrouble } from "../../contract/source-and-crawl-checks.ts";
+import { collectionExclusionProblem } from "../../contract/exclusions.ts";
+import { targetCollectionProblem } from "../../contract/source-and-crawl-checks.ts";
 import { crawlProblem } from "./crawl-problem.ts";
 import { dataFiles } from "./data-files.ts";
 import { memberName } from "./env.ts";
@@ -202,7 +202,7 @@ function checkSemantics(config: NodeConfig, bad: (reason: string) => StartError)
   if (reserved !== undefined) throw bad(`/collections: the name "${reserved}" is reserved for a path of the node`);
   const repeated = names.find((name, index) => names.indexOf(name) !== index);
   if (repeated !== undefined) throw bad(`/collections: "${repeated}" is listed twice`);
-  const unusable = exclusionTrouble(config) ?? collectionTrouble(config) ?? crawlProblem(config);
+  const unusable = collectionExclusionProblem(config) ?? targetCollectionProblem(config) ?? crawlProblem(config);
   if (unusable !== undefined) throw bad(`${unusable.path}: ${unusable.problem}`);
   if (config.primary !== undefined && config.files === undefined) {
     throw bad("/files: needed because /primary is set: all members of an archive have the same keys and token");

@@ -192,7 +192,9 @@ function openLedger(file: string, source: string): DatabaseSync {
   // A power cut must not undo a transaction whose documents OpenSearch already has: their ids would be reused.
   database.exec(`PRAGMA synchronous = FULL; ${TABLES}`);
   const generation = randomBytes(6).toString("hex");
-  database.prepare("INSERT OR IGNORE INTO export(id, source, generation) VALUES (1, ?, ?)").run(source, generation);
+  database
+    .prepare("INSERT OR IGNORE INTO export(id, source, generation) VALUES (1, :source, :generation)")
+    .run({ source, generation });
   if (database.prepare("SELECT source FROM export").get()?.["source"] === source) return database;
   database.close();
   removeDatabase(file);

@@ -4,8 +4,11 @@ import { type Fault, faultOf, OpenSearchError } from "./errors.ts";
 import type { Probe } from "./probe.ts";
 import type { WithdrawnFiles } from "./withdrawn-files.ts";
 
-/** After a failed search, the fault stays this long, even if the cheaper probe succeeds. */
-const SEARCH_FAULT_MS = 10_000;
+/**
+ * After a failed search, even if the cheaper probe succeeds: how long searches avoid OpenSearch, and how long the fault is
+ * reported. The report lasts until the next failure of an overloaded cluster, so that the alert can fire.
+ */
+const SEARCH_FAULT_MS = { avoided: 10_000, reported: 180_000 } as const;
 
 export class Availability {
   readonly #probe: Probe;
@@ -15,7 +18,7 @@ export class Availability {
   /** Whether searches are pointed to an index of this archive. Unchanged while OpenSearch does not respond. */
   isPublished = false;
   #probeError: OpenSearchError | undefined;
-  #searchFault: { readonly fault: Fault; readonly untilMs: number } | undefined;
+  #searchFault: { readonly fault: Fault; readonly atMs: number } | undefined;
   #running: Promise<void> | undefined;
 
   /** @param owner - node id of the archive */
@@ -30,10 +33,26 @@ export class Availability {
     return this.isPublished && this.#confirmation.isValid;
   }
 
-  /** A missing index is not a fault: it is missing during every migration. */
+  /** Whether the primary has said that the published index is not current. */
+  get isUnmarked(): boolean {
+    return this.#confirmation.isUnmarked;
+  }
+
+  /** For the status. */
   get fault(): Fault | undefined {
+    return this.#faultWithin(SEARCH_FAULT_MS.reported);
+  }
+
+  /** Whether searches should avoid OpenSearch now. */
+  get isFailing(): boolean {
+    return this.#faultWithin(SEARCH_FAULT_MS.avoided) !== undefined;
+  }
+
+  /** A missing index is not a fault: it is missing during every migration. */
+  #faultWithin(ms: number): Fault | undefined {
     if (this.#probeError !== undefined && this.#probeError.code !== "INDEX_MISSING") return faultOf(this.#probeError);
-    return performance.now() < (this.#searchFault?.untilMs ?? 0) ? this.#searchFault?.fault : undefined;
+    const last = this.#searchFault;
+    return last !== undefined && performance.now() - last.atMs < ms ? last.fault : undefined;
   }
 
   /** Callers share a probe that is running. */
@@ -53,7 +72,7 @@ export class Availability {
   searchFailed(error: OpenSearchError): void {
     if (error === this.#probeError) return;
     if (error.code === "INDEX_MISSING") this.isPublished = false;
-    else this.#searchFault = { fault: faultOf(error), untilMs: performance.now() + SEARCH_FAULT_MS };
+    else this.#searchFault = { fault: faultOf(error), atMs: performance.now() };
   }
 
   async #check(): Promise<void> {

@@ -22,6 +22,10 @@ export class Confirmation {
     return this.#nowMs() < this.#validUntilMs;
   }
 
+  get isUnmarked(): boolean {
+    return this.#last !== undefined && this.#last.mark === undefined;
+  }
+
   /** Takes the mark of the searched index, or `undefined` if it has none. */
   observe(mark: string | undefined): void {
     if (mark === undefined) this.#validUntilMs = Number.NEGATIVE_INFINITY;

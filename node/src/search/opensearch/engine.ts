@@ -63,6 +63,7 @@ export class OpenSearchEngine {
       metrics: parts.metrics,
       activeEmbedded: () => this.#activeEmbedded()?.index,
       fallback: () => (this.#isEmbeddedCurrent ? this.#embedded?.index : undefined),
+      mayLackPages: () => this.#mayLackPages,
       prepare: async (scopes) => {
         if (this.#availability === undefined)
           throw new OpenSearchError("UNREACHABLE", { reason: "the node does not run" });
@@ -74,6 +75,7 @@ export class OpenSearchEngine {
     });
     this.engine = {
       index,
+      embeddedUpTo: () => this.#embedded?.searchableUpTo(),
       // A read replica without its own index does not know the primary's progress.
       searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#lastSequence.sequence,
       setAside: (sequence) => this.#serving?.setAside(sequence),
@@ -83,7 +85,8 @@ export class OpenSearchEngine {
       },
       withdrew: () => this.#withdrew(),
       withoutText: (sequence, signal) => this.#withoutText(sequence, signal),
-      textOutUpTo: () => Math.min(this.#withdrawn.sequence, this.#embedded?.textOutUpTo() ?? Number.POSITIVE_INFINITY),
+      textRemovedUpTo: () =>
+        Math.min(this.#withdrawn.sequence, this.#embedded?.textRemovedUpTo() ?? Number.POSITIVE_INFINITY),
       committed: (sequence) => this.#committed(sequence),
       start: (signal) => this.#start(signal),
       stop: () => this.#close(),
@@ -194,9 +197,15 @@ export class OpenSearchEngine {
 
   /** The embedded index, if it is currently preferable. One that is being rebuilt is only a last resort. */
   #activeEmbedded(): FullTextEngine | undefined {
-    const { phase, fault } = this.status();
-    const isUsable = this.#isEmbeddedCurrent ? phase === "Serving" && fault === undefined : true;
+    const isFailing = this.#export.fault !== undefined || this.#availability?.isFailing === true;
+    const isUsable = this.#isEmbeddedCurrent ? this.status().phase === "Serving" && !isFailing : true;
     return this.#isPublished && isUsable ? undefined : this.#embedded;
+  }
+
+  /** A read replica learns this from the primary's mark. */
+  get #mayLackPages(): boolean {
+    if (this.#parts.openExporter === undefined) return this.#availability?.isUnmarked === true;
+    return this.#export.fault?.reason === "Incomplete";
   }
 
   /** If a read fails, searches fail until the next one succeeds: they could show withdrawn text otherwise. */

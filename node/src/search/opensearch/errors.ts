@@ -19,6 +19,8 @@ interface OpenSearchErrorDetails {
   readonly REJECTED: Reason;
   /** Another archive uses the same index name. */
   readonly CONFLICT: { readonly index: string };
+  /** The searched index lacks files that wait to be copied, and there is no embedded index. */
+  readonly FILLING: { readonly index: string };
   /** The verification failed. */
   readonly INCOMPLETE: { readonly index: string; readonly expected: number; readonly found: number };
 }
@@ -36,6 +38,8 @@ const MESSAGES: { readonly [C in Code]: (details: OpenSearchErrorDetails[C]) => 
   REJECTED: ({ reason }) => `OpenSearch rejects a request (${reason}): see its log`,
   CONFLICT: ({ index }) =>
     `the index ${index} in OpenSearch belongs to another archive: choose another index name, or delete that index`,
+  FILLING: ({ index }) =>
+    `the index ${index} in OpenSearch is being filled from the archive files, and searches return partial results until then: check why it was lost`,
   INCOMPLETE: ({ index, expected, found }) =>
     `the index ${index} in OpenSearch differs from what was sent to it (${found} documents, ${expected} expected): delete it, and the primary fills a new one`,
 };
@@ -53,6 +57,7 @@ const FAULTS: Readonly<Record<Code, OpenSearchFault>> = {
   TOO_MANY_CLAUSES: "Rejected",
   REJECTED: "Rejected",
   CONFLICT: "Conflict",
+  FILLING: "Incomplete",
   INCOMPLETE: "Incomplete",
 };
 
@@ -88,7 +93,7 @@ export function responseError(status: number, error: ErrorBody | undefined): Ope
   return new OpenSearchError(code, { reason: reason.slice(0, 300) });
 }
 
-type ResponseCode = Exclude<Code, "CONFLICT" | "INCOMPLETE">;
+type ResponseCode = Exclude<Code, "CONFLICT" | "FILLING" | "INCOMPLETE">;
 
 /** Matched against the status and the error types; the first rule counts. */
 const RESPONSES: readonly (readonly [RegExp, ResponseCode])[] = [

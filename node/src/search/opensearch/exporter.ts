@@ -45,6 +45,8 @@ export class Exporter {
   #phase: ExportState["phase"] = "Copying";
   #writeFault: Fault | undefined;
   #verifyFault: Fault | undefined;
+  /** At the start, the index was empty although the archive has files, or was far behind. */
+  #isFilling: boolean | undefined;
   #reported = "";
   /** When each periodic step is next due, monotonic milliseconds. */
   readonly #due = { inspect: 0, verify: 0, refresh: 0, mark: 0 };
@@ -110,6 +112,7 @@ export class Exporter {
     const { ledger, remote } = this.#deps;
     if (performance.now() >= this.#due.inspect && !(await this.#inspect())) return "lost";
     if (this.#block !== undefined) throw new OpenSearchError("READ_ONLY", { reason: `index.blocks.${this.#block}` });
+    if (this.#isFilling === undefined) await this.#checkFilling();
     const { changes, lines } = nextBulk(ledger);
     if (changes.length > 0) {
       await remote.write(lines);
@@ -175,6 +178,13 @@ export class Exporter {
     this.#due.refresh = performance.now() + REFRESH_MS;
   }
 
+  async #checkFilling(): Promise<void> {
+    const { sequence } = this.#deps.ledger.published;
+    const lacking = await this.#deps.source.blobsAfter(sequence, NEARLY_COMPLETE + 1);
+    this.#isFilling = lacking.length > (sequence === 0 ? 0 : NEARLY_COMPLETE);
+    this.#report();
+  }
+
   async #isCopied(): Promise<boolean> {
     const { ledger, source } = this.#deps;
     const lacking = await source.blobsAfter(ledger.published.sequence, NEARLY_COMPLETE + 1);
@@ -219,7 +229,10 @@ export class Exporter {
   }
 
   #report(): void {
-    const fault = this.#writeFault ?? this.#verifyFault;
+    const { remote, hasEmbeddedIndex } = this.#deps;
+    const isIncomplete = this.#isFilling === true && this.#phase === "Copying" && !hasEmbeddedIndex;
+    const fillFault = isIncomplete ? faultOf(new OpenSearchError("FILLING", { index: remote.name })) : undefined;
+    const fault = this.#writeFault ?? this.#verifyFault ?? fillFault;
     const state = { phase: this.#phase, sequence: this.#deps.ledger.published.sequence, ...(fault && { fault }) };
     const text = JSON.stringify(state);
     if (text !== this.#reported) this.#deps.post({ kind: "export", state });

@@ -66,7 +66,7 @@ export class HitReader {
   }
 
   /** `undefined` when the document was not read, or the query has no words. */
-  look(doc: number): PositionFeatures | undefined {
+  positionFeatures(doc: number): PositionFeatures | undefined {
     const document = this.#units === 0 ? undefined : this.#documents.get(doc);
     return document && positionFeatures(document.placed, this.#units, document.titleWords);
   }

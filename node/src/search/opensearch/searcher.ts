@@ -5,8 +5,7 @@
 import { createHash } from "node:crypto";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import { IMPACT_MAX } from "../index/impact.ts";
-import { chooseShown, matchesVisibleText } from "../query/choose-shown.ts";
-import { diversify, WINDOW } from "../query/diversify.ts";
+import { chooseShown, diversify, matchesVisibleText, WINDOW } from "../query/diversify.ts";
 import { MERGED_FACET_VALUES, SHOWN_VALUES } from "../query/facets.ts";
 import type { ProfileResult } from "../query/index-profile.ts";
 import type {
@@ -40,7 +39,7 @@ const TEXTS = ["urlkey", "digest", "host"] as const;
 /** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
 type RankedFields = Record<Exclude<(typeof NUMBERS)[number], "text_bytes">, [number]> &
   Record<(typeof TEXTS)[number], [string]> & { readonly text_bytes?: [number] };
-type Match = Omit<Candidate, "score" | "look"> & { readonly tie: number; readonly sizeBytes: number };
+type Match = Omit<Candidate, "score" | "positionFeatures"> & { readonly tie: number; readonly sizeBytes: number };
 
 export interface TitlesInput extends Pick<CollectionScope, "withdrawnFiles"> {
   readonly collection: string;
@@ -273,7 +272,7 @@ async function rank(
       depth: ({ depth }) => depth,
       tie: ({ tie }) => tie,
       key: (match) => match,
-      look: ({ doc }) => reader.look(doc),
+      positionFeatures: ({ doc }) => reader.positionFeatures(doc),
     });
   // The first pass has no positions yet, so it orders by rough scores.
   const rescored = statistics.frequencies.length === 0 ? [] : ranked().slice(0, RESCORED_HITS);
@@ -281,6 +280,6 @@ async function rank(
   return ranked().map(({ hit: { tie: _tie, sizeBytes: _size, ...match }, score }) => ({
     ...match,
     score,
-    look: reader.look(match.doc),
+    positionFeatures: reader.positionFeatures(match.doc),
   }));
 }

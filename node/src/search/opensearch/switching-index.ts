@@ -13,6 +13,8 @@ export interface SwitchingParts {
   readonly activeEmbedded: () => FullTextIndex | undefined;
   /** The embedded index, if it is complete. */
   readonly fallback: () => FullTextIndex | undefined;
+  /** Whether the index in OpenSearch is known to be incomplete. */
+  readonly mayLackPages: () => boolean;
   /** Adds the withdrawn files that OpenSearch may still have. @throws {OpenSearchError} when its index must not be searched */
   readonly prepare: (scopes: readonly CollectionScope[]) => Promise<readonly CollectionScope[]>;
   readonly onFailure: (error: OpenSearchError) => void;
@@ -39,11 +41,18 @@ export function switchingIndex(parts: SwitchingParts): FullTextIndex {
       return fromEmbedded(fallbackAfter(error, parts));
     }
   }
+  const isPartial = (index: FullTextIndex): boolean => index === remote && parts.mayLackPages();
   return {
     match: (query, range, signal) =>
-      route(query.scopes, (index, scopes) => index.match({ ...query, scopes }, range, signal)),
+      route(query.scopes, async (index, scopes) => {
+        const found = await index.match({ ...query, scopes }, range, signal);
+        return isPartial(index) ? { ...found, isCut: true, totalIsLowerBound: true } : found;
+      }),
     candidates: (query, range, signal) =>
-      route(query.scopes, (index, scopes) => index.candidates({ ...query, scopes }, range, signal)),
+      route(query.scopes, async (index, scopes) => {
+        const found = await index.candidates({ ...query, scopes }, range, signal);
+        return isPartial(index) ? { ...found, isCut: true } : found;
+      }),
     profile: (requested, known, signal) => route(requested, (index, scopes) => index.profile(scopes, known, signal)),
     titles: (collection, urlkeys, signal) =>
       route([{ name: collection, cutoff: undefined, exclude: [] }], (index, [scope]) =>

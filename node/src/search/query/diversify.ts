@@ -3,7 +3,10 @@
  * of a host keep their score, and later ones lose a tenth each. Copies of a text that is already shown lose half. Hits
  * that are all of one host keep their order. No hit is removed.
  */
+
+import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { simhashDistance } from "../text/simhash.ts";
+import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
 
 const FREE_PER_HOST = 2;
 const HOST_DECAY = 0.9;
@@ -75,4 +78,28 @@ export function diversify<H extends Diverse>(ranked: readonly H[], shown = WINDO
     lower(remaining, next.hit, perHost);
   }
   return [...order, ...remaining.map(({ hit }) => hit), ...ranked.slice(WINDOW)];
+}
+
+/** Whether any query word is in the document's visible text. Other archives reject hits without one. */
+export function matchesVisibleText({ impacts }: Pick<Candidate, "impacts">): boolean {
+  return impacts.length === 0 || impacts.some((impact) => impact > 0);
+}
+
+/**
+ * Chooses which candidates are sent with title and snippet. For the others, a peer gets only the ranking features.
+ * These are the best documents of each page, spread over hosts; hits of a stricter level are never left out for looser
+ * ones.
+ */
+export function chooseShown(
+  { candidates, levels }: Pick<CandidateResult, "candidates" | "levels">,
+  { shown, isRankedAgain }: Pick<CandidateRange, "shown" | "isRankedAgain">,
+): readonly Candidate[] {
+  const pages = new Set<number>();
+  const best = candidates.filter(({ page }) => !pages.has(page) && pages.add(page));
+  const ordered = diversify(best, shown);
+  if (!isRankedAgain) return ordered.slice(0, shown);
+  const last = levels.at(-1)?.level ?? 0;
+  const strict = ordered.filter(({ level }) => level < last);
+  const wanted = new Set([...strict, ...ordered].slice(0, Math.max(shown, strict.length)).slice(0, SEARCH_LIMITS.size));
+  return ordered.filter((candidate) => wanted.has(candidate));
 }

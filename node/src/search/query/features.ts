@@ -88,7 +88,7 @@ export class PositionFeatureReader {
     );
   }
 
-  look(doc: number, titleWords: number): PositionFeatures {
+  positionFeatures(doc: number, titleWords: number): PositionFeatures {
     return positionFeatures(this.#occurrences(doc), this.#units, titleWords);
   }
 

@@ -91,7 +91,7 @@ export interface Candidate extends RankedDocument {
   /** Path segments of its URL. */
   readonly depth: number;
   /** Absent for documents ranked far below the best. */
-  readonly look: PositionFeatures | undefined;
+  readonly positionFeatures: PositionFeatures | undefined;
 }
 
 export interface CandidateRange {
@@ -168,3 +168,6 @@ export interface PresentedDocument {
     readonly times: readonly number[] | undefined;
   };
 }
+
+/** Fraction of the time used for scoring. The rest is for presenting and sending hits. */
+export const SCORING_SHARE = 0.6;

@@ -6,8 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
 import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { chooseShown, matchesVisibleText } from "./choose-shown.ts";
-import { diversify, WINDOW } from "./diversify.ts";
+import { chooseShown, diversify, matchesVisibleText, WINDOW } from "./diversify.ts";
 import { DocColumns } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
 import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES } from "./facets.ts";
@@ -357,11 +356,11 @@ class CandidateReader implements RankingSource<ScoredDocument> {
     return { urlkey, digest };
   }
 
-  look({ doc }: ScoredDocument): PositionFeatures | undefined {
+  positionFeatures({ doc }: ScoredDocument): PositionFeatures | undefined {
     if (this.#isLate()) return undefined;
-    const look = this.#features.look(doc, this.#columns.titleWords[doc] ?? 0);
-    this.#cache.set(doc, look);
-    return look;
+    const positionFeatures = this.#features.positionFeatures(doc, this.#columns.titleWords[doc] ?? 0);
+    this.#cache.set(doc, positionFeatures);
+    return positionFeatures;
   }
 
   document({ hit: { doc }, score }: RankedHit<ScoredDocument>): RankedDocument {
@@ -383,7 +382,7 @@ class CandidateReader implements RankingSource<ScoredDocument> {
       level,
       impacts: hit.impacts,
       depth: this.depth(hit),
-      look: this.#cache.get(hit.doc),
+      positionFeatures: this.#cache.get(hit.doc),
     };
   }
 }

@@ -42,7 +42,7 @@ export interface RankingSource<H> {
   readonly tie: (hit: H) => number;
   readonly key: (hit: H) => HitKey;
   /** `undefined`: the hit keeps its rough score. */
-  readonly look: (hit: H) => PositionFeatures | undefined;
+  readonly positionFeatures: (hit: H) => PositionFeatures | undefined;
 }
 
 /** Breaks ties between equal scores, the same way in every index. */
@@ -132,8 +132,11 @@ export function rankHits<H>(
   const byRoughScore = hits.map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) })).toSorted(better);
   return byRoughScore
     .map(({ hit, score }, rank) => {
-      const look = rank < RESCORED_HITS && weights.length > 0 ? source.look(hit) : undefined;
-      return { hit, score: look === undefined ? score : score * boost(look, source.depth(hit), weights) };
+      const positionFeatures = rank < RESCORED_HITS && weights.length > 0 ? source.positionFeatures(hit) : undefined;
+      return {
+        hit,
+        score: positionFeatures === undefined ? score : score * boost(positionFeatures, source.depth(hit), weights),
+      };
     })
     .toSorted(better);
 }

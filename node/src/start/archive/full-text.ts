@@ -9,14 +9,15 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { SYSTEM_CLOCK } from "../../platform/lifecycle/deadline.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import type { FullTextEngine, Indexing } from "../../search/engine.ts";
+import type { FullTextEngine } from "../../search/engine.ts";
 import { createFullTextMetrics, type FullTextMetrics } from "../../search/index/metrics.ts";
 import { createLeafSearch } from "../../search/leaf-search.ts";
-import { createLocalSearch, type LocalSearchDeps, SCORING_SHARE } from "../../search/local-search.ts";
+import { createLocalSearch, type LocalSearchDeps } from "../../search/local-search.ts";
 import { createSearchMetrics } from "../../search/metrics.ts";
 import { OpenSearchEngine, type OpenSearchParts } from "../../search/opensearch/engine.ts";
 import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/opensearch/metrics.ts";
 import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
+import { SCORING_SHARE } from "../../search/query/index-query.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../search/query/reader-pool.ts";
 import { createIndexing, type IndexingParts } from "./indexing.ts";
 
@@ -28,7 +29,7 @@ export interface FullTextParts extends IndexingParts {
   readonly isReplica?: boolean;
 }
 
-export interface FullText extends Indexing {
+export interface FullText extends Omit<FullTextEngine, "index"> {
   readonly search: SearchService;
   readonly leaf: LeafSearchService;
   readonly titles: FullTextIndex["titles"];
@@ -82,6 +83,7 @@ function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTex
   return {
     ...indexing,
     index,
+    embeddedUpTo: indexing.searchableUpTo,
     stop: async () => {
       await index.close();
       await indexing.stop();

@@ -89,7 +89,7 @@ export function createIndexing(
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => indexer.wake(),
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),
-    textOutUpTo: () => withdrawn.sequence,
+    textRemovedUpTo: () => withdrawn.sequence,
     committed: (sequence) => {
       if (isReported()) metrics.committed(sequence);
       indexer.wake();

@@ -86,7 +86,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  * How long to wait for the text to be removed. Removal can take longer while the indexer is busy or restarting; the
  * response then says so.
  */
-const TEXT_OUT_MS = 20_000;
+const TEXT_REMOVAL_MS = 20_000;
 
 function withdrawalService(engines: Engines): WithdrawalService {
   const { index, ingest, fullText } = engines;
@@ -102,7 +102,7 @@ function withdrawalService(engines: Engines): WithdrawalService {
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal) };
       }),
-    textOutUpTo: () => fullText.textOutUpTo(),
+    textRemovedUpTo: () => fullText.textRemovedUpTo(),
   };
 }
 
@@ -135,7 +135,7 @@ function pageWithdrawalService({ index, withdrawnPages: pages }: Engines): PageW
 }
 
 async function isTextOut(fullText: FullText, sequence: number, signal: AbortSignal): Promise<boolean> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(TEXT_OUT_MS)]);
+  const limit = AbortSignal.any([signal, AbortSignal.timeout(TEXT_REMOVAL_MS)]);
   try {
     await fullText.withoutText(sequence, limit);
     return true;
@@ -173,11 +173,12 @@ function storedFiles({ index, blobs, ingest, volume }: Engines): StoredFiles {
   };
 }
 
-function offloadService({ index, blobs, ingest, volume, lost }: Engines): OffloadService {
+function offloadService({ index, blobs, ingest, volume, lost, fullText }: Engines): OffloadService {
   return {
     lost,
     // No collection has this name.
     epoch: async (signal) => (await index.read("changes", { collection: "", after: 0, limit: 1 }, signal)).epoch,
+    textUpTo: () => fullText.embeddedUpTo(),
     filesAfter: (sequence, limit, signal) => index.read("blobsAfter", { sequence, limit }, signal),
     withdrawnAfter: (sequence, limit, signal) => index.read("withdrawnAfter", { sequence, limit }, signal),
     markOf: (hash) => blobs.markOf(hash),

@@ -1,6 +1,6 @@
 /** Runs commands on the folder of a stopped node, while holding the folder's lock. */
 
-import { recordOfflineChange } from "../../archive/edits/change-log.ts";
+import { recordOfflineChange } from "../../archive/edits/audit-log.ts";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { SavedSessions } from "../../collect/sessions/saved-sessions.ts";
 import { readSavedPeers, removeSavedPeer, toSeenPeer } from "../../federation/gossip/peer-file.ts";

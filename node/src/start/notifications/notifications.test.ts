@@ -118,11 +118,11 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     const away = { nodeID: "a".repeat(64), state: "dead" } as Watched["peers"]["peers"][number];
     const backup = { begun: "2026-01-01T00:00:00Z", result: "Failed", message: "the bucket is full" } as const;
     watched = { ...QUIET, backup, peers: { peers: [away], addresses: [] } };
-    for (let looks = 0; looks < 9; looks += 1) await notifications.look();
+    for (let checks = 0; checks < 9; checks += 1) await notifications.check();
     expect(posted).toMatchObject([{ event: "backup-failed", text: "A backup failed: the bucket is full" }]);
     expect(mails).toHaveLength(1);
     expect(mails[0]).toContain("Subject: Web archive library: A backup failed");
-    for (let looks = 0; looks < 3; looks += 1) await notifications.look();
+    for (let checks = 0; checks < 3; checks += 1) await notifications.check();
     expect(posted.map(({ event }) => event)).toEqual(["backup-failed", "peer-unreachable"]);
   } finally {
     await notifications.stop();

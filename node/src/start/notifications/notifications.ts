@@ -37,7 +37,7 @@ export class Notifications implements Component {
   /** Consecutive polls in which each notice was found; those from before the start count as sent. */
   #seen = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
-  #look: Promise<void> = Promise.resolve();
+  #checking: Promise<void> = Promise.resolve();
 
   constructor(parts: NotificationParts) {
     this.#parts = parts;
@@ -56,7 +56,7 @@ export class Notifications implements Component {
     const before = noticesOf({ ...watched, peers: { peers: [], addresses: [] } }, Number.POSITIVE_INFINITY);
     this.#seen = new Map(before.map(({ key }) => [key, UNREACHABLE_CHECKS + 1]));
     this.#timer = setInterval(() => {
-      this.#look = this.#look.then(() => this.look());
+      this.#checking = this.#checking.then(() => this.check());
     }, CHECK_MS);
     this.#timer.unref();
   }
@@ -64,11 +64,11 @@ export class Notifications implements Component {
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     this.#stopped.abort();
-    await this.#look;
+    await this.#checking;
   }
 
   /** Sends what is new since the last poll, and retries what could not be sent. Never throws. */
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     try {
       const found = noticesOf(await this.#parts.watched(), this.#createdMs);
       const seen = new Map(found.map(({ key }) => [key, (this.#seen.get(key) ?? 0) + 1]));

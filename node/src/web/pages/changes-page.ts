@@ -1,5 +1,5 @@
 /** The audit log. Pure. */
-import type { Change } from "../../archive/edits/change-log.ts";
+import type { Change } from "../../archive/edits/audit-log.ts";
 import { joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";

@@ -9,6 +9,7 @@ import {
   AdminDepartureSchema,
   type AdminStatus,
   AdminStatusSchema,
+  DrainRequestSchema,
 } from "../../contract/admin-api.ts";
 import {
   type AdminDiscoveries,
@@ -34,6 +35,8 @@ export interface AdminRoutesOptions {
   readonly reports: AdminReports;
   /** Notifies peers that the node is leaving. */
   readonly depart: () => Promise<AdminDeparture>;
+  /** Stops accepting writes. @returns whether running work ended before the signal aborted */
+  readonly drain: (signal: AbortSignal) => Promise<boolean>;
 }
 
 const REPORT_SCHEMAS: Readonly<Record<keyof AdminReports, TSchema>> = {
@@ -58,6 +61,10 @@ export const adminRoutes: FastifyPluginAsyncTypebox<AdminRoutesOptions> = async 
   }
 
   app.post(ADMIN_PATHS.departure, { schema: { response: { 200: AdminDepartureSchema } } }, () => options.depart());
+
+  app.post(ADMIN_PATHS.drain, { schema: { body: DrainRequestSchema } }, async (request) => ({
+    finished: await options.drain(AbortSignal.timeout(request.body.deadlineMs)),
+  }));
 
   for (const name of DOCUMENT_NAMES) {
     app.put(DOCUMENTS[name].adminPath, { bodyLimit: DOCUMENT_LIMIT_BYTES }, async (request) => {

@@ -19,6 +19,8 @@ export interface MemberRoutesOptions {
   readonly callerOf: CallerOf;
   /** Aborts when the node starts draining, which ends long polls. */
   readonly draining: AbortSignal;
+  /** Called when a member has journal lines that this one lacks. */
+  readonly onUnknownPosition: (() => void) | undefined;
 }
 
 const HIDDEN = { hide: true } as object;
@@ -36,7 +38,7 @@ export function onlyMembers(callerOf: CallerOf) {
 }
 
 export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = async (app, options) => {
-  const { journal, holdings, stored, callerOf, draining } = options;
+  const { journal, holdings, stored, callerOf, draining, onUnknownPosition } = options;
   const mustBeMember = onlyMembers(callerOf);
 
   app.get(
@@ -55,8 +57,10 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
         await untilAborted(appended, AbortSignal.any([signal, draining, AbortSignal.timeout(wait * 1_000)]));
         page = await journal.page({ bytes, mark }, signal);
       }
-      if (page === undefined)
+      if (page === undefined) {
+        onUnknownPosition?.();
         throw new HttpProblem("cursor-expired", "the primary's journal does not contain this position");
+      }
       if (page.lines.length === 0) return reply.code(204).send();
       reply.header(JOURNAL_END_HEADER, String(page.end));
       return reply.type("application/x-ndjson").send(Buffer.from(page.lines));

@@ -66,6 +66,7 @@ export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = as
   app.get(
     "/timegate/*",
     {
+      config: COSTLY,
       schema: {
         summary: "The capture nearest to a time, of this archive or a peer",
         ...GATE,

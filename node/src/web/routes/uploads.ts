@@ -6,7 +6,7 @@ import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { UploadReceipt, UploadService, WaczReceipt } from "../../archive/archive.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { ChangeLogService } from "../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { UploadSlots } from "../limits/upload-slots.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { declaredSha256 } from "../requests/digest-fields.ts";
@@ -30,7 +30,7 @@ export interface UploadRoutesOptions {
   readonly body: BodyLimits;
   readonly slots: UploadSlots;
   readonly isDraining: () => boolean;
-  readonly changes?: ChangeLogService | undefined;
+  readonly changes?: AuditLogService | undefined;
 }
 
 const Params = Type.Object({ name: CollectionName });

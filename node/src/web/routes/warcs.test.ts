@@ -24,7 +24,7 @@ function optionsOf(upload: WarcRoutesOptions["uploads"]["upload"]): WarcRoutesOp
   const unasked = async () => undefined;
   return {
     uploads: { upload },
-    withdrawals: { withdraw: unasked, withdrawnAt: unasked, urlWithdrawnAt: unasked, textOutUpTo: () => 0 },
+    withdrawals: { withdraw: unasked, withdrawnAt: unasked, urlWithdrawnAt: unasked, textRemovedUpTo: () => 0 },
     withdrawnPages: { of: () => [], restrictedOf: async () => new Set() },
     blobs: { blob: unasked, blobs: async () => ({ blobs: [], next: undefined }) },
     contents: { read: unasked },

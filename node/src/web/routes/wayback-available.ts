@@ -7,6 +7,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { CaptureSearchService } from "../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
+import { COSTLY } from "../limits/limit-untrusted.ts";
 import { withScheme } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
@@ -54,6 +55,7 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<WaybackAvailableO
   app.get(
     "/wayback/available",
     {
+      config: COSTLY,
       schema: {
         summary: "The nearest capture of a URL, in the format of the Wayback Machine's availability API",
         querystring: Query,

@@ -4,7 +4,7 @@ import Type from "typebox";
 import Value from "typebox/value";
 import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
-import type { ChangeLogService } from "../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
 import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
 import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
@@ -19,7 +19,7 @@ export interface WithdrawnPageRoutesOptions {
   readonly callerOf: CallerOf;
   readonly withdrawnPages: PageWithdrawalService;
   /** Both are absent on a read replica. */
-  readonly changes?: ChangeLogService | undefined;
+  readonly changes?: AuditLogService | undefined;
   readonly sentRequests?: Pick<SentRequests, "send"> | undefined;
 }
 

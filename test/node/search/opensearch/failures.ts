@@ -1,11 +1,13 @@
 /** A real OpenSearch that is read-only, overloaded or red. Nothing that the node has acknowledged may be lost. */
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { exportedPackage } from "../../../testkit/exported-package.ts";
 import { freePort } from "../../../testkit/free-port.ts";
 import { temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
+import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
 import { sampleFile, sha256Of } from "../../../testkit/uploads.ts";
 import { httpResponse, warcRecord } from "../../../testkit/warc-builder.ts";
-import { IS_FULL, indexesOf, type OpenSearchUnderTest, PATIENTLY, searchingNode } from "./searching-node.ts";
+import { indexesOf, type OpenSearchUnderTest, PATIENTLY, searchingNode, throughGate } from "./searching-node.ts";
 
 export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {
   const setOverloaded = (isOverloaded: boolean) =>
@@ -73,8 +75,21 @@ export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {
     await during("Overloaded", setOverloaded, isUnavailable);
     await during("Red", (isRed) => setRed(index, isRed), isUnavailable);
     expect(await server().call("GET", `/${index}/_count`)).toMatchObject({ count: 3 + 3 * 4 });
-    // The fault of a failed search stays for ten seconds.
-    if (IS_FULL) await expect.poll(place.status, PATIENTLY).toEqual({ phase: "Serving", embeddedIndex: "Deleted" });
+  });
+
+  test("a node starts and accepts uploads while OpenSearch is unreachable, and indexes them afterwards", async () => {
+    await using place = await searchingNode();
+    const { index } = newIndex();
+    await using gate = await openSearchGate(server().url, { [index]: "secret" });
+    const config = await throughGate(gate, join(place.folder, "credentials"), index, "secret");
+    gate.isCut = true;
+    const { store, search, archive } = await place.start({ ...config, embeddedIndex: "Delete" });
+    const file = sampleFile({ name: "waiting", pages: 2 });
+    await store(file);
+    await expect.poll(place.status, PATIENTLY).toMatchObject({ fault: { reason: "Unreachable" } });
+    expect((await archive.get(`/api/v1/search?q=${file.word}`)).status).toBe(503);
+    gate.isCut = false;
+    await expect.poll(() => search(file.word).catch(String), PATIENTLY).toEqual([2, "opensearch"]);
   });
 
   test("an export has no title from a withdrawn file that OpenSearch cannot delete yet", async () => {

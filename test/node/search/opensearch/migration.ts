@@ -1,8 +1,10 @@
 /** From the embedded index to OpenSearch and back, with a node that is killed on the way. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { membersWithBucket } from "../../../testkit/members-with-bucket.ts";
 import { runNodeCommand } from "../../../testkit/node-command.ts";
 import { openSearchGate } from "../../../testkit/opensearch-gate.ts";
+import { S3_PROGRAM } from "../../../testkit/s3-service.ts";
 import { sampleFile } from "../../../testkit/uploads.ts";
 import {
   IS_FULL,
@@ -96,4 +98,54 @@ export function migrationCases({ server, newIndex }: OpenSearchUnderTest): void 
     await running.store(sampleFile({ name: "more", pages: 1 }));
     await expect.poll(() => running.search(file.word), PATIENTLY).toEqual([5, "opensearch"]);
   });
+
+  test("without an embedded index, a lost index is reported, and results are partial until it is filled", async () => {
+    await using place = await searchingNode();
+    const { index } = newIndex();
+    await using gate = await openSearchGate(server().url, { [index]: "secret" });
+    const config = await throughGate(gate, join(place.folder, "credentials"), index, "secret");
+    let running = await place.start({ ...config, embeddedIndex: "Delete" });
+    const file = sampleFile({ name: "lost", pages: 3 });
+    const response = async () =>
+      JSON.parse((await running.archive.get(`/api/v1/search?q=${file.word}`)).text) as object;
+    await running.store(file);
+    await running.archive.searchable(file.sha256);
+    await running.node.stop();
+    await server().call("DELETE", `/${(await indexesOf(server(), config))[0]}`);
+
+    // The new index gets its pages, but the node cannot publish them.
+    gate.withhold = (path) => path.includes("_bulk");
+    running = await place.start({ ...config, embeddedIndex: "Delete" });
+    await expect.poll(place.status, PATIENTLY).toMatchObject({ phase: "Copying", fault: { reason: "Incomplete" } });
+    await expect.poll(response, PATIENTLY).toMatchObject({ totalIsLowerBound: true });
+    await running.node.kill();
+    gate.withhold = () => false;
+    running = await place.start({ ...config, embeddedIndex: "Delete" });
+    await expect.poll(place.status, PATIENTLY).toEqual({ phase: "Serving", embeddedIndex: "Deleted" });
+    expect(await running.search(file.word)).toEqual([3, "opensearch"]);
+    expect(await response()).toMatchObject({ totalIsLowerBound: false });
+  });
+
+  const withBucket = { tags: "full", skip: !IS_FULL || S3_PROGRAM === undefined };
+  test(
+    "the index snapshot for new readers follows the deletion of the embedded index, and a rollback",
+    withBucket,
+    async () => {
+      await using archive = await membersWithBucket(2);
+      const [first, second] = [await archive.member(0), await archive.member(1)];
+      const snapshotParts = async () =>
+        (await archive.keys()).flatMap((key) => /\/snapshots\/.*\/(\w+)\.db/.exec(key)?.[1] ?? []).sort();
+      const file = sampleFile({ name: "snapshot", pages: 2 });
+      let primary = await first.start();
+      await primary.upload(file.bytes);
+      await (await second.start()).node.kill();
+      expect(await snapshotParts()).toEqual(["catalog", "fulltext"]);
+      await primary.node.stop();
+      primary = await first.start({ openSearch: { ...newIndex(), embeddedIndex: "Delete" } });
+      await expect.poll(snapshotParts, PATIENTLY).toEqual(["catalog"]);
+      await primary.node.stop();
+      await first.start();
+      await expect.poll(snapshotParts, PATIENTLY).toEqual(["catalog", "fulltext"]);
+    },
+  );
 }

@@ -69,7 +69,7 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     const text = "<p>apples pears plums";
     await archive.add([{ url: "https://example.org/", timestamp: "20200101000000", digest: "a", text }]);
     expect((await archive.ask("app* pea* plu*")).total).toBe(1);
-    expect(gate.mostSearches).toBe(1);
+    expect(gate.maxSearches).toBe(1);
 
     const before = gate.passed.length;
     expect((await archive.ask("apples")).hits).toHaveLength(1);

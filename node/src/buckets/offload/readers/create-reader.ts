@@ -83,7 +83,7 @@ function startStep(name: string, start: Component["start"]): Component {
 
 /** The snapshot may have the text of files that were withdrawn after it was created, and the indexer removes that in the background. */
 async function untilTextIsRemoved({ offloads, withdrawals }: ArchiveServices, signal: AbortSignal): Promise<void> {
-  while ((await offloads.withdrawnAfter(withdrawals.textOutUpTo(), 1, signal)).length > 0) {
+  while ((await offloads.withdrawnAfter(withdrawals.textRemovedUpTo(), 1, signal)).length > 0) {
     await pause(100, undefined, { signal });
   }
 }

@@ -36,6 +36,8 @@ interface Current {
   readonly withdrawnUpTo: number;
   /** It contains at least the files up to this sequence. */
   readonly filesUpTo: number;
+  /** Its full-text index, if it has one, contains at least the files up to this sequence. */
+  readonly textUpTo?: number | undefined;
   readonly createdAtMs: number;
   /** Until then neither withdrawals nor new files replace it. */
   readonly keptUntilMs: number;
@@ -141,7 +143,8 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const origin = [packageJson.version, await offloads.epoch(signal), folder].join(" ");
     const current = this.#current;
     if (current !== undefined) {
-      const isObsolete = current.origin !== origin || current.snapshot.id === this.#unusable;
+      const isOfOtherEngine = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
+      const isObsolete = current.origin !== origin || isOfOtherEngine || current.snapshot.id === this.#unusable;
       const hasWithdrawn = await this.#hasWithdrawalAfter(current.withdrawnUpTo, signal);
       if (!isObsolete && hasWithdrawn && Date.now() < current.keptUntilMs) return true;
       if (isObsolete || hasWithdrawn) await this.#store({});
@@ -151,7 +154,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     this.#awaited ??= await holdings.lastSequence(signal);
     if (!(await this.#isSent(this.#awaited, signal))) return true;
     // While the full-text index still has withdrawn text, the snapshot would be obsolete at once.
-    if (await this.#hasWithdrawalAfter(withdrawals.textOutUpTo(), signal)) return true;
+    if (await this.#hasWithdrawalAfter(withdrawals.textRemovedUpTo(), signal)) return true;
     this.#awaited = undefined;
     await this.#create(folder, origin, signal);
     await this.#deleteLeftovers(folder, signal);
@@ -162,7 +165,12 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const current = this.#current;
     if (current === undefined) return this.#isWanted;
     if (Date.now() < current.keptUntilMs) return false;
-    const added = await this.#parts.services.offloads.filesAfter(current.filesUpTo, REFRESH.files, signal);
+    const { offloads } = this.#parts.services;
+    const { filesUpTo, textUpTo = filesUpTo } = current;
+    // A replica also reads the files whose text the snapshot lacks. A new one helps once the index has caught up.
+    const hasCaughtUp = (offloads.textUpTo() ?? 0) >= filesUpTo;
+    const from = hasCaughtUp ? Math.min(filesUpTo, textUpTo) : filesUpTo;
+    const added = await offloads.filesAfter(from, REFRESH.files, signal);
     if (added.length >= REFRESH.files || added.reduce((sum, { size }) => sum + size, 0) >= REFRESH.bytes) return true;
     return added.length > 0 && Date.now() >= current.createdAtMs + REFRESH.afterMs;
   }
@@ -170,8 +178,9 @@ export class IndexSnapshots implements Component, SnapshotSource {
   async #create(folder: string, origin: string, signal: AbortSignal): Promise<void> {
     const { config, objectStore, services, logger } = this.#parts;
     const startedMs = Date.now();
-    const withdrawnUpTo = services.withdrawals.textOutUpTo();
+    const withdrawnUpTo = services.withdrawals.textRemovedUpTo();
     const filesUpTo = await services.holdings.lastSequence(signal);
+    const textUpTo = services.offloads.textUpTo();
     await using bucket = await openBucket(objectStore);
     this.#hasLeftovers = true;
     const untilSent = async (sequence: number): Promise<void> => {
@@ -183,7 +192,7 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const snapshot = await writeSnapshot({ dataDir: config.dataDir, bucket, folder, services, untilSent }, signal);
     const createdAtMs = Date.now();
     const keptUntilMs = createdAtMs + Math.min(KEPT.longestMs, KEPT.factor * (createdAtMs - startedMs));
-    await this.#store({ current: { snapshot, origin, withdrawnUpTo, filesUpTo, createdAtMs, keptUntilMs } });
+    await this.#store({ current: { snapshot, origin, withdrawnUpTo, filesUpTo, textUpTo, createdAtMs, keptUntilMs } });
     logger.info({ snapshot: snapshot.id }, "index snapshot written to the bucket");
   }
 

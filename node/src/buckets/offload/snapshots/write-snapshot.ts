@@ -45,8 +45,8 @@ export async function writeSnapshot(deps: WriteSnapshotDeps, signal: AbortSignal
   await using cleanUp = new AsyncDisposableStack();
   cleanUp.defer(() => rm(copy, { force: true }));
   const copier = cleanUp.use(new DatabaseCopier());
-  const upload = (name: string, content: AsyncIterable<Uint8Array>, mostBytes: number) =>
-    uploadPart(deps.bucket, { key: `${snapshotsIn(deps.folder)}${id}/${name}.gz`, content, mostBytes }, signal);
+  const upload = (name: string, content: AsyncIterable<Uint8Array>, maxBytes: number) =>
+    uploadPart(deps.bucket, { key: `${snapshotsIn(deps.folder)}${id}/${name}.gz`, content, maxBytes }, signal);
   const uploadDatabase = async (name: string, from: string): Promise<SnapshotPart> => {
     await rm(copy, { force: true });
     const bytes = ((await sizeOf(from)) ?? 0) + ((await sizeOf(`${from}-wal`)) ?? 0);
@@ -84,12 +84,12 @@ interface Upload {
   readonly key: string;
   readonly content: AsyncIterable<Uint8Array>;
   /** Decides the part size of the upload. */
-  readonly mostBytes: number;
+  readonly maxBytes: number;
 }
 
 async function uploadPart(
   bucket: WriteSnapshotDeps["bucket"],
-  { key, content, mostBytes }: Upload,
+  { key, content, maxBytes }: Upload,
   signal: AbortSignal,
 ): Promise<SnapshotPart> {
   const digest = createHash("sha256");
@@ -102,7 +102,7 @@ async function uploadPart(
     }
   }
   const compressed = Readable.from(measured(), { objectMode: false }).compose(createGzip({ level: 1 })) as Readable;
-  await bucket.write(key, inParts(compressed, partBytesOf(mostBytes)), signal);
+  await bucket.write(key, inParts(compressed, partBytesOf(maxBytes)), signal);
   const object = await bucket.find(key, signal);
   if (object === undefined) throw new BucketError("CHANGED", { key });
   return { ...object, content: { bytes, sha256: digest.digest("hex") } };

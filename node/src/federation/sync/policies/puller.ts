@@ -39,7 +39,7 @@ export class Puller implements PolicyRunner {
   readonly #deps: PullerDeps;
   #current: Running | undefined;
   #policies: readonly PolicyEntry[] = [];
-  /** Reported in place of the targets while these cannot start. */
+  /** Reported while no targets run. A policy without any report would appear to select nothing. */
   #notStarted: readonly ReportedTarget[] = [];
   #usesStore = false;
 
@@ -96,6 +96,7 @@ export class Puller implements PolicyRunner {
     await previous;
     const input = { document: { peers, policies }, ...own() };
     const planned = planTargets(input);
+    this.#notStarted = planned.map((plan) => notStarted(plan));
     while (!signal.aborted) {
       this.#policies = policies;
       // A node that has never had a policy needs neither the store's thread nor its file.
@@ -162,7 +163,7 @@ export class Puller implements PolicyRunner {
 
   async #runTargets(running: Running, signal: AbortSignal): Promise<void> {
     this.#current = running;
-    this.#notStarted = [];
+    this.#notStarted = [...running.targets.values()].map(({ planned }) => notStarted(planned));
     await Promise.all([...running.targets.values()].map((target) => this.#keepRunning(target, signal)));
     // Suspended targets are reported even if no target runs.
     await aborted(signal);

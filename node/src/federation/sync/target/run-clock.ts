@@ -108,10 +108,10 @@ export class RunClock {
    *
    * @param dueMs - when the next file may be tried, epoch milliseconds
    */
-  idleMs(dueMs: number | undefined, leastMs: number): number {
+  idleMs(dueMs: number | undefined, minMs: number): number {
     const nowMs = this.#parts.nowMs();
     const opens = opensMs(this.#policy, nowMs) ?? NEVER_MS;
-    const dueInMs = dueMs === undefined ? NEVER_MS : Math.max(leastMs, dueMs - nowMs, opens - nowMs);
+    const dueInMs = dueMs === undefined ? NEVER_MS : Math.max(minMs, dueMs - nowMs, opens - nowMs);
     return Math.min(LONGEST_TIMER_MS, dueInMs, Math.max(0, this.#nextMs - nowMs));
   }
 }

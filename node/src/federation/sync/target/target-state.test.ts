@@ -6,6 +6,7 @@ import { reportedCounts, reportedReason, stateOf, type TargetView } from "./targ
 const REASONS = Object.keys(MISSING_REASONS) as readonly MissingReason[];
 const viewOf = (counts: Partial<Record<MissingReason, number>>, rest: Partial<TargetView> = {}): TargetView => ({
   counts: new Tally(counts).counts,
+  held: 1,
   active: [],
   blocked: undefined,
   hasEnded: true,
@@ -59,6 +60,14 @@ test("each reason alone is reported, except for files that are placed elsewhere"
     const expected = reason === "placed-elsewhere" ? { state: "Synced" } : { state: "Incomplete", reason };
     expect(stateOf(viewOf({ [reason]: 1 }))).toEqual(expected);
   }
+});
+
+test("a target is stuck when all files are blocked, or when each one failed", () => {
+  const isStuck = (...view: Parameters<typeof viewOf>) => stateOf(viewOf(...view)).isStuck === true;
+  expect(isStuck({ queued: 2 }, { blocked: "access-wider" })).toBe(true);
+  expect(isStuck({ corrupt: 1, "too-large": 1 }, { held: 0 })).toBe(true);
+  expect(isStuck({ corrupt: 1 }, { held: 1 })).toBe(false);
+  expect(isStuck({ corrupt: 1, "window-closed": 1 }, { held: 0 })).toBe(false);
 });
 
 test("counts follow files that change their reason or arrive", () => {

@@ -32,6 +32,8 @@ const BY_SEVERITY: readonly MissingReason[] = [
 /** The state of a target, in addition to the reasons stored with its files. */
 export interface TargetView {
   readonly counts: ReadonlyMap<MissingReason, number>;
+  /** Number of the peer's files that are stored here. */
+  readonly held: number;
   /** Stored reason and current phase of each file in transfer. */
   readonly active: readonly { readonly storedReason: MissingReason; readonly phase: "transferring" | "verifying" }[];
   /** Why no file can be fetched now. */
@@ -62,11 +64,21 @@ export function reportedCounts({ counts, active, blocked }: Pick<TargetView, "co
   return shown;
 }
 
-export function stateOf(view: TargetView): Pick<SyncTarget, "state" | "reason"> {
+/** Reasons that remain until somebody removes their cause. */
+const FAILURES: ReadonlySet<MissingReason> = new Set(BY_SEVERITY.slice(0, BY_SEVERITY.indexOf("too-large") + 1));
+
+/** Whether all files are blocked, or none was copied and each one failed. */
+function isStuck({ blocked, held }: TargetView, shown: Tally): boolean {
+  if (blocksAllFiles(blocked)) return true;
+  return held === 0 && [...shown.counts].every(([reason, count]) => count === 0 || FAILURES.has(reason));
+}
+
+export function stateOf(view: TargetView): Pick<SyncTarget, "state" | "reason" | "isStuck"> {
   const shown = reportedCounts(view);
   const mostSevere = BY_SEVERITY.find((reason) => (shown.counts.get(reason) ?? 0) > 0);
   if (view.active.length > 0) return { state: "Syncing", ...(mostSevere && { reason: mostSevere }) };
   if (view.listFailed) return { state: "Failed", reason: view.blocked ?? mostSevere ?? "failed" };
   if (!view.hasEnded) return { state: "Pending", ...(mostSevere && { reason: mostSevere }) };
-  return mostSevere === undefined ? { state: "Synced" } : { state: "Incomplete", reason: mostSevere };
+  if (mostSevere === undefined) return { state: "Synced" };
+  return { state: "Incomplete", reason: mostSevere, ...(isStuck(view, shown) && { isStuck: true }) };
 }

@@ -216,6 +216,7 @@ export class Target implements ReportedTarget {
     const blocked = this.#halted ?? this.#blocked ?? this.#pause;
     return {
       counts: this.#files.counts,
+      held: this.#files.held,
       active: [...this.#active.values()],
       blocked,
       hasEnded: this.#hasEnded,

@@ -24,11 +24,15 @@ export function copiedQueries(
       inTransaction(database, () => {
         const named = JSON.stringify(hashes);
         database
-          .prepare(`INSERT OR REPLACE INTO copied (collection, hash, listed) SELECT ?, value, ${OWN} FROM json_each(?)`)
-          .run(collection, named);
+          .prepare(
+            `INSERT OR REPLACE INTO copied (collection, hash, listed) SELECT :collection, value, ${OWN} FROM json_each(:hashes)`,
+          )
+          .run({ collection, hashes: named });
         database
-          .prepare("DELETE FROM spare WHERE collection = ? AND hash IN (SELECT value FROM json_each(?))")
-          .run(collection, named);
+          .prepare(
+            "DELETE FROM spare WHERE collection = :collection AND hash IN (SELECT value FROM json_each(:hashes))",
+          )
+          .run({ collection, hashes: named });
       }),
     allowance: (collection) => {
       const row = database.prepare("SELECT copies FROM allowed WHERE collection = ?").get(collection);
@@ -42,9 +46,9 @@ export function copiedQueries(
     countListed: ({ collection, hashes }) =>
       void database
         .prepare(
-          "UPDATE copied SET listed = listed + 1 WHERE collection = ? AND listed >= 0 AND hash IN (SELECT value FROM json_each(?))",
+          "UPDATE copied SET listed = listed + 1 WHERE collection = :collection AND listed >= 0 AND hash IN (SELECT value FROM json_each(:hashes))",
         )
-        .run(collection, JSON.stringify(hashes)),
+        .run({ collection, hashes: JSON.stringify(hashes) }),
     endCount: ({ collection, maxCopies }) => {
       if (maxCopies === undefined) {
         database.prepare("DELETE FROM allowed WHERE collection = ?").run(collection);
@@ -52,10 +56,12 @@ export function copiedQueries(
       }
       database
         .prepare(
-          "INSERT OR IGNORE INTO spare (collection, hash) SELECT collection, hash FROM copied WHERE collection = ? AND listed >= ?",
+          "INSERT OR IGNORE INTO spare (collection, hash) SELECT collection, hash FROM copied WHERE collection = :collection AND listed >= :maxCopies",
         )
-        .run(collection, maxCopies);
-      database.prepare("INSERT OR REPLACE INTO allowed (collection, copies) VALUES (?, ?)").run(collection, maxCopies);
+        .run({ collection, maxCopies });
+      database
+        .prepare("INSERT OR REPLACE INTO allowed (collection, copies) VALUES (:collection, :maxCopies)")
+        .run({ collection, maxCopies });
     },
   };
 }
@@ -66,14 +72,14 @@ export function recordCopied(
   { collection, copied, spare }: Pick<CopyName, "collection"> & Pick<DoneItems, "copied" | "spare">,
 ): void {
   database
-    .prepare("INSERT OR IGNORE INTO copied (collection, hash) SELECT ?, value FROM json_each(?)")
-    .run(collection, JSON.stringify(copied));
+    .prepare("INSERT OR IGNORE INTO copied (collection, hash) SELECT :collection, value FROM json_each(:copied)")
+    .run({ collection, copied: JSON.stringify(copied) });
   database
     .prepare(
       `INSERT OR IGNORE INTO spare (collection, hash) SELECT collection, hash FROM copied
-       WHERE collection = ? AND listed >= 0 AND hash IN (SELECT value FROM json_each(?))`,
+       WHERE collection = :collection AND listed >= 0 AND hash IN (SELECT value FROM json_each(:spare))`,
     )
-    .run(collection, JSON.stringify(spare));
+    .run({ collection, spare: JSON.stringify(spare) });
 }
 
 function isOwn(database: DatabaseSync, { collection, hash }: CopyName): boolean {
@@ -82,7 +88,7 @@ function isOwn(database: DatabaseSync, { collection, hash }: CopyName): boolean 
 }
 
 function forgetCopied(database: DatabaseSync, { collection, hash }: CopyName): void {
-  database.prepare("DELETE FROM copied WHERE collection = ? AND hash = ?").run(collection, hash);
+  database.prepare("DELETE FROM copied WHERE collection = :collection AND hash = :hash").run({ collection, hash });
 }
 
 /**
@@ -105,9 +111,9 @@ export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<Want
     promise: ({ hash, untilMs }) =>
       void database
         .prepare(
-          "INSERT INTO promises (hash, until) VALUES (?, ?) ON CONFLICT (hash) DO UPDATE SET until = max(until, excluded.until)",
+          "INSERT INTO promises (hash, until) VALUES (:hash, :untilMs) ON CONFLICT (hash) DO UPDATE SET until = max(until, excluded.until)",
         )
-        .run(hash, untilMs),
+        .run({ hash, untilMs }),
     promisedUntil: (hash) => {
       const row = database.prepare("SELECT until FROM promises WHERE hash = ?").get(hash);
       return row === undefined ? undefined : Number(row["until"]);
@@ -125,14 +131,16 @@ export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<Want
     },
     freedOf: ({ collection, hashes }) =>
       database
-        .prepare("SELECT hash, holders FROM freed WHERE collection = ? AND hash IN (SELECT value FROM json_each(?))")
-        .all(collection, JSON.stringify(hashes))
+        .prepare(
+          "SELECT hash, holders FROM freed WHERE collection = :collection AND hash IN (SELECT value FROM json_each(:hashes))",
+        )
+        .all({ collection, hashes: JSON.stringify(hashes) })
         .map(({ hash, holders }) => ({
           hash: String(hash),
           holders: JSON.parse(String(holders)) as readonly string[],
         })),
     forgetFreed: ({ collection, hash }) => {
-      database.prepare("DELETE FROM freed WHERE collection = ? AND hash = ?").run(collection, hash);
+      database.prepare("DELETE FROM freed WHERE collection = :collection AND hash = :hash").run({ collection, hash });
       forgetCopied(database, { collection, hash });
     },
     listSpare: (limit) =>
@@ -141,7 +149,9 @@ export function promiseQueries(database: DatabaseSync): PromiseCalls & Pick<Want
         .all(limit)
         .map(({ collection, hash }) => ({ collection: String(collection), hash: String(hash) })),
     forgetSpare: ({ collection, hash }) =>
-      void database.prepare("DELETE FROM spare WHERE collection = ? AND hash = ?").run(collection, hash),
+      void database
+        .prepare("DELETE FROM spare WHERE collection = :collection AND hash = :hash")
+        .run({ collection, hash }),
     listFreed: (limit) =>
       database
         .prepare("SELECT collection, hash, size, at, holders FROM freed ORDER BY at DESC, hash LIMIT ?")
@@ -170,10 +180,10 @@ export function removeHolder(
   return database
     .prepare(
       `UPDATE freed SET holders = (SELECT json_group_array(value) FROM json_each(freed.holders) WHERE value <> p.peer)
-       FROM pairs p WHERE p.id = ? AND freed.collection = p.collection
+       FROM pairs p WHERE p.id = :pair AND freed.collection = p.collection
          AND p.peer IN (SELECT value FROM json_each(freed.holders))
-         AND freed.hash ${which === "these" ? "IN" : "NOT IN"} (SELECT value FROM json_each(?)) RETURNING freed.hash`,
+         AND freed.hash ${which === "these" ? "IN" : "NOT IN"} (SELECT value FROM json_each(:hashes)) RETURNING freed.hash`,
     )
-    .all(pair, JSON.stringify(hashes))
+    .all({ pair, hashes: JSON.stringify(hashes) })
     .map(({ hash }) => String(hash));
 }

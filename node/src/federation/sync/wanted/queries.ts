@@ -26,7 +26,9 @@ const QUOTA_MIGRATION: Migration =
 function quotaQueries(database: DatabaseSync): Pick<WantedCalls, "fetched" | "noteFetched"> {
   return {
     fetched: ({ policy, day }) => {
-      const row = database.prepare("SELECT bytes FROM fetched WHERE policy = ? AND day = ?").get(policy, day);
+      const row = database
+        .prepare("SELECT bytes FROM fetched WHERE policy = :policy AND day = :day")
+        .get({ policy, day });
       return Number(row?.["bytes"] ?? 0);
     },
     noteFetched: ({ policy, day, bytes }) =>
@@ -120,10 +122,10 @@ function placements(database: DatabaseSync): Pick<WantedCalls, "copies" | "place
     copies: ({ collection, hashes }) =>
       database
         .prepare(
-          `SELECT w.hash, p.peer FROM json_each(?) asked CROSS JOIN wanted w INDEXED BY wanted_by_hash ON w.hash = asked.value
-           JOIN pairs p ON p.id = w.pair WHERE p.collection = ? AND ${IS_THERE}`,
+          `SELECT w.hash, p.peer FROM json_each(:hashes) asked CROSS JOIN wanted w INDEXED BY wanted_by_hash ON w.hash = asked.value
+           JOIN pairs p ON p.id = w.pair WHERE p.collection = :collection AND ${IS_THERE}`,
         )
-        .all(JSON.stringify(hashes), collection)
+        .all({ hashes: JSON.stringify(hashes), collection })
         .map(({ hash, peer }) => ({ hash: String(hash), peer: String(peer) })),
     place: ({ pair, items }) =>
       inTransaction(database, () => {
@@ -162,39 +164,36 @@ function scheduleRecount(database: DatabaseSync, pair: number, hashes: readonly 
 function listings(
   database: DatabaseSync,
 ): Pick<WantedCalls, "missing" | "missingBytes" | "wanted" | "holders" | "sizes"> {
-  const all = (sql: string, ...values: SQLInputValue[]): Row[] => database.prepare(sql).all(...values);
+  const all = (sql: string, values: Record<string, SQLInputValue>): Row[] => database.prepare(sql).all(values);
   return {
     missing: ({ pair, limit }) =>
-      all("SELECT hash, reason FROM wanted WHERE pair = ? ORDER BY reason = 'queued', hash LIMIT ?", pair, limit).map(
-        (row) => ({
-          hash: String(row["hash"]),
-          reason: reasonOf(row),
-        }),
-      ),
+      all("SELECT hash, reason FROM wanted WHERE pair = :pair ORDER BY reason = 'queued', hash LIMIT :limit", {
+        pair,
+        limit,
+      }).map((row) => ({
+        hash: String(row["hash"]),
+        reason: reasonOf(row),
+      })),
     wanted: (hashes) =>
-      all(
-        "SELECT DISTINCT hash FROM wanted WHERE hash IN (SELECT value FROM json_each(?))",
-        JSON.stringify(hashes),
-      ).map((row) => String(row["hash"])),
+      all("SELECT DISTINCT hash FROM wanted WHERE hash IN (SELECT value FROM json_each(:hashes))", {
+        hashes: JSON.stringify(hashes),
+      }).map((row) => String(row["hash"])),
     holders: ({ collection, hash }) =>
       all(
         `SELECT p.peer, w.size FROM wanted w INDEXED BY wanted_by_hash JOIN pairs p ON p.id = w.pair
-         WHERE w.hash = ? AND p.collection = ? AND ${IS_THERE}`,
-        hash,
-        collection,
+         WHERE w.hash = :hash AND p.collection = :collection AND ${IS_THERE}`,
+        { hash, collection },
       ).map(({ peer, size }) => ({ peer: String(peer), size: size === null ? undefined : Number(size) })),
     sizes: ({ collection, hash }) =>
       all(
         `SELECT DISTINCT w.size FROM wanted w INDEXED BY wanted_by_hash JOIN pairs p ON p.id = w.pair
-         WHERE w.hash = ? AND p.collection = ? AND w.size IS NOT NULL AND w.reason NOT IN ('no-holder', 'refused')`,
-        hash,
-        collection,
+         WHERE w.hash = :hash AND p.collection = :collection AND w.size IS NOT NULL AND w.reason NOT IN ('no-holder', 'refused')`,
+        { hash, collection },
       ).map((row) => Number(row["size"])),
     missingBytes: (pair) => {
       const [row] = all(
-        "SELECT sum(size) AS bytes FROM wanted WHERE pair = ? AND due < ? AND reason <> 'placed-elsewhere'",
-        pair,
-        NEVER_MS,
+        "SELECT sum(size) AS bytes FROM wanted WHERE pair = :pair AND due < :neverMs AND reason <> 'placed-elsewhere'",
+        { pair, neverMs: NEVER_MS },
       );
       return Number(row?.["bytes"] ?? 0);
     },
@@ -202,22 +201,28 @@ function listings(
 }
 
 function done(database: DatabaseSync, { pair, hashes, copied, spare }: Parameters<WantedCalls["done"]>[0]): void {
-  const named = "hash IN (SELECT value FROM json_each(?))";
+  const named = "hash IN (SELECT value FROM json_each(:hashes))";
   const { changes } = database
-    .prepare(`DELETE FROM wanted WHERE pair = ? AND ${named}`)
-    .run(pair, JSON.stringify(hashes));
-  const row = database.prepare("UPDATE pairs SET held = held + ? WHERE id = ? RETURNING collection").get(changes, pair);
+    .prepare(`DELETE FROM wanted WHERE pair = :pair AND ${named}`)
+    .run({ pair, hashes: JSON.stringify(hashes) });
+  const row = database
+    .prepare("UPDATE pairs SET held = held + :changes WHERE id = :pair RETURNING collection")
+    .get({ changes, pair });
   if (row === undefined) return;
   const collection = String(row["collection"]);
-  database.prepare(`DELETE FROM freed WHERE collection = ? AND ${named}`).run(collection, JSON.stringify(hashes));
+  database
+    .prepare(`DELETE FROM freed WHERE collection = :collection AND ${named}`)
+    .run({ collection, hashes: JSON.stringify(hashes) });
   recordCopied(database, { collection, copied, spare });
 }
 
 function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<WantedCalls["drop"]>[0]): ReasonCounts {
   const gone = new Map<MissingReason, number>();
   const rows = database
-    .prepare("DELETE FROM wanted WHERE pair = ? AND hash IN (SELECT value FROM json_each(?)) RETURNING reason")
-    .all(pair, JSON.stringify(hashes));
+    .prepare(
+      "DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes)) RETURNING reason",
+    )
+    .all({ pair, hashes: JSON.stringify(hashes) });
   for (const row of rows) gone.set(reasonOf(row), (gone.get(reasonOf(row)) ?? 0) + 1);
   if (areGone) scheduleRecount(database, pair, hashes);
   return Object.fromEntries(gone);
@@ -233,8 +238,10 @@ function limitTo(database: DatabaseSync, { pair, maxBytes, onlySound }: Paramete
     database.prepare("UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason = 'unsound'").run(pair);
   }
   database
-    .prepare("UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = ? AND reason = 'too-large' AND size <= ?")
-    .run(pair, maxBytes);
+    .prepare(
+      "UPDATE wanted SET reason = 'queued', due = 0 WHERE pair = :pair AND reason = 'too-large' AND size <= :maxBytes",
+    )
+    .run({ pair, maxBytes });
   database
     .prepare(`UPDATE wanted SET reason = 'too-large', due = :dueMs
        WHERE pair = :pair AND reason <> 'too-large' AND size > :maxBytes`)

@@ -168,5 +168,5 @@ function forCallerVersion({ languages }: SearchRequestMessage, response: SearchR
 }
 
 function budgetOf({ timeout_ms: requestedMs = SEARCH_LIMITS.defaultTimeoutMs }: SearchRequestMessage): number {
-  return Math.min(SEARCH_LIMITS.mostTimeoutMs, Math.max(SEARCH_LIMITS.leastTimeoutMs, requestedMs));
+  return Math.min(SEARCH_LIMITS.maxTimeoutMs, Math.max(SEARCH_LIMITS.minTimeoutMs, requestedMs));
 }

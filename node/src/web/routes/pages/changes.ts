@@ -1,7 +1,7 @@
 /** `/changes`: the audit log; `/changes.csv` for spreadsheets. */
 import { Readable } from "node:stream";
 import type { FastifyPluginAsync } from "fastify";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Logins } from "../../login/logins.ts";
 import { changesPage } from "../../pages/changes-page.ts";
 import { csvLine } from "../../responses/csv.ts";
@@ -10,7 +10,7 @@ import { withSession } from "./with-session.ts";
 
 export interface ChangePagesOptions {
   readonly logins: Logins;
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
 }
 
 export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (app, { logins, changes }) => {
@@ -42,7 +42,7 @@ export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (a
   );
 };
 
-async function* csvOf(changes: ChangeLogService): AsyncGenerator<string, void> {
+async function* csvOf(changes: AuditLogService): AsyncGenerator<string, void> {
   yield csvLine(["time", "author", "action", "collection", "subject"]);
   for await (const { at, author, action, collection = "", subject } of changes.all()) {
     yield csvLine([at, author, action, collection, subject]);

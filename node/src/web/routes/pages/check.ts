@@ -6,7 +6,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import type { Comparison, ComparisonService } from "../../../collect/quality/comparisons.ts";
 import type { MissingFetchService } from "../../../collect/quality/missing-fetches.ts";
@@ -27,7 +27,7 @@ export interface CheckPagesOptions extends LookUpOptions {
   readonly logins: Logins;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
   readonly missingFetches: MissingFetchService;
   readonly comparisons: ComparisonService;
   readonly reviews: ReviewService;

@@ -5,7 +5,7 @@ import Type, { type Static } from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import {
   CollectionDescriptionSchema,
@@ -35,7 +35,7 @@ export interface CollectionSettingsOptions {
     readonly collectionList: CollectionList;
     readonly withdrawnPages: Pick<PageWithdrawalService, "previewExcluded">;
   };
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
   /** Who manages the configured collections. */
   readonly owner: CollectionOwner;
 }

@@ -2,7 +2,7 @@
 import Type, { type Static, type TObject } from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { Role } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CrawlRequest, CrawlService } from "../../../collect/crawl/crawl-service.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { CollectionOwner } from "../../pages/collection-settings-page.ts";
@@ -15,7 +15,7 @@ export interface CrawlPagesOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly crawls: CrawlService;
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
   /** Where the configuration is changed. */
   readonly owner: CollectionOwner;
 }

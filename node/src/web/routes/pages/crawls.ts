@@ -4,7 +4,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { requireRole } from "../../../archive/access.ts";
 import { authorOf, type Caller, hasRole } from "../../../archive/caller.ts";
-import type { ChangeAction } from "../../../archive/edits/change-log.ts";
+import type { ChangeAction } from "../../../archive/edits/audit-log.ts";
 import type { CrawlChange, CrawlService, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import { type CrawlPage, crawlPage, type ShownList } from "../../pages/crawl-page.ts";

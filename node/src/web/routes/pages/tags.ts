@@ -4,7 +4,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { authorOf } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Tagged, TagSubject, Tags } from "../../../archive/edits/tags.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
@@ -27,7 +27,7 @@ export interface TagPagesOptions {
   readonly deadlineMs: number;
   readonly services: { readonly tags: Tags } & TagServices;
   /** Absent on a read replica, which sends changes to the primary. */
-  readonly primaryOnly?: { readonly changes: ChangeLogService } | undefined;
+  readonly primaryOnly?: { readonly changes: AuditLogService } | undefined;
 }
 
 const Subject = {

@@ -15,7 +15,7 @@ import {
   identityOf,
   ROLES,
 } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Logins, Session } from "../../login/logins.ts";
 import type { PersonalToken } from "../../login/personal-tokens.ts";
 import { type ListedToken, SHARED_PATH, type TokensPage, tokensPage } from "../../pages/tokens-page.ts";
@@ -30,7 +30,7 @@ export interface TokenPagesOptions {
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   /** Absent on a read replica, which forwards these requests. */
-  readonly changes: ChangeLogService | undefined;
+  readonly changes: AuditLogService | undefined;
 }
 
 const FORM_ROUTE = { ...PAGE_ROUTE, config: { ...PAGE_ROUTE.config, form: "checked" } } as const;

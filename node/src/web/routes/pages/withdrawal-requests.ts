@@ -3,7 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { ReceivedRequests } from "../../../federation/withdrawals/received-requests.ts";
 import type { SentRequests } from "../../../federation/withdrawals/sent-requests.ts";
 import type { Logins } from "../../login/logins.ts";
@@ -18,7 +18,7 @@ export interface WithdrawalRequestPagesOptions {
   readonly logins: Logins;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
   readonly withdrawalRequests: {
     readonly received: Pick<ReceivedRequests, "all" | "decide">;
     readonly sent: Pick<SentRequests, "all" | "send" | "sendAll">;

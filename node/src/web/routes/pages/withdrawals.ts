@@ -4,7 +4,7 @@ import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import type { BlobQueries } from "../../../archive/archive.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { Logins } from "../../login/logins.ts";
 import { withdrawPage } from "../../pages/withdraw-page.ts";
@@ -23,7 +23,7 @@ export interface WithdrawPagesOptions extends Pick<WithdrawalRequestPagesOptions
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly services: { readonly blobs: Pick<BlobQueries, "blob">; readonly withdrawals: WithdrawalService };
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
 }
 
 const OfFile = Type.Object({ collection: CollectionName, hash: Hash });

@@ -3,7 +3,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
-import type { ChangeLogService } from "../../../archive/edits/change-log.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { PageWithdrawal, PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { addressProblem } from "../../../contract/address-in-time.ts";
 import type { Logins } from "../../login/logins.ts";
@@ -28,7 +28,7 @@ export interface WithdrawnPagesOptions extends Pick<WithdrawalRequestPagesOption
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly services: { readonly withdrawnPages: PageWithdrawalService };
-  readonly changes: ChangeLogService;
+  readonly changes: AuditLogService;
 }
 
 const typedTime = Type.String({ default: "", maxLength: 20 });

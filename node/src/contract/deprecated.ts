@@ -1,0 +1,11 @@
+/** Names that released versions export, and that programs may still import. */
+import { DOMAINS } from "./domains.ts";
+import { collectionExclusionProblem } from "./exclusions.ts";
+import { targetCollectionProblem } from "./source-and-crawl-checks.ts";
+
+/** @deprecated Use `DOMAINS.delegation`. */
+export const DELEGATION_DOMAIN = DOMAINS.delegation;
+/** @deprecated Use `collectionExclusionProblem`. */
+export const exclusionTrouble: typeof collectionExclusionProblem = (config) => collectionExclusionProblem(config);
+/** @deprecated Use `targetCollectionProblem`. */
+export const collectionTrouble: typeof targetCollectionProblem = (config) => targetCollectionProblem(config);
