@@ -42,7 +42,8 @@ export async function run(): Promise<void> {
   const startedMs = performance.now();
   await using api = new NodeArchive(await reader.start());
   const last = makePage(pages - 1);
-  const [captures, hits] = [await api.cdx(resourceUrl(pages - 1, 1)), await api.search(`"${last.title}"`)];
+  const captures = await api.cdx(resourceUrl(pages - 1, 1));
+  const hits = await api.search(`"${last.title}"`);
   if (captures.length !== 1 || !hits.includes(last.url)) throw new Error("the reader lacks the last page");
   const seconds = [performance.now() - startedMs, await processorMs(reader.node.pid), primaryCpuMs].map(
     (ms) => ms / 1_000,

@@ -64,7 +64,8 @@ async function pin(pids: readonly number[], core: number): Promise<void> {
 /** @throws when a search of either archive fails */
 async function measure(small: BenchArchive, load: Load, serverPid: number): Promise<number[]> {
   const signal = AbortSignal.timeout(SCENARIO_MS);
-  const [startedMs, cpuBeforeMs] = [performance.now(), await processorMs(serverPid)];
+  const startedMs = performance.now();
+  const cpuBeforeMs = await processorMs(serverPid);
   const times: number[] = [];
   const probe = async (): Promise<void> => {
     for (; !signal.aborted; await delay(PAUSE_MS)) times.push(await search(small));

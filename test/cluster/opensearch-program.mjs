@@ -48,7 +48,8 @@ export async function openSearchProgram(major) {
 }
 
 async function install(name, { version, extras }) {
-  const [home, downloads] = [join(CACHE, name), join(CACHE, `${name}.downloads`)];
+  const home = join(CACHE, name);
+  const downloads = join(CACHE, `${name}.downloads`);
   for (const folder of [home, downloads]) rmSync(folder, { recursive: true, force: true });
   mkdirSync(downloads, { recursive: true });
   const download = (artifact, folder) =>

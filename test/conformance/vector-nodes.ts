@@ -26,7 +26,8 @@ function keysOf(name: "A" | "B"): VectorKeys {
   return { nodeId: nodeIdOf(createPublicKey(identityKey)), identityKey, serviceKey: keyOf(`service ${name}`) };
 }
 
-export const [A, B] = [keysOf("A"), keysOf("B")];
+export const A = keysOf("A");
+export const B = keysOf("B");
 
 export const PAGE_URL = "https://example.org/archives";
 const RECORDED =

@@ -13,7 +13,9 @@ import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 60_000 };
 const NAMESPACE = freshName("archives");
-const [FOUND, DENIED, UNSEEN] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const FOUND = "a".repeat(64);
+const DENIED = "b".repeat(64);
+const UNSEEN = "c".repeat(64);
 /** More than the burst limit for creations. */
 const MANY = Array.from({ length: 30 }, (_, index) => `${index + 10}`.repeat(32));
 const cleanUp = new AsyncDisposableStack();

@@ -21,7 +21,10 @@ const DEADLINE = { deadlineMs: 60_000 };
 /** Seconds, not the minute in which a kubelet brings a changed Secret, and not the next resync. */
 const SOON = { deadlineMs: 20_000 };
 const NAMESPACE = freshName("trusting");
-const [A, B, C, D] = ["a", "b", "c", "d"].map((digit) => digit.repeat(64)) as [string, string, string, string];
+const A = "a".repeat(64);
+const B = "b".repeat(64);
+const C = "c".repeat(64);
+const D = "d".repeat(64);
 const cleanUp = new AsyncDisposableStack();
 let world: OperatorEnv;
 let objects: FederationObjects;

@@ -89,7 +89,8 @@ test.each([
   { sees: "nothing of each other", hasClusterRights: false },
 ])("of two that are limited to one further namespace and see $sees, the second leaves it", async (given) => {
   const className = `limited-${given.hasClusterRights}`;
-  const [one, two] = [`${className}-one`, `${className}-two`];
+  const one = `${className}-one`;
+  const two = `${className}-two`;
   for (const home of [one, two]) await createOperatorNamespace(world.admin, home, world.signal);
   const config = {
     className,

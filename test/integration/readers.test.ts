@@ -74,7 +74,8 @@ test("replicas of an archive that gets a bucket serve until readers have taken o
 });
 
 test("the primary is updated after the readers", async () => {
-  const [primary, reader] = [await uidOf("alpha-0"), await uidOf("alpha-reader-0")];
+  const primary = await uidOf("alpha-0");
+  const reader = await uidOf("alpha-reader-0");
   hold("alpha-reader-0");
   await edit("alpha", { logLevel: "debug" });
   await waitUntil("a new reader", async () => ![undefined, reader].includes(await uidOf("alpha-reader-0")), WAIT);

@@ -37,7 +37,8 @@ export async function swarm({ nodes, pieces, piecesPerSecond, seed }: SwarmOptio
   const clock = new VirtualClock(0);
   const random = randomFrom(seed);
   const pieceMs = 1_000 / piecesPerSecond;
-  const [up, down]: [Links, Links] = [new Map(), new Map()];
+  const up = new Map();
+  const down = new Map();
   const held = new Map(
     Array.from({ length: nodes }, (_, at) => [hash("sha256", `node ${at}`), new Uint8Array(pieces)] as const),
   );

@@ -58,7 +58,8 @@ export const ARCHIVE_FAULTS: Scenarios = {
 
   ArchiveReplicasNotFollowing: async ({ alert, place }) => {
     await place.archive("alpha", { replicas: 2 });
-    const [primary, replica] = [place.pod("alpha-0"), place.pod("alpha-1")];
+    const primary = place.pod("alpha-0");
+    const replica = place.pod("alpha-1");
     const file = sampleFile({ name: "before", pages: 1 });
     await place.upload("alpha", file);
     await place.eventually("the replica to have the file", () => isStored(replica.volume.path, file.sha256));

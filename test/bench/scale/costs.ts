@@ -52,8 +52,10 @@ function pagesRows({ pages, bytes, rate, peakBytes }: Interval): (string | numbe
   const perMillion = (value: number): number => (value * MILLION) / pages;
   const row = (engine: string, node: Part, podBytes: (pods: number) => number, hasServer: boolean) => {
     const ofServer = (value: number): number => (hasServer ? value : 0);
-    const [nodeS, serverS] = [rate(node, "cpuMs") / 1_000, ofServer(rate("server", "cpuMs") / 1_000)];
-    const [serverMemory, serverDisk] = [ofServer(peakBytes("server")), ofServer(bytes.server)];
+    const nodeS = rate(node, "cpuMs") / 1_000;
+    const serverS = ofServer(rate("server", "cpuMs") / 1_000);
+    const serverMemory = ofServer(peakBytes("server"));
+    const serverDisk = ofServer(bytes.server);
     const monthly = (pods: number): number =>
       ((pods * peakBytes(node) + SERVERS * serverMemory) * PRICES.memoryGbMonth +
         (podBytes(pods) + SERVERS * serverDisk) * PRICES.diskGbMonth) /

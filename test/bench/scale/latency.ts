@@ -35,7 +35,8 @@ export async function latencyTables(root: string): Promise<string> {
     const remote = await measureOpenSearch(folder, pages);
     lookupRows.push(embedded.lookupRow);
     for (const [kind, { name }] of KINDS.entries()) {
-      const [own, other] = [embedded.kinds[kind], remote[kind]];
+      const own = embedded.kinds[kind];
+      const other = remote[kind];
       if (own && other) searchRows.push([pages, name, ...cells(own), ...cells(other), sameShare(own, other)]);
     }
   }

@@ -56,7 +56,8 @@ test("a planned promotion pauses uploads, serves readers, and loses nothing", as
 });
 
 test("a former primary hands over the files and withdrawals that only it has, and follows the new one", async () => {
-  const [stranded, later] = [file("stranded"), file("later")];
+  const stranded = file("stranded");
+  const later = file("later");
   const [hidden = "", visible = ""] = shared.urls;
   await zero.place.kill();
   expect((await atOne.upload(stranded.bytes, "default", "?filename=stranded.warc.gz")).status).toBe(201);
@@ -92,7 +93,8 @@ test("a former primary hands over the files and withdrawals that only it has, an
 });
 
 test("a handover keeps withdrawals of files that the new primary never had, and files that were uploaded again", async () => {
-  const [unseen, repeated] = [file("unseen"), file("repeated")];
+  const unseen = file("unseen");
+  const repeated = file("repeated");
   await one.place.kill();
   for (const { bytes } of [unseen, repeated]) expect((await atZero.upload(bytes)).status).toBe(201);
   expect((await atZero.withdraw(unseen.sha256)).status).toBe(204);

@@ -31,8 +31,11 @@ async function expectServed(archive: NodeArchive, { urls: [url = ""], word, sha2
 describe.skipIf(S3_PROGRAM === undefined)("an archive with a bucket", () => {
   test("a replica starts from a snapshot although both members are killed, follows, and only reads the bucket", async () => {
     await using archive = await membersWithBucket(2);
-    const [first, second] = [await archive.member(0), await archive.member(1)];
-    const [old, secret, later] = [fileNamed("old"), fileNamed("secret"), fileNamed("later")];
+    const first = await archive.member(0);
+    const second = await archive.member(1);
+    const old = fileNamed("old");
+    const secret = fileNamed("secret");
+    const later = fileNamed("later");
     const small = sampleFile({ name: "small", pages: 2 });
     let primary = await first.start();
     await stored(primary, old, secret, small);
@@ -94,8 +97,11 @@ describe.skipIf(S3_PROGRAM === undefined)("an archive with a bucket", () => {
 
   test("a replica with all files evicts them when a bucket is added, and gives the primary its journal back", async () => {
     await using archive = await membersWithBucket(2);
-    const [first, second] = [await archive.member(0), await archive.member(1)];
-    const [before, meanwhile, rewritten] = [fileNamed("before"), fileNamed("meanwhile"), fileNamed("rewritten")];
+    const first = await archive.member(0);
+    const second = await archive.member(1);
+    const before = fileNamed("before");
+    const meanwhile = fileNamed("meanwhile");
+    const rewritten = fileNamed("rewritten");
     let primary = await first.start({ objectStore: null });
     await stored(primary, before, rewritten);
     // As in a rolling update, the replica has the bucket before the primary.
@@ -136,7 +142,8 @@ describe.skipIf(S3_PROGRAM === undefined)("an archive with a bucket", () => {
     const objectStore = { endpoint: proxy.endpoint, bucket: s3.name, credentials: s3.secrets.all, freePercent: 100 };
     await using world = await archiveWithBucket({ objectStore });
     const status = async () => (await world.configured.status()).objectStore;
-    const [rejected, slow] = [fileNamed("rejected"), fileNamed("slow")];
+    const rejected = fileNamed("rejected");
+    const slow = fileNamed("slow");
     proxy.fault = () => "reject";
     await using node = await world.start();
     await stored(node.archive, rejected);

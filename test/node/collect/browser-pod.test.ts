@@ -136,7 +136,8 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
 });
 
 test("another node gets no browser", async () => {
-  const [museum, other] = [await makeNode("museum"), await makeNode("other")];
+  const museum = await makeNode("museum");
+  const other = await makeNode("other");
   server = await startBrowserServer({ nodeId: museum.nodeId, port: 0, logger });
   await expect(open({ keys: other.keys, port: server.port })).rejects.toThrow(
     /^the browser failed: could not get a browser from/,

@@ -16,7 +16,8 @@ import {
 } from "../../testkit/pulling-archive.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
 
-const [A, B] = ["a", "b"].map((digit) => digit.repeat(64)) as [string, string];
+const A = "a".repeat(64);
+const B = "b".repeat(64);
 const NONCE = "n".repeat(32);
 const QUICK = { restMs: 0, pauseMs: 20 };
 const TRUSTED = createHash("sha256").update("trusted").digest("hex");

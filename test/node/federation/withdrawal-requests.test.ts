@@ -19,7 +19,8 @@ test(
     await using peer = await scriptedPeer();
     await using node = await startArchiveNode();
     await using archive = new NodeArchive(node);
-    const [first, second] = [sampleFile({ name: "first", pages: 1 }), sampleFile({ name: "second", pages: 1 })];
+    const first = sampleFile({ name: "first", pages: 1 });
+    const second = sampleFile({ name: "second", pages: 1 });
     for (const file of [first, second]) await archive.upload(file.bytes);
     const [address = ""] = first.urls;
     await sendNodeCommand(node.dataDir, "peer-add", { endpoint: peer.endpoint, nodeId: peer.nodeId });
@@ -36,7 +37,8 @@ test(
       const signed = signWithdrawalRequest({ ...request, ...what }, peer.keys.serviceKey);
       return (await connection.post("/withdrawals", signed, { authorization: `ASFP ${token}` })).body;
     };
-    const [ofPage, ofFile] = [{ address }, { file: second.sha256 }];
+    const ofPage = { address };
+    const ofFile = { file: second.sha256 };
     expect(await ask("a", ofPage)).toEqual({ state: "received" });
     expect(await ask("b", ofFile)).toEqual({ state: "received" });
     expect(await ask("c", { address: "http://example.org/never" })).toEqual({ state: "not-held" });

@@ -16,7 +16,10 @@ afterEach(stopNodes);
 
 test("withdrawn files, withdrawn pages and excluded pages are neither captures nor search results", async () => {
   const sample = (name: string) => sampleFile({ name, pages: 1 });
-  const [file, page, excluded, other] = [sample("file"), sample("page"), sample("excluded"), sample("other")];
+  const file = sample("file");
+  const page = sample("page");
+  const excluded = sample("excluded");
+  const other = sample("other");
   await using dir = await tempDir("withheld-pages");
   const config = join(dir.path, "config.json");
   const collections = [{ name: "default", access: "Public", embargoSeconds: 0, exclude: ["excluded.example.org"] }];

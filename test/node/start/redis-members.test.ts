@@ -23,7 +23,8 @@ test("members share the rate limit of an address, and cached responses without w
   if (first === undefined || second === undefined) throw new Error("there are two members");
   await using primary = new NodeArchive(await first.start());
   await using replica = new NodeArchive(await second.start());
-  const [kept, secret] = [sampleFile({ name: "kept", pages: 1 }), sampleFile({ name: "secret", pages: 1 })];
+  const kept = sampleFile({ name: "kept", pages: 1 });
+  const secret = sampleFile({ name: "secret", pages: 1 });
   for (const { bytes } of [kept, secret]) expect((await primary.upload(bytes)).status).toBe(201);
   for (const member of [primary, replica]) await member.searchable(secret.sha256);
 

@@ -6,7 +6,8 @@ import { logIn } from "../../testkit/logged-in.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
-const [FERN, MOSS] = ["http://example.org/fern", "http://example.org/moss"];
+const FERN = "http://example.org/fern";
+const MOSS = "http://example.org/moss";
 const FILE = gzipEach([
   pageRecord(FERN, "<title>=1+1</title>plants of the wood"),
   pageRecord(MOSS, "<title>Moss</title>plants of the wood"),

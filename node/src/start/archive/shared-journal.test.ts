@@ -31,7 +31,8 @@ test("lines that did not get into the catalog are finished before others follow 
   await using dir = await tempDir("journal");
   await using archive = await opened(dir.path);
   const { journal, nameOf } = archive;
-  const [first, second] = [linesOf(entryOf("first")), linesOf(entryOf("second"))];
+  const first = linesOf(entryOf("first"));
+  const second = linesOf(entryOf("second"));
   // The line is in the journal when its way into the catalog begins, which fails.
   const cut = AbortSignal.abort(new Error("cut"));
   await expect(journal.take({ start: 0, lines: first }, noFile, cut)).rejects.toThrow("cut");
@@ -64,7 +65,8 @@ test("files of the primary leave the room free that is kept in reserve", async (
 
 test("a primary that lost its volume goes on with the data folder of a replica, and other replicas follow it", async () => {
   await using dir = await tempDir("journal");
-  const [former, folder] = [join(dir.path, "replica"), join(dir.path, "primary")];
+  const former = join(dir.path, "replica");
+  const folder = join(dir.path, "primary");
   const lines = linesOf(entryOf("first"));
   const place = await (async () => {
     await using replica = await opened(former);

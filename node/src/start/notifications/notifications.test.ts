@@ -100,7 +100,8 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     });
   });
   const mail = mailServer(mails);
-  const [webhookFile, serverFile] = [join(folder.path, "webhook"), join(folder.path, "mail")];
+  const webhookFile = join(folder.path, "webhook");
+  const serverFile = join(folder.path, "mail");
   await writeFile(webhookFile, `http://127.0.0.1:${await portOf(web)}/hook\n`);
   await writeFile(serverFile, `smtp://127.0.0.1:${await portOf(mail)}\n`);
   let watched = QUIET;

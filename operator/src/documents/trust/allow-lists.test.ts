@@ -7,7 +7,9 @@ import { expect, test } from "vitest";
 import { AllowLists } from "./allow-lists.ts";
 
 const NAMESPACE = "archives";
-const [A, B, C] = ["a", "b", "c"].map((digit) => digit.repeat(64)) as [string, string, string];
+const A = "a".repeat(64);
+const B = "b".repeat(64);
+const C = "c".repeat(64);
 const SIGNAL = new AbortController().signal;
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 

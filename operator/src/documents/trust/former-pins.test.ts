@@ -5,7 +5,9 @@ import { withFormerPins } from "./former-pins.ts";
 
 const HOUR_MS = 3_600_000;
 const START_MS = Date.parse("2026-11-24T00:00:00Z");
-const [OLD, NEW, NEWER] = ["1", "2", "3"].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string, string];
+const OLD = `sha256:${"1".repeat(64)}`;
+const NEW = `sha256:${"2".repeat(64)}`;
+const NEWER = `sha256:${"3".repeat(64)}`;
 const grace = (hours: number, graceMs = 24 * HOUR_MS) => ({
   graceMs,
   now: new Date(START_MS + hours * HOUR_MS),

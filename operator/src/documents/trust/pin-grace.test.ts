@@ -7,7 +7,8 @@ import { PinGrace } from "./pin-grace.ts";
 import type { TrustContent } from "./trust-content.ts";
 
 const SIGNAL = new AbortController().signal;
-const [OLD, NEW] = ["1", "2"].map((digit) => `sha256:${digit.repeat(64)}`) as [string, string];
+const OLD = `sha256:${"1".repeat(64)}`;
+const NEW = `sha256:${"2".repeat(64)}`;
 const metadata = { namespace: "archives", name: "alpha", uid: "alpha", resourceVersion: "1" };
 const node = { apiVersion: API_VERSION, kind: "ArchiveNode", metadata, spec: {} } as ArchiveNode;
 

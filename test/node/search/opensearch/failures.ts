@@ -28,7 +28,8 @@ export function failureCases({ server, newIndex }: OpenSearchUnderTest): void {
     // The first endpoint is down all the time.
     const endpoints = [`http://127.0.0.1:${await freePort()}`, ...config.endpoints];
     const { store, search, archive, metric } = await place.start({ ...config, endpoints, embeddedIndex: "Delete" });
-    const [kept, withdrawn] = [sampleFile({ name: "kept", pages: 3 }), sampleFile({ name: "withdrawn", pages: 2 })];
+    const kept = sampleFile({ name: "kept", pages: 3 });
+    const withdrawn = sampleFile({ name: "withdrawn", pages: 2 });
     for (const file of [kept, withdrawn]) await store(file);
     await expect.poll(() => search(withdrawn.word).catch(String), PATIENTLY).toEqual([2, "opensearch"]);
     expect(place.hasEmbeddedIndex()).toBe(false);

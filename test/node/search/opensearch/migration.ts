@@ -24,11 +24,9 @@ export function migrationCases({ server, newIndex }: OpenSearchUnderTest): void 
     const { index } = newIndex();
     await using gate = await openSearchGate(server().url, { [index]: "secret" });
     const config = await throughGate(gate, join(place.folder, "credentials"), index, "secret");
-    const [old, withdrawn, later] = [
-      sampleFile({ name: "old", pages: 30 }),
-      sampleFile({ name: "withdrawn", pages: 5 }),
-      sampleFile({ name: "later", pages: 7 }),
-    ] as const;
+    const old = sampleFile({ name: "old", pages: 30 });
+    const withdrawn = sampleFile({ name: "withdrawn", pages: 5 });
+    const later = sampleFile({ name: "later", pages: 7 });
     let running = await place.start(undefined);
     for (const file of [old, withdrawn]) await running.store(file);
     await running.archive.searchable(withdrawn.sha256);
@@ -132,7 +130,8 @@ export function migrationCases({ server, newIndex }: OpenSearchUnderTest): void 
     withBucket,
     async () => {
       await using archive = await membersWithBucket(2);
-      const [first, second] = [await archive.member(0), await archive.member(1)];
+      const first = await archive.member(0);
+      const second = await archive.member(1);
       const snapshotParts = async () =>
         (await archive.keys()).flatMap((key) => /\/snapshots\/.*\/(\w+)\.db/.exec(key)?.[1] ?? []).sort();
       const file = sampleFile({ name: "snapshot", pages: 2 });

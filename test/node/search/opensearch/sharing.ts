@@ -27,7 +27,8 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     // One name begins with the other.
     const ofSecond = `${ofFirst}-2`;
     await using gate = await openSearchGate(server().url, { [ofFirst]: "one", [ofSecond]: "two" });
-    const [apples, pears] = [sampleFile({ name: "apples", pages: 2 }), sampleFile({ name: "pears", pages: 3 })];
+    const apples = sampleFile({ name: "apples", pages: 2 });
+    const pears = sampleFile({ name: "pears", pages: 3 });
     const firstConfig = await throughGate(gate, join(first.folder, "credentials"), ofFirst, "one");
     const one = await first.start(firstConfig);
     await one.store(apples);

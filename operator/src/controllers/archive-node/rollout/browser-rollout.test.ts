@@ -6,7 +6,8 @@ import type { ObservedStatefulSet } from "../observed.ts";
 import { browserImageNow, browserRolloutsInProgress, browserStage } from "./browser-rollout.ts";
 import { FleetRollout } from "./fleet-rollout.ts";
 
-const [FORMER, NEXT] = ["example.test/archive-browser:1", "example.test/archive-browser:2"];
+const FORMER = "example.test/archive-browser:1";
+const NEXT = "example.test/archive-browser:2";
 const SERVING: ObservedStatefulSet = { ...RUNNING.statefulSet!, image: FORMER };
 const LACKING: ObservedStatefulSet = { ...SERVING, image: NEXT, readyReplicas: 0 };
 
@@ -51,7 +52,8 @@ test("after a restart of the operator, an image with which no browser works hold
     node: { namespace: "archives", name },
     statefulSet,
   });
-  const [alpha, beta] = [found("alpha", LACKING), found("beta", SERVING)];
+  const alpha = found("alpha", LACKING);
+  const beta = found("beta", SERVING);
   expect(browserRolloutsInProgress([alpha, beta, found("gamma", undefined)], NEXT)).toEqual([alpha.node]);
   expect(browserRolloutsInProgress([alpha, found("beta", { ...SERVING, image: NEXT })], NEXT)).toEqual([]);
 });
