@@ -171,3 +171,18 @@ test("Events are listed by the UID of their StatefulSet, and never watched", asy
   expect(asked.length).toBeGreaterThan(0);
   expect(asked.filter(({ verb, requestURI }) => verb !== "list" || !requestURI.includes("regarding.uid"))).toEqual([]);
 });
+
+test("a reader that exceeds a quota is retried too", async () => {
+  operator.standIn.objectStore = { isWell: true };
+  await world.create("cached", { storage: { objectStore: { endpoint: "https://s3.example.org", bucket: "library" } } });
+  await world.ready("cached");
+  const quota = await setQuota(world.admin, { namespace: NAMESPACE, name: "full", hard: { pods: "0" } }, world.signal);
+  await world.edit("ArchiveNode", "cached", { spec: { replicas: 2 } });
+  const isRetried = async () => {
+    await world.nudge("cached");
+    return (await world.get("StatefulSet", "cached-reader"))?.metadata.annotations?.[ANNOTATIONS.retriedAt];
+  };
+  await waitUntil("a retry", isRetried, WAIT);
+  await quota.remove();
+  await waitUntil("the reader", () => world.get("Pod", "cached-reader-0"), WAIT);
+});

@@ -138,8 +138,10 @@ export const SyncTargetSchema = Type.Object({
   ]),
   /** The most severe reason among the missing files. */
   reason: Type.Optional(MissingReasonSchema),
-  /** With `Incomplete`: no file can be copied, and waiting will not change that. */
+  /** No file can be copied, and waiting will not change that. It stays set while failed files are retried. */
   isStuck: Type.Optional(Type.Boolean()),
+  /** The target notifies the peer of new files, and copies none. */
+  isAnnouncement: Type.Optional(Type.Boolean()),
 });
 export type SyncTarget = Static<typeof SyncTargetSchema>;
 

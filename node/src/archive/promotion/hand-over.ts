@@ -42,7 +42,7 @@ export async function commonLength(
   signal: AbortSignal,
 ): Promise<number> {
   const isShared = async (bytes: number) =>
-    (await primary.page(journalPosition(journal, bytes), false, signal)) !== undefined;
+    (await primary.page({ ...journalPosition(journal, bytes), isProbe: true }, false, signal)) !== undefined;
   if (await isShared(end)) return end;
   let shared = 0;
   for (let differs = end; differs - shared > 1; ) {

@@ -11,6 +11,11 @@ import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { MemberConnection, MemberResponse } from "../../platform/outgoing/member-connection.ts";
 import type { JournalPage, JournalPosition } from "../archive.ts";
 
+interface RequestedPosition extends JournalPosition {
+  /** After a promotion, a position that the primary lacks is expected, and no sign that it lost files. */
+  readonly isProbe?: boolean;
+}
+
 export interface Primary {
   /**
    * Lines after a position. Empty if nothing new arrived while the primary waited.
@@ -19,7 +24,7 @@ export interface Primary {
    * @returns `undefined` if the journal up to the position is not a prefix of the primary's
    * @throws {PeerError} it cannot be reached, or refuses
    */
-  page(after: JournalPosition, waits: boolean, signal: AbortSignal): Promise<JournalPage | undefined>;
+  page(after: RequestedPosition, waits: boolean, signal: AbortSignal): Promise<JournalPage | undefined>;
   /** @returns `undefined` when no collection holds the file any more @throws as `page` */
   file(hash: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined>;
 }
@@ -38,8 +43,9 @@ export function createPrimary(connection: MemberConnection, token: () => Promise
   return {
     page: async (after, waits, signal) => {
       const wait = waits ? JOURNAL_WAIT_SECONDS : 0;
+      const probe = after.isProbe === true ? "&probe=true" : "";
       const response = await ask(
-        `${MEMBER_PATHS.journal}?bytes=${after.bytes}&mark=${after.mark}&wait=${wait}`,
+        `${MEMBER_PATHS.journal}?bytes=${after.bytes}&mark=${after.mark}&wait=${wait}${probe}`,
         signal,
       );
       const lines = Buffer.concat(await response.body.toArray({ signal }));

@@ -126,7 +126,7 @@ export class Exporter {
       this.#report();
       await this.#verify();
     }
-    return "idle";
+    return this.#due.inspect === 0 ? "busy" : "idle";
   }
 
   /** Creates the index if it is new. @returns false when it has disappeared */
@@ -212,6 +212,8 @@ export class Exporter {
     const inspection = await remote.inspect();
     if (inspection.searched !== "own") await remote.switchTo(inspection);
     this.#verifyFault = undefined;
+    // Read replicas report partial results until the next inspection has marked the index.
+    if (this.#phase !== "Serving") this.#due.inspect = 0;
     this.#phase = "Serving";
     this.#due.verify = performance.now() + VERIFY_MS;
   }

@@ -28,6 +28,7 @@ const JournalQuery = Type.Object({
   bytes: Type.Integer({ minimum: 0 }),
   mark: Hash,
   wait: Type.Integer({ minimum: 0, maximum: JOURNAL_WAIT_SECONDS, default: 0 }),
+  probe: Type.Boolean({ default: false }),
 });
 
 export function onlyMembers(callerOf: CallerOf) {
@@ -40,6 +41,9 @@ export function onlyMembers(callerOf: CallerOf) {
 export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = async (app, options) => {
   const { journal, holdings, stored, callerOf, draining, onUnknownPosition } = options;
   const mustBeMember = onlyMembers(callerOf);
+  const reportUnknownPosition = ({ probe }: { readonly probe: boolean }): void => {
+    if (!probe) onUnknownPosition?.();
+  };
 
   app.get(
     MEMBER_PATHS.journal,
@@ -58,7 +62,7 @@ export const memberRoutes: FastifyPluginAsyncTypebox<MemberRoutesOptions> = asyn
         page = await journal.page({ bytes, mark }, signal);
       }
       if (page === undefined) {
-        onUnknownPosition?.();
+        reportUnknownPosition(request.query);
         throw new HttpProblem("cursor-expired", "the primary's journal does not contain this position");
       }
       if (page.lines.length === 0) return reply.code(204).send();

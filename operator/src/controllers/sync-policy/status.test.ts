@@ -16,7 +16,11 @@ const run = (state: SyncTarget["state"], rest: Partial<SyncTarget> = {}): SyncTa
 });
 
 /** @param runsOfNodes - for each node its runs, or undefined if it has not reported */
-function statusAfter(runsOfNodes: readonly PolicyAtNode["runs"][], stored: SyncPolicyStatus = {}) {
+function statusAfter(
+  runsOfNodes: readonly PolicyAtNode["runs"][],
+  stored: SyncPolicyStatus = {},
+  { hasSuspendedPeer = false, winners = [] as string[] } = {},
+) {
   const object = {
     metadata: { namespace: "archives", name: "nightly", uid: "u", generation: 1 },
     spec: { interval: "1h" },
@@ -28,6 +32,7 @@ function statusAfter(runsOfNodes: readonly PolicyAtNode["runs"][], stored: SyncP
     (runs, index): PolicyAtNode => ({
       node: `node-${index}`,
       pairs: 1,
+      hasSuspendedPeer,
       sequence: 1,
       observed: 1,
       isIssued: true,
@@ -40,7 +45,7 @@ function statusAfter(runsOfNodes: readonly PolicyAtNode["runs"][], stored: SyncP
     nodes,
     matchedPeers: 1,
     unknownCollections: [],
-    conflicts: { pairs: 0, winners: [], losers: [] },
+    conflicts: { pairs: 0, winners, losers: [] },
     notImplemented: [],
     now: new Date("2026-11-24T00:00:00Z"),
   });
@@ -52,11 +57,20 @@ const readyAfter = (...states: readonly SyncTarget["state"][]) => readyOf(status
 test.each([
   ["one of two peers is offline", [run("Failed"), run("Synced")], "Ready"],
   ["no file can be copied", [run("Failed"), run("Incomplete", { reason: "access-wider", isStuck: true })], "RunsFail"],
+  ["a failed file is retried", [run("Syncing", { isStuck: true })], "RunsFail"],
+  ["only announcements succeed", [run("Failed"), run("Synced", { isAnnouncement: true })], "RunsFail"],
+  ["another peer is still being read", [run("Failed"), run("Pending")], "Ready"],
   ["no collection is selected", [], "NothingOffered"],
-])("%s: the reason stays the same after a restart of the operator", (_name, runs, reason) => {
+])("%s: the reason stays the same after a restart of the operator or the node", (_name, runs, reason) => {
   const status = statusAfter([runs]);
   expect(readyOf(status)).toMatchObject({ status: reason === "Ready" ? "True" : "False", reason });
   expect(statusAfter([undefined], status)).toEqual(status);
+  expect(readyOf(statusAfter([[run("Pending")]], status))?.reason).toBe(reason);
+});
+
+test("a policy without runs is ready if its peer is suspended, or another policy has precedence", () => {
+  expect(readyOf(statusAfter([[]], {}, { hasSuspendedPeer: true }))?.reason).toBe("Ready");
+  expect(readyOf(statusAfter([[]], {}, { winners: ["other"] }))?.reason).toBe("Ready");
 });
 
 test("a policy whose runs all fail is not ready, and names the nodes", () => {

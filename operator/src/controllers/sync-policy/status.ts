@@ -8,7 +8,7 @@ import type {
 } from "@archivestream/crds";
 import { outsideOfRange, partsOfBytes } from "../../model/adjusted-values.ts";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
-import { isDryRun, isProgrammable } from "../../model/resolved-policies.ts";
+import { isDryRun, isProgrammable, pulls } from "../../model/resolved-policies.ts";
 import type { Conflicts } from "./conflicts.ts";
 import { dryRunMessage, dryRunOf } from "./dry-run.ts";
 import {
@@ -21,7 +21,7 @@ import {
   type Target,
   targetOf,
 } from "./targets.ts";
-import type { PolicyView } from "./view.ts";
+import type { PolicyAtNode, PolicyView } from "./view.ts";
 
 export interface PolicyStatusInput extends PolicyView {
   readonly notImplemented: readonly string[];
@@ -42,8 +42,9 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const isActive = isProgrammable(input.policy);
   const targets = isActive ? active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem) : [];
   const merged = mergeConditions<SyncPolicyConditionType>(before, decide(input, targets), context);
-  const result = resultOf(active, targets, stored.lastRun?.result);
-  const ready = readyOf(input, merged, { targets, result });
+  const running = isActive ? active.map((at) => (pulls(input.policy) ? withoutAnnouncements(at) : at)) : [];
+  const result = isActive ? resultOf(running, targets, stored.lastRun?.result) : undefined;
+  const ready = readyOf({ ...input, nodes: running }, merged, { targets, result });
   const isPropagating = ready.reason === "NotProgrammed" && merged.some(({ reason }) => reason === "Propagating");
   const summary: PolicyVerdict[] = [
     ready,
@@ -177,10 +178,11 @@ function programmedCondition(input: PolicyStatusInput, targets: readonly Target[
 }
 
 function readyOf(
-  { policy, nodes }: PolicyStatusInput,
+  input: PolicyStatusInput,
   conditions: readonly { type: string; status: string; reason: string; message: string }[],
   { targets, result }: { readonly targets: readonly Target[]; readonly result: RunResult | undefined },
 ): PolicyVerdict {
+  const { policy } = input;
   const of = (type: SyncPolicyConditionType) => conditions.find((one) => one.type === type);
   const no = (reason: SyncPolicyReason<"Ready">, type: SyncPolicyConditionType) =>
     verdict("Ready", "False", reason, of(type)?.message ?? "");
@@ -192,7 +194,7 @@ function readyOf(
   if (of("Programmed")?.status === "False") return no("NotProgrammed", "Programmed");
   if (of("Programmed")?.status !== "True")
     return verdict("Ready", "Unknown", "Pending", of("Programmed")?.message ?? "waiting");
-  if (selectsNothing(nodes, policy.object)) {
+  if (selectsNothing(input)) {
     const message =
       "the peers offer none of the selected collections; give the ArchiveNodes collections with the peers' names, or correct spec.collections";
     return verdict("Ready", "False", "NothingOffered", message);
@@ -204,10 +206,19 @@ function readyOf(
   return verdict("Ready", "True", "Ready", `every matched node runs the policy${incompleteMessage(targets)}`);
 }
 
-/** For a node that has not reported, as after a restart of the operator, the stored condition applies. */
-function selectsNothing(nodes: PolicyView["nodes"], { status }: SyncPolicy): boolean {
-  const wasSo = status?.conditions?.some(({ reason }) => reason === "NothingOffered") ?? false;
-  return nodes.every(({ pairs, runs }) => pairs === 0 || (runs === undefined ? wasSo : runs.length === 0));
+/** Announcements succeed whether or not the policy can copy anything. */
+function withoutAnnouncements(at: PolicyAtNode): PolicyAtNode {
+  return { ...at, runs: at.runs?.filter(({ isAnnouncement }) => isAnnouncement !== true) };
+}
+
+/** For a node whose runs are not known yet, as after a restart, the stored condition applies. */
+function selectsNothing({ policy, nodes, conflicts }: PolicyStatusInput): boolean {
+  // These have no runs either.
+  if (conflicts.winners.length > 0 || nodes.some(({ hasSuspendedPeer }) => hasSuspendedPeer)) return false;
+  const wasSo = policy.object.status?.conditions?.some(({ reason }) => reason === "NothingOffered") ?? false;
+  return nodes.every(
+    ({ runs }) => runs?.length === 0 || (wasSo && (runs ?? []).every(({ state }) => state === "Pending")),
+  );
 }
 
 function verdict<T extends SyncPolicyConditionType>(

@@ -78,7 +78,7 @@ export type RunResult = "Succeeded" | "Partial" | "Failed";
 /**
  * A target shows only the worst run of its node, so `Failed` is decided from all runs.
  *
- * @param before - the stored result, which stands in for the runs of nodes that have not reported
+ * @param before - the stored result, which stands in for runs that are not reported or have not ended
  * @returns undefined while no run has ended
  */
 export function resultOf(
@@ -86,15 +86,15 @@ export function resultOf(
   targets: readonly Target[],
   before: RunResult | undefined,
 ): RunResult | undefined {
+  const outcomes = new Set(nodes.flatMap(({ runs }) => runs?.map(outcomeOf) ?? ["unknown"]));
+  const hasFailed = outcomes.has("unknown") ? before === "Failed" : outcomes.has("failing");
+  if (hasFailed && !outcomes.has("working")) return "Failed";
   const ended = targets.filter(({ state }) => state === "Synced" || state === "Incomplete" || state === "Failed");
-  if (ended.length === 0) return undefined;
-  if (ended.every(({ state }) => state === "Synced")) return "Succeeded";
-  const runsByNode = new Map(nodes.map(({ node, runs }) => [node, runs]));
-  const hasFailed = ({ node, state }: Target): boolean =>
-    runsByNode.get(node)?.every(copiesNothing) ?? (state !== "Synced" && before === "Failed");
-  return ended.every(hasFailed) ? "Failed" : "Partial";
+  if (ended.length === 0) return before === "Failed" ? "Partial" : undefined;
+  return ended.every(({ state }) => state === "Synced") ? "Succeeded" : "Partial";
 }
 
-function copiesNothing({ state, isStuck }: SyncTarget): boolean {
-  return state === "Failed" || state === "Pending" || isStuck === true;
+function outcomeOf({ state, isStuck }: SyncTarget): "working" | "failing" | "unknown" {
+  if (state === "Pending") return "unknown";
+  return state === "Failed" || isStuck === true ? "failing" : "working";
 }

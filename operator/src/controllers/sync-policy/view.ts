@@ -13,6 +13,7 @@ import { type Conflicts, conflictsOf } from "./conflicts.ts";
 export interface PolicyAtNode {
   readonly node: string;
   readonly pairs: number;
+  readonly hasSuspendedPeer?: boolean;
   /**
    * Sequence of the document that introduced the current policy; 0 if before this process; undefined if it is not in
    * the document.
@@ -74,9 +75,11 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
   const reports = input.reports(key);
   const reported = reports.flatMap(({ policies }) => policies?.policies ?? []).filter(({ uid }) => uid === policy.uid);
   const counted = reports.flatMap(({ policies }) => policies?.dryRuns ?? []);
+  const pairs = pairsOf(policy, node, input.neighbourhood.peers);
   return {
     node: node.metadata.name,
-    pairs: pairsOf(policy, node, input.neighbourhood.peers).length,
+    pairs: pairs.length,
+    hasSuspendedPeer: pairs.some(({ object }) => object.spec.suspend === true),
     sequence: document?.members.get(policy.uid)?.sequence,
     observed: answered.length === 0 ? node.status?.federation?.observedConfigSequence : Math.min(...answered),
     isIssued: document !== undefined,

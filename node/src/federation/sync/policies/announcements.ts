@@ -75,7 +75,7 @@ class Announcement {
 
   readonly report = (): SyncTarget => {
     const { peer, collection } = this.planned;
-    return { peer, collection, ...this.#state };
+    return { peer, collection, ...this.#state, isAnnouncement: true };
   };
 
   async run(signal: AbortSignal): Promise<void> {

@@ -66,6 +66,7 @@ test("a target is stuck when all files are blocked, or when each one failed", ()
   const isStuck = (...view: Parameters<typeof viewOf>) => stateOf(viewOf(...view)).isStuck === true;
   expect(isStuck({ queued: 2 }, { blocked: "access-wider" })).toBe(true);
   expect(isStuck({ corrupt: 1, "too-large": 1 }, { held: 0 })).toBe(true);
+  expect(isStuck({ corrupt: 1 }, { held: 0, active: [{ storedReason: "corrupt", phase: "transferring" }] })).toBe(true);
   expect(isStuck({ corrupt: 1 }, { held: 1 })).toBe(false);
   expect(isStuck({ corrupt: 1, "window-closed": 1 }, { held: 0 })).toBe(false);
 });

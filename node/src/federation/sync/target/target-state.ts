@@ -68,17 +68,20 @@ export function reportedCounts({ counts, active, blocked }: Pick<TargetView, "co
 const FAILURES: ReadonlySet<MissingReason> = new Set(BY_SEVERITY.slice(0, BY_SEVERITY.indexOf("too-large") + 1));
 
 /** Whether all files are blocked, or none was copied and each one failed. */
-function isStuck({ blocked, held }: TargetView, shown: Tally): boolean {
+function isStuck({ blocked, held, counts }: TargetView): boolean {
   if (blocksAllFiles(blocked)) return true;
-  return held === 0 && [...shown.counts].every(([reason, count]) => count === 0 || FAILURES.has(reason));
+  return (
+    held === 0 && [...counts].every(([reason, count]) => count === 0 || FAILURES.has(reportedReason(reason, blocked)))
+  );
 }
 
 export function stateOf(view: TargetView): Pick<SyncTarget, "state" | "reason" | "isStuck"> {
   const shown = reportedCounts(view);
   const mostSevere = BY_SEVERITY.find((reason) => (shown.counts.get(reason) ?? 0) > 0);
-  if (view.active.length > 0) return { state: "Syncing", ...(mostSevere && { reason: mostSevere }) };
+  const stuck = isStuck(view) ? { isStuck: true } : {};
+  if (view.active.length > 0) return { state: "Syncing", ...(mostSevere && { reason: mostSevere }), ...stuck };
   if (view.listFailed) return { state: "Failed", reason: view.blocked ?? mostSevere ?? "failed" };
   if (!view.hasEnded) return { state: "Pending", ...(mostSevere && { reason: mostSevere }) };
   if (mostSevere === undefined) return { state: "Synced" };
-  return { state: "Incomplete", reason: mostSevere, ...(isStuck(view, shown) && { isStuck: true }) };
+  return { state: "Incomplete", reason: mostSevere, ...stuck };
 }

@@ -13,6 +13,7 @@ import { RESOURCES } from "../../../cluster/resource-types.ts";
 import { wholeSeconds } from "../../../model/kstatus.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
+import { readersName, readersOf } from "../readers/reader-names.ts";
 
 interface EventObject extends KubeObject {
   readonly note?: string;
@@ -49,13 +50,27 @@ export async function withRefusal(
   { object, node, observed, now }: Archive,
   signal: AbortSignal,
 ): Promise<ObservedState> {
-  const { statefulSet, pods, leavingPods } = observed;
-  if (statefulSet === undefined || pods.length + leavingPods.length >= node.replicas) return observed;
+  const lacking = lackingPods(node, observed);
+  if (lacking === undefined) return observed;
   const isLacking = ({ type, status }: { readonly type: string; readonly status: string }) =>
     (type === "Available" || type === "Ready") && status !== "True";
   const since = object.status?.conditions?.find(isLacking)?.lastTransitionTime ?? wholeSeconds(now);
-  const refusal = await lastRefusal(client, { namespace: node.namespace, uid: statefulSet.uid, since }, signal);
+  const refusal = await lastRefusal(client, { namespace: node.namespace, uid: lacking.set.uid, since }, signal);
   return refusal === undefined ? observed : { ...observed, refusal };
+}
+
+/** The StatefulSet of the archive, or else that of its readers, if it has too few pods. */
+function lackingPods(node: EffectiveNode, observed: ObservedState) {
+  const sets = [
+    { name: childNames(node.name).statefulSet, wanted: node.replicas, found: observed },
+    { name: readersName(node.name), wanted: readersOf(node.spec), found: observed.readers },
+  ];
+  for (const { name, wanted, found } of sets) {
+    const set = found?.statefulSet;
+    if (set !== undefined && found !== undefined && found.pods.length + found.leavingPods.length < wanted)
+      return { name, set };
+  }
+  return undefined;
 }
 
 export function isQuotaRefusal(refusal: string | undefined): boolean {
@@ -68,12 +83,13 @@ export function isQuotaRefusal(refusal: string | undefined): boolean {
  */
 export async function retryAfterQuota(
   client: Pick<KubeClient, "patch">,
-  { node, observed: { statefulSet, refusal }, now }: Archive,
+  { node, observed, now }: Archive,
   signal: AbortSignal,
 ): Promise<void> {
-  if (statefulSet === undefined || !isQuotaRefusal(refusal)) return;
-  if (Math.abs(now.getTime() - Date.parse(statefulSet.retriedAt ?? "")) < CREATION_RETRY_MS) return;
-  const key = { namespace: node.namespace, name: childNames(node.name).statefulSet };
+  const lacking = lackingPods(node, observed);
+  if (lacking === undefined || !isQuotaRefusal(observed.refusal)) return;
+  if (Math.abs(now.getTime() - Date.parse(lacking.set.retriedAt ?? "")) < CREATION_RETRY_MS) return;
+  const key = { namespace: node.namespace, name: lacking.name };
   const body = { metadata: { annotations: { [ANNOTATIONS.retriedAt]: wholeSeconds(now) } } };
   await client.patch({ resource: RESOURCES.StatefulSet, key }, body, MERGE_PATCH, signal);
 }
