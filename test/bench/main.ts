@@ -6,7 +6,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   search: () => import("./search.ts"),
   "search-load": () => import("./search-load.ts"),
   scale: () => import("./scale.ts"),
-  "shared-opensearch": () => import("./shared-opensearch.ts"),
+  "shared-engines": () => import("./shared-engines.ts"),
   "reader-start": () => import("./reader-start.ts"),
   relevance: () => import("./relevance.ts"),
   operator: () => import("./operator.ts"),

@@ -43,10 +43,10 @@ export async function bucketSetup(): Promise<BucketSetup> {
 /** The object key of a file. */
 export const objectOf = (nodeId: string, { sha256 }: SampleFile) => `${PREFIX}warcs/${nodeId}/${sha256}`;
 
-export const isOnVolume = (dataDir: string, { sha256 }: SampleFile): boolean =>
+export const isOnVolume = (dataDir: string, { sha256 }: Pick<SampleFile, "sha256">): boolean =>
   existsSync(join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256));
 
-export const offloaded = (dataDir: string, file: SampleFile): Promise<true> =>
+export const offloaded = (dataDir: string, file: Pick<SampleFile, "sha256">): Promise<true> =>
   waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), BUCKET_WAIT);
 
 /** A data folder with its configuration, for one process at a time. */

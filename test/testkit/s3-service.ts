@@ -132,6 +132,7 @@ export async function startService() {
   await untilReady([server], () => isStoring().catch(() => false), { deadlineMs: READY_MS });
   return {
     ports: { s3, filer, tokenUrl: issuer.tokenUrl } satisfies S3Ports,
+    pid: server.pid,
     stop: async () => {
       await server.stop(0);
       await issuer[Symbol.asyncDispose]();

@@ -1,8 +1,10 @@
 /** A node with a kept data folder, and the requests that the benches send to it. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { embeddedConfig } from "../../../node/src/platform/config/config.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type NodeClient, nodeClient } from "../../testkit/node-client.ts";
 import type { OpenSearchServer } from "../../testkit/opensearch-server.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -22,6 +24,8 @@ export interface SearchResult {
 export interface BenchArchive extends AsyncDisposable {
   readonly node: ArchiveNodeProcess;
   readonly api: NodeArchive;
+  /** Sends no token. */
+  readonly anonymous: NodeClient;
   /** From the start of the process until it is ready. */
   readonly start: { readonly ms: number; readonly cpuMs: number };
   /**
@@ -41,13 +45,14 @@ export async function startBenchArchive(
   folder: string,
   name: string,
   server?: OpenSearchServer,
+  settings: Partial<NodeConfig> = {},
 ): Promise<BenchArchive> {
   const dataDir = join(folder, name);
   const configFile = `${dataDir}.json`;
   const { files: _files, ...config } = embeddedConfig(dataDir);
   const openSearch = server && { endpoints: [server.url], index: name, embeddedIndex: "Delete" };
   await mkdir(folder, { recursive: true });
-  await writeFile(configFile, JSON.stringify({ ...config, openSearch }));
+  await writeFile(configFile, JSON.stringify({ ...config, openSearch, ...settings }));
   const startedMs = performance.now();
   const node = await startArchiveNode({ dataDir, args: ["--config", configFile] });
   const start = { ms: performance.now() - startedMs, cpuMs: await processorMs(node.pid) };
@@ -55,6 +60,7 @@ export async function startBenchArchive(
   const archive: BenchArchive = {
     node,
     api,
+    anonymous: nodeClient(node.url, { ca: node.caPem }),
     start,
     load: async (makeFile, from, to) => {
       let isNew = true;
@@ -88,6 +94,7 @@ export async function startBenchArchive(
     },
     [Symbol.asyncDispose]: async () => {
       await api[Symbol.asyncDispose]();
+      await archive.anonymous[Symbol.asyncDispose]();
       await node.stop();
     },
   };
