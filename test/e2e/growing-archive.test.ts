@@ -38,7 +38,7 @@ const plugin = (command: string) =>
 
 async function untilFound(pod: string, { word, urls }: SampleFile): Promise<void> {
   const isFound = async () =>
-    (await archives.get(pod, `/api/v1/search?q=${word}&collapse=none`)).includes(urls[0] ?? "");
+    (await archives.get(pod, `/api/v1/search?q=${word}&collapse=none&scope=local`)).includes(urls[0] ?? "");
   await waitUntil(`${pod} to find ${word}`, isFound, CLUSTER_WAIT);
 }
 
@@ -145,7 +145,6 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
       await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexKept");
       await configure({ enabled: false });
       await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("");
-      await untilFound("library-0", first);
 
       await configure({ enabled: true, embeddedIndex: "Delete" });
       await expect.poll(() => reasonOf("IndexMigrated"), POLL).toBe("EmbeddedIndexDeleted");

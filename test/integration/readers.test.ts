@@ -86,6 +86,21 @@ test("the primary is updated after the readers", async () => {
   await settled("alpha", 2);
 });
 
+test("a change while the primary restarts leaves the readers serving until it is back", async () => {
+  const primary = await uidOf("alpha-0");
+  hold("alpha-0");
+  await edit("alpha", { logLevel: "warn" });
+  await waitUntil("a new primary", async () => ![undefined, primary].includes(await uidOf("alpha-0")), WAIT);
+  const reader = await uidOf("alpha-reader-0");
+  const before = (await setOf("alpha-reader"))?.metadata.generation;
+  await edit("alpha", { logLevel: "info" });
+  await world.quiet();
+  expect((await setOf("alpha-reader"))?.metadata.generation).toBe(before);
+  release();
+  await waitUntil("a new reader", async () => ![undefined, reader].includes(await uidOf("alpha-reader-0")), WAIT);
+  await settled("alpha", 2);
+});
+
 test("readers are added, resized and removed without a restart of any pod", async () => {
   const className = world.namespace;
   const storageClass = {

@@ -42,7 +42,7 @@ export function withReaders(planned: Plan, archive: Archive): Plan {
   const areReady = isRolledOut(set, readers) && (set?.readyReplicas ?? 0) >= readersOf(node.spec);
   return {
     ...planned,
-    apply: mayExist && !isReplaced ? [...planned.apply, readers] : planned.apply,
+    apply: mayExist && !isReplaced && !serveAlone(archive) ? [...planned.apply, readers] : planned.apply,
     pods: areReady ? primary : untilReadersServe(primary, archive),
   };
 }
@@ -71,6 +71,13 @@ const podsHashOf = ({ metadata }: Child): string | undefined => metadata.annotat
 
 function isRolledOut(set: ObservedStatefulSet | undefined, wanted: Child): boolean {
   return set?.upToDate === true && set.podsHash === podsHashOf(wanted) && set.updatedReplicas >= set.specReplicas;
+}
+
+/** Readers keep their pods while the primary is down or being replaced, as after two changes in quick succession. */
+function serveAlone({ node, observed: { statefulSet: set, readers, pods } }: Archive): boolean {
+  if ((readers?.statefulSet?.readyReplicas ?? 0) === 0 || node.updateStrategy === "OnDelete") return false;
+  const isSettled = set?.upToDate === true && set.updatedReplicas >= set.specReplicas;
+  return !(isSettled && pods.length > 0 && pods.every(({ ready }) => ready));
 }
 
 /** @returns undefined while the primary keeps its pod */
