@@ -72,7 +72,7 @@ async function withBucket(folder: string, resources: AsyncDisposableStack): Prom
   const settings = (name: string) => ({ objectStore: { ...bucket, prefix: `${name}/` } });
   const archives = await loadedArchives(folder, resources, { settings });
   for (let first = 0; first < PAGES.small; first += PAGES_PER_FILE) {
-    const file = { sha256: sha256Of(pagesFile(first)) };
+    const file = { sha256: sha256Of(pagesFile(first)), word: `page ${first}` };
     for (const { node } of Object.values(archives)) await offloaded(node.dataDir, file);
   }
   const request = async ({ api }: BenchArchive): Promise<void> => {

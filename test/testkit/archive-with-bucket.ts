@@ -46,7 +46,7 @@ export const objectOf = (nodeId: string, { sha256 }: SampleFile) => `${PREFIX}wa
 export const isOnVolume = (dataDir: string, { sha256 }: Pick<SampleFile, "sha256">): boolean =>
   existsSync(join(dataDir, "blobs/sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256));
 
-export const offloaded = (dataDir: string, file: Pick<SampleFile, "sha256">): Promise<true> =>
+export const offloaded = (dataDir: string, file: Pick<SampleFile, "sha256" | "word">): Promise<true> =>
   waitUntil(`${file.word} to leave the volume`, () => !isOnVolume(dataDir, file), BUCKET_WAIT);
 
 /** A data folder with its configuration, for one process at a time. */
