@@ -1,4 +1,5 @@
 /** Bench `shared-engines`: whether a busy archive slows down another one that uses the same OpenSearch, S3 service or Redis. */
+import { randomBytes } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
@@ -7,15 +8,19 @@ import { type OpenSearchServer, startOpenSearch } from "../testkit/opensearch-se
 import { startRedis } from "../testkit/redis-server.ts";
 import { callFiler, startService } from "../testkit/s3-service.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
-import { sha256Of } from "../testkit/uploads.ts";
+import { sampleFile } from "../testkit/uploads.ts";
 import { type BenchArchive, startBenchArchive } from "./scale/bench-archive.ts";
-import { PAGES_PER_FILE, pagesFile } from "./scale/files.ts";
+import { pagesFile } from "./scale/files.ts";
 import { pidOf } from "./scale/folders.ts";
 import { interference, type Neighbours, PAGES, SCENARIO_MS } from "./shared-engines/interference.ts";
-import { makePage, randomNumbers, usualWords } from "./synthetic-pages.ts";
+import { randomNumbers, usualWords } from "./synthetic-pages.ts";
 import { table } from "./table.ts";
 
-const WARM_UP_REQUESTS = 300;
+const ENGINES = (process.env["BENCH_SHARED_ENGINES"] ?? "OpenSearch,S3,Redis").split(",");
+const WARM_UP_REQUESTS = 1_000;
+/** Six times the memory in which a node keeps ranges of the bucket, so that most reads reach the service. */
+const FILE_BYTES = 192 * 1024 ** 2;
+const RANGE_BYTES = 16 * 1024;
 const random = randomNumbers(1);
 const query = (): string => usualWords(random, 2);
 
@@ -24,7 +29,7 @@ type Setup = (folder: string, resources: AsyncDisposableStack) => Promise<Neighb
 export async function run(): Promise<void> {
   const setups: Readonly<Record<string, Setup>> = { OpenSearch: withOpenSearch, S3: withBucket, Redis: withRedis };
   const rows = [];
-  for (const [engine, setup] of Object.entries(setups)) {
+  for (const [engine, setup] of Object.entries(setups).filter(([name]) => ENGINES.includes(name))) {
     await using folder = await tempDir("bench-shared");
     await using resources = new AsyncDisposableStack();
     const neighbours = await setup(folder.path, resources);
@@ -60,7 +65,7 @@ async function withOpenSearch(folder: string, resources: AsyncDisposableStack): 
   return { ...archives, serverPid: pidOf(server), request: (archive) => archive.search(query()) };
 }
 
-/** Reads of captures whose files are only in the bucket. */
+/** Reads of random ranges of a file that is only in the bucket. */
 async function withBucket(folder: string, resources: AsyncDisposableStack): Promise<Neighbours> {
   const s3 = resources.adopt(await startService(), (service) => service.stop());
   await callFiler(s3.ports.filer, "PUT", "bench/created", Buffer.of());
@@ -71,14 +76,17 @@ async function withBucket(folder: string, resources: AsyncDisposableStack): Prom
   const bucket = { endpoint: `http://127.0.0.1:${s3.ports.s3}`, bucket: "bench", credentials, freePercent: 100 };
   const settings = (name: string) => ({ objectStore: { ...bucket, prefix: `${name}/` } });
   const archives = await loadedArchives(folder, resources, { settings });
-  for (let first = 0; first < PAGES.small; first += PAGES_PER_FILE) {
-    const file = { sha256: sha256Of(pagesFile(first)), word: `page ${first}` };
-    for (const { node } of Object.values(archives)) await offloaded(node.dataDir, file);
+  const file = sampleFile({ name: "large", pages: 1, padding: randomBytes(FILE_BYTES) });
+  for (const { api, node } of Object.values(archives)) {
+    await api.upload(file.bytes);
+    await offloaded(node.dataDir, file);
   }
   const request = async ({ api }: BenchArchive): Promise<void> => {
-    const { url, timestamp } = makePage(Math.floor(random() * PAGES.small));
-    const { status } = await api.get(`/default/${timestamp}id_/${url}`);
-    if (status !== 200) throw new Error(`a capture got status ${status}`);
+    const start = Math.floor(random() * (FILE_BYTES - RANGE_BYTES));
+    const { status } = await api.content(file.sha256, "default", {
+      range: `bytes=${start}-${start + RANGE_BYTES - 1}`,
+    });
+    if (status !== 206) throw new Error(`a range got status ${status}`);
   };
   return { ...archives, serverPid: s3.pid, request };
 }
