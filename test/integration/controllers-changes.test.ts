@@ -31,8 +31,9 @@ afterAll(async () => {
   await cleanUp.disposeAsync();
 });
 
-const uidOf = async (kind: "Pod" | "StatefulSet", name: string) => (await world.get(kind, name))?.metadata.uid;
-const isAnother = (kind: "Pod" | "StatefulSet", name: string, before: string | undefined) =>
+type Replaced = "Pod" | "StatefulSet" | "PersistentVolumeClaim";
+const uidOf = async (kind: Replaced, name: string) => (await world.get(kind, name))?.metadata.uid;
+const isAnother = (kind: Replaced, name: string, before: string | undefined) =>
   waitUntil(`another ${kind} ${name}`, async () => ![undefined, before].includes(await uidOf(kind, name)), WAIT);
 
 interface NetworkPolicy extends KubeObject {
@@ -92,9 +93,12 @@ test("a claim without a class is recreated with the class that was set later", a
   const advice = "kubectl delete pvc/data-forgetful-0 pod/forgetful-0";
   const isAdvised = async () => (await world.condition("forgetful", "StorageReady"))?.message.includes(advice);
   await waitUntil("the advice to begin with another claim", isAdvised, WAIT);
-  operator.standIn.held.delete(`${NAMESPACE}/data-forgetful-0`);
+  const claimUid = await uidOf("PersistentVolumeClaim", "data-forgetful-0");
   await world.remove("PersistentVolumeClaim", "data-forgetful-0");
   await world.remove("Pod", "forgetful-0");
+  // Released any earlier, the old claim could be bound and make the archive ready.
+  await isAnother("PersistentVolumeClaim", "data-forgetful-0", claimUid);
+  operator.standIn.held.delete(`${NAMESPACE}/data-forgetful-0`);
   await world.until("forgetful", "Ready", "True");
   type Claim = KubeObject & { spec: { storageClassName?: string } };
   const claim = await world.get<Claim>("PersistentVolumeClaim", "data-forgetful-0");

@@ -322,8 +322,8 @@ test("a long-lived process keeps no memory of past requests' signals", async () 
   const program = new URL("../testkit/request-memory.ts", import.meta.url).pathname;
   await using world = await proxiedNamespace(server);
   const child = spawn(process.execPath, ["--expose-gc", program, world.proxy.url]);
-  const output = [];
-  const errors = [];
+  const output: string[] = [];
+  const errors: string[] = [];
   child.stdout.on("data", (chunk: Buffer) => output.push(chunk.toString()));
   child.stderr.on("data", (chunk: Buffer) => errors.push(chunk.toString()));
   await once(child, "exit");

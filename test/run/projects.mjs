@@ -1,5 +1,5 @@
 /** Runs vitest projects and counts their results. Node 20, no dependencies. */
-import { readFileSync, rmSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { output, shown, succeeds } from "./command.mjs";
 import { ROOT } from "./dependencies.mjs";
@@ -7,7 +7,9 @@ import { ROOT } from "./dependencies.mjs";
 /** In the order in which they run. */
 export const PROJECTS = ["unit", "node", "integration", "e2e"];
 /** Projects whose tests depend on servers, a cluster or timing are retried once, because shared machines can stall. */
-const RETRIED_PROJECTS = ["node", "integration", "e2e"];
+const RETRIED_PROJECTS = ["node", "e2e"];
+/** Integration tests leave their objects to the next test of the file, so their one retry is of the whole file. */
+const MAX_RETRIED_FILES = 3;
 /** Creates an empty network namespace, in which tests can reach only each other. */
 const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
 
@@ -18,7 +20,7 @@ const CLOSED_NETWORK = ["unshare", "--net", "--mount"];
  * @property {number} skipped
  * @property {string[]} skippedNames
  * @property {number} fullOnly tests with the tag `full` that did not run; they do not count as skipped
- * @property {{path: string, durationMs: number}[]} files
+ * @property {{path: string, durationMs: number, passed?: number, hasFailed?: boolean}[]} files
  */
 
 /** @returns {Counts} */
@@ -57,6 +59,7 @@ export async function filesByProject(names, env) {
  */
 export async function runProject(project, options) {
   process.stdout.write(`\n--- tests: ${project}\n`);
+  if (project === "integration") return await runAndRetryFiles(project, options);
   if (project !== "node") return await runVitest(project, options);
   if (await succeeds(CLOSED_NETWORK[0], [...CLOSED_NETWORK.slice(1), "ip", "link", "set", "lo", "up"])) {
     const env = { ...options.env, ARCHIVE_TEST_NETWORK: "closed" };
@@ -67,9 +70,25 @@ export async function runProject(project, options) {
   return { ...found, skipped: found.skipped + 1, skippedNames: [...found.skippedNames, name] };
 }
 
+/** The failures of the first run stay in the summary. */
+async function runAndRetryFiles(project, options) {
+  const first = await runVitest(project, options);
+  const failed = first.files.filter(({ hasFailed }) => hasFailed);
+  const files = failed.map(({ path }) => path);
+  if (files.length === 0 || files.length > MAX_RETRIED_FILES || options.signal.aborted) return first;
+  process.stdout.write(`\n--- tests: ${project}, second run of ${files.join(", ")}\n`);
+  const second = await runVitest(project, { ...options, files, reportName: `${project}-retry` });
+  if (second.failed === 0) {
+    const note = { outcome: "passed on retry", name: files.join(", "), reason: "in a second run of the whole file" };
+    appendFileSync(options.env.ARCHIVE_TEST_FAILURES, `${JSON.stringify(note)}\n`);
+  }
+  const passedBefore = failed.reduce((sum, { passed }) => sum + passed, 0);
+  return { ...first, passed: first.passed - passedBefore + second.passed, failed: second.failed };
+}
+
 /** @param before command prefix that starts vitest */
-async function runVitest(project, { env, signal, reports, files = [] }, before = []) {
-  const report = join(reports, `${project}.json`);
+async function runVitest(project, { env, signal, reports, files = [], reportName = project }, before = []) {
+  const report = join(reports, `${reportName}.json`);
   rmSync(report, { force: true });
   const retries = RETRIED_PROJECTS.includes(project) ? ["--retry=1"] : [];
   const noting = `--reporter=${join(ROOT, "test/run/failure-reporter.mjs")}`;
@@ -107,6 +126,11 @@ function countTests(report, exitCode, isFull) {
     skipped: skippedNames.length,
     skippedNames,
     fullOnly: notRun.length - skippedNames.length,
-    files: files.map((file) => ({ path: pathOf(file), durationMs: Math.round(file.endTime - file.startTime) })),
+    files: files.map((file) => ({
+      path: pathOf(file),
+      durationMs: Math.round(file.endTime - file.startTime),
+      passed: file.assertionResults.filter(({ status }) => status === "passed").length,
+      hasFailed: file.status === "failed",
+    })),
   };
 }

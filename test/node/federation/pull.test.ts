@@ -270,7 +270,7 @@ test.each(["not a schedule", "0 0 30 2 *"])(
   "a policy that never runs reports that, and accepts no offer: %s",
   async (schedule) => {
     const b = await puller({ address: () => undefined, policies: [{ name: "copies", schedule }] });
-    await eventually("the target", () => b.sync.policies().policies[0]?.targets.length === 1);
+    await eventually("the target", () => b.sync.policies().policies[0]?.targets[0]?.state === "Failed");
     expect(b.sync.policies().policies[0]?.targets).toEqual([
       { peer: PEER, collection: "default", state: "Failed", reason: "bad-schedule" },
     ]);
