@@ -2,15 +2,16 @@
  * Bench `reader-start`: how long a new read replica takes to start from an index snapshot in a real S3 service. It works on a copy
  * of the archive that the bench `scale` has kept in `BENCH_SCALE_DIR`.
  */
-import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
+import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { IndexSnapshot } from "../../node/src/contract/member-api.ts";
 import { dataFiles } from "../../node/src/platform/config/data-files.ts";
 import { archiveMembers } from "../testkit/archive-members.ts";
-import { callFiler, startService } from "../testkit/s3-service.ts";
 import type { SyncNode } from "../testkit/sync-nodes.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
 import { NodeArchive } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
+import { type BenchBucket, startBenchBucket } from "./bench-bucket.ts";
 import { processorMs } from "./processes.ts";
 import { CAPTURES_PER_PAGE, resourceUrl } from "./scale/files.ts";
 import { copyFolder, currentFolder, EMBEDDED } from "./scale/folders.ts";
@@ -19,7 +20,6 @@ import { makePage } from "./synthetic-pages.ts";
 import { table } from "./table.ts";
 
 const SNAPSHOT_WAIT = { deadlineMs: 3_600_000, everyMs: 500 };
-const BUCKET = "bench";
 const MB = 1e6;
 
 export async function run(): Promise<void> {
@@ -30,11 +30,10 @@ export async function run(): Promise<void> {
   if (pages === 0)
     throw new Error(`${source} has no archive: run the bench scale first, with the same BENCH_SCALE_DIR`);
   await using resources = new AsyncDisposableStack();
-  const s3 = resources.adopt(await startService(), (service) => service.stop());
-  await callFiler(s3.ports.filer, "PUT", `${BUCKET}/created`, Buffer.of());
+  const s3 = resources.use(await startBenchBucket(resources.use(await tempDir("bench-bucket")).path));
   const { configFile, places } = resources.use(await archiveMembers(2));
   const [primary, reader] = places as [SyncNode, SyncNode];
-  await addBucket(configFile, `http://127.0.0.1:${s3.ports.s3}`);
+  await addBucket(configFile, s3);
   await cp(join(source, EMBEDDED), primary.dataDir, { recursive: true });
   const snapshot = await firstSnapshot(primary);
   const primaryCpuMs = await processorMs(primary.node.pid);
@@ -64,12 +63,8 @@ export async function run(): Promise<void> {
   console.log(table(head, [[pages * CAPTURES_PER_PAGE, pages, ...sizes, ...seconds]]));
 }
 
-async function addBucket(configFile: string, endpoint: string): Promise<void> {
-  const credentials = join(configFile, "..", "s3");
-  await mkdir(credentials);
-  await writeFile(join(credentials, "access-key-id"), "archive");
-  await writeFile(join(credentials, "secret-access-key"), "archive+/secret");
-  const objectStore = { endpoint, bucket: BUCKET, credentials, freePercent: 1 };
+async function addBucket(configFile: string, { settings }: BenchBucket): Promise<void> {
+  const objectStore = { ...settings, freePercent: 1 };
   await writeFile(configFile, JSON.stringify({ ...JSON.parse(await readFile(configFile, "utf8")), objectStore }));
 }
 

@@ -1,14 +1,12 @@
 /** Bench `shared-engines`: whether a busy archive slows down another one that uses the same OpenSearch, S3 service or Redis. */
 import { randomBytes } from "node:crypto";
-import { mkdir, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import type { NodeConfig } from "../../node/src/contract/config-schema.ts";
 import { offloaded } from "../testkit/archive-with-bucket.ts";
 import { type OpenSearchServer, startOpenSearch } from "../testkit/opensearch-server.ts";
 import { startRedis } from "../testkit/redis-server.ts";
-import { callFiler, startService } from "../testkit/s3-service.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { sampleFile } from "../testkit/uploads.ts";
+import { startBenchBucket } from "./bench-bucket.ts";
 import { type BenchArchive, startBenchArchive } from "./scale/bench-archive.ts";
 import { pagesFile } from "./scale/files.ts";
 import { pidOf } from "./scale/folders.ts";
@@ -67,14 +65,8 @@ async function withOpenSearch(folder: string, resources: AsyncDisposableStack): 
 
 /** Reads of random ranges of a file that is only in the bucket. */
 async function withBucket(folder: string, resources: AsyncDisposableStack): Promise<Neighbours> {
-  const s3 = resources.adopt(await startService(), (service) => service.stop());
-  await callFiler(s3.ports.filer, "PUT", "bench/created", Buffer.of());
-  const credentials = join(folder, "s3");
-  await mkdir(credentials);
-  await writeFile(join(credentials, "access-key-id"), "archive");
-  await writeFile(join(credentials, "secret-access-key"), "archive+/secret");
-  const bucket = { endpoint: `http://127.0.0.1:${s3.ports.s3}`, bucket: "bench", credentials, freePercent: 100 };
-  const settings = (name: string) => ({ objectStore: { ...bucket, prefix: `${name}/` } });
+  const s3 = resources.use(await startBenchBucket(folder));
+  const settings = (name: string) => ({ objectStore: { ...s3.settings, freePercent: 100, prefix: `${name}/` } });
   const archives = await loadedArchives(folder, resources, { settings });
   const file = sampleFile({ name: "large", pages: 1, padding: randomBytes(FILE_BYTES) });
   for (const { api, node } of Object.values(archives)) {

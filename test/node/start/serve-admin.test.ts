@@ -169,7 +169,7 @@ test("a restart keeps the highest sequence, though the mounted file is older", a
   expect((await status()).trust.sequence).toBe(before);
 });
 
-test("a drained node is not ready until its restart", async () => {
+test("a drained node reports Draining until its restart", async () => {
   const request = {
     method: "POST",
     headers: { "content-type": "application/json" },

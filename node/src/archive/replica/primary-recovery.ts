@@ -1,7 +1,7 @@
 /**
  * Recovers what a primary's volume lost. At each start the primary asks the read replicas whether they have more of its
- * journal, and copies that with the files before it serves requests. Readers therefore never see an empty archive, and
- * no manual action is needed. If a replica with more starts later, the primary restarts to do the same.
+ * journal, and copies that with the files before it serves requests. If no replica responds, it serves what it has, and
+ * restarts when a replica with a longer journal appears.
  */
 import { createHash } from "node:crypto";
 import { rm } from "node:fs/promises";

@@ -1,7 +1,8 @@
 /**
  * Reorders ranked hits so that neither one host nor copies of one text fill the first page. Pure. The first two hits
  * of a host keep their score, and later ones lose a tenth each. Copies of a text that is already shown lose half. Hits
- * that are all of one host keep their order. No hit is removed.
+ * that are all of one host keep their order. Reordering removes no hit; `chooseShown` then selects those that are sent
+ * to a peer with title and snippet.
  */
 
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";

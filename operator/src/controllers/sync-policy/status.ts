@@ -213,11 +213,12 @@ function withoutAnnouncements(at: PolicyAtNode): PolicyAtNode {
 
 /** For a node whose runs are not known yet, as after a restart, the stored condition applies. */
 function selectsNothing({ policy, nodes, conflicts }: PolicyStatusInput): boolean {
-  // These have no runs either.
+  // A policy also has no runs if another one takes precedence, or if its peers are suspended.
   if (conflicts.winners.length > 0 || nodes.some(({ hasSuspendedPeer }) => hasSuspendedPeer)) return false;
-  const wasSo = policy.object.status?.conditions?.some(({ reason }) => reason === "NothingOffered") ?? false;
+  const wasNothingOffered =
+    policy.object.status?.conditions?.some(({ reason }) => reason === "NothingOffered") ?? false;
   return nodes.every(
-    ({ runs }) => runs?.length === 0 || (wasSo && (runs ?? []).every(({ state }) => state === "Pending")),
+    ({ runs }) => runs?.length === 0 || (wasNothingOffered && (runs ?? []).every(({ state }) => state === "Pending")),
   );
 }
 

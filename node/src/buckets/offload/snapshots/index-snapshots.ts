@@ -143,8 +143,8 @@ export class IndexSnapshots implements Component, SnapshotSource {
     const origin = [packageJson.version, await offloads.epoch(signal), folder].join(" ");
     const current = this.#current;
     if (current !== undefined) {
-      const isOfOtherEngine = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
-      const isObsolete = current.origin !== origin || isOfOtherEngine || current.snapshot.id === this.#unusable;
+      const hasEngineChanged = (current.snapshot.fullText === undefined) !== (offloads.textUpTo() === undefined);
+      const isObsolete = current.origin !== origin || hasEngineChanged || current.snapshot.id === this.#unusable;
       const hasWithdrawn = await this.#hasWithdrawalAfter(current.withdrawnUpTo, signal);
       if (!isObsolete && hasWithdrawn && Date.now() < current.keptUntilMs) return true;
       if (isObsolete || hasWithdrawn) await this.#store({});

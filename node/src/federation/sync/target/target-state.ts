@@ -65,7 +65,20 @@ export function reportedCounts({ counts, active, blocked }: Pick<TargetView, "co
 }
 
 /** Reasons that remain until somebody removes their cause. */
-const FAILURES: ReadonlySet<MissingReason> = new Set(BY_SEVERITY.slice(0, BY_SEVERITY.indexOf("too-large") + 1));
+const FAILURES: ReadonlySet<MissingReason> = new Set([
+  "bad-schedule",
+  "corrupt",
+  "disputed",
+  "failed",
+  "not-an-archive",
+  "unsound",
+  "disk-reserve",
+  "access-wider",
+  "refused",
+  "banned",
+  "no-holder",
+  "too-large",
+]);
 
 /** Whether all files are blocked, or none was copied and each one failed. */
 function isStuck({ blocked, held, counts }: TargetView): boolean {

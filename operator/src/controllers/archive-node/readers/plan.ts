@@ -42,7 +42,7 @@ export function withReaders(planned: Plan, archive: Archive): Plan {
   const areReady = isRolledOut(set, readers) && (set?.readyReplicas ?? 0) >= readersOf(node.spec);
   return {
     ...planned,
-    apply: mayExist && !isReplaced && !serveAlone(archive) ? [...planned.apply, readers] : planned.apply,
+    apply: mayExist && !isReplaced && !mustKeepReaders(archive) ? [...planned.apply, readers] : planned.apply,
     pods: areReady ? primary : untilReadersServe(primary, archive),
   };
 }
@@ -74,7 +74,7 @@ function isRolledOut(set: ObservedStatefulSet | undefined, wanted: Child): boole
 }
 
 /** Readers keep their pods while the primary is down or being replaced, as after two changes in quick succession. */
-function serveAlone({ node, observed: { statefulSet: set, readers, pods } }: Archive): boolean {
+function mustKeepReaders({ node, observed: { statefulSet: set, readers, pods } }: Archive): boolean {
   if ((readers?.statefulSet?.readyReplicas ?? 0) === 0 || node.updateStrategy === "OnDelete") return false;
   const isSettled = set?.upToDate === true && set.updatedReplicas >= set.specReplicas;
   return !(isSettled && pods.length > 0 && pods.every(({ ready }) => ready));

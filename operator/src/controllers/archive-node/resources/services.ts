@@ -1,4 +1,4 @@
-/** The Services of a node: a headless one for pod names, one for clients and peers, and one for reads. */
+/** The Services of a node (headless for pod names, for clients and peers, and for reads), and its ServiceMonitor. */
 import { LABELS } from "@archivestream/crds";
 import type { PortName } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
