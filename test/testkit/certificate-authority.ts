@@ -1,6 +1,6 @@
 /** A small certificate authority for mutual TLS tests: creates a CA and leaf certificates. */
 import "reflect-metadata";
-import { createPrivateKey, type JsonWebKey, randomBytes, webcrypto } from "node:crypto";
+import { KeyObject, randomBytes, webcrypto } from "node:crypto";
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
@@ -29,6 +29,8 @@ export interface LeafRequest {
 
 export interface TestAuthority {
   readonly ca: string;
+  /** Of the CA, in PEM. */
+  readonly key: string;
   issue(request: LeafRequest): Promise<IssuedPair>;
 }
 
@@ -62,11 +64,13 @@ export async function testAuthority(name = "test-ca"): Promise<TestAuthority> {
         ]),
       ],
     });
-    const jwk = (await webcrypto.subtle.exportKey("jwk", own.privateKey)) as JsonWebKey;
-    const key = createPrivateKey({ key: jwk, format: "jwk" }).export({ type: "pkcs8", format: "pem" }).toString();
-    return { key, cert: leaf.toString("pem") };
+    return { key: privatePem(own.privateKey), cert: leaf.toString("pem") };
   };
-  return { ca: root.toString("pem"), issue };
+  return { ca: root.toString("pem"), key: privatePem(keys.privateKey), issue };
+}
+
+function privatePem(key: webcrypto.CryptoKey): string {
+  return KeyObject.from(key).export({ type: "pkcs8", format: "pem" }).toString();
 }
 
 function serial(): string {

@@ -81,8 +81,8 @@ export async function copyOf({ objects, authority }: Original, index: number): P
   const issuedAt = new Date(certificate.notBefore.getTime() + BACKDATED_MS);
   const identityData = generateIdentity(decode(dataOf(originalNames.identity), IDENTITY_FILES.recoveryPublic));
   const identity = readIdentity(names.identity, identityData);
-  const keys = await makeServiceKeys(identity, [...serviceHosts(name, NAMESPACE), "localhost"], issuedAt);
-  const adminTls = await makeAdminTls(authority, [podHost(name, "*", NAMESPACE)], issuedAt);
+  const keys = makeServiceKeys(identity, [...serviceHosts(name, NAMESPACE), "localhost"], issuedAt);
+  const adminTls = makeAdminTls(authority, [podHost(name, "*", NAMESPACE)], issuedAt);
 
   const renamed = replaced(withOwnNamesAndTimes(objects, index), [
     ...objects.map(({ metadata }) => [metadata.uid, randomUUID()] as const),

@@ -111,13 +111,13 @@ export class AuthorityManager {
     const now = new Date(this.#deps.clock.now());
     const stored = await this.#deps.secrets.read(this.#key, signal);
     const found = stored === undefined ? undefined : readOrUndefined(stored);
-    if (found !== undefined && isValid(found, now)) await this.#adopt(found, now);
+    if (found !== undefined && isValid(found, now)) this.#adopt(found, now);
     if (found !== undefined && !isDue(found, now)) return;
-    await this.#adopt(await this.#renew(stored, now, signal), now);
+    this.#adopt(await this.#renew(stored, now, signal), now);
   }
 
-  async #adopt(authority: OperatorAuthority, now: Date): Promise<void> {
-    this.#client = await clientOf(authority, this.#client, now);
+  #adopt(authority: OperatorAuthority, now: Date): void {
+    this.#client = clientOf(authority, this.#client, now);
     const changed = authority.bundle !== this.#authority?.bundle;
     this.#authority = authority;
     if (changed) this.#deps.changed();
@@ -125,7 +125,7 @@ export class AuthorityManager {
 
   async #renew(stored: SecretObject | undefined, now: Date, signal: AbortSignal): Promise<OperatorAuthority> {
     const { secrets } = this.#deps;
-    const data = await renewAuthority(readKnownAuthority(stored?.data ?? {}), now);
+    const data = renewAuthority(readKnownAuthority(stored?.data ?? {}), now);
     const written =
       stored === undefined
         ? await secrets.create(newSecret(this.#key, data), signal)
@@ -136,10 +136,10 @@ export class AuthorityManager {
 }
 
 /** Reuses the previous certificate, unless it is due or pods no longer trust its CA. */
-async function clientOf(authority: OperatorAuthority, before: Client | undefined, now: Date): Promise<Client> {
+function clientOf(authority: OperatorAuthority, before: Client | undefined, now: Date): Client {
   const { bundle, certificate } = authority;
   if (before === undefined || isDue(before, now) || !bundle.includes(before.issuer))
-    return { ...(await makeAdminClient(authority, now)), ca: bundle, issuer: certificate };
+    return { ...makeAdminClient(authority, now), ca: bundle, issuer: certificate };
   return before.ca === bundle ? before : { ...before, ca: bundle };
 }
 

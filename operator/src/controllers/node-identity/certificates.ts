@@ -1,19 +1,17 @@
 /** X.509 certificates of the operator: its own CA, what that CA signs, and the nodes' self-signed ones. ECDSA P-256. */
-import "reflect-metadata"; // first: the x509 package expects it at load
-import { createPrivateKey, generateKeyPairSync, randomBytes, type webcrypto, X509Certificate } from "node:crypto";
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import {
-  AuthorityKeyIdentifierExtension,
-  BasicConstraintsExtension,
-  ExtendedKeyUsage,
-  ExtendedKeyUsageExtension,
+  authorityKeyExtension,
+  EXTENSIONS,
   type Extension,
-  KeyUsageFlags,
-  KeyUsagesExtension,
-  SubjectAlternativeNameExtension,
-  SubjectKeyIdentifierExtension,
-  X509CertificateGenerator,
-} from "@peculiar/x509";
+  hostsExtension,
+  nameOf,
+  type Signer,
+  signCertificate,
+  subjectKeyExtension,
+  subjectOf,
+} from "./certificate-encoding.ts";
 
 export interface KeyAndCertificate {
   /** PKCS#8 PEM. */
@@ -27,20 +25,6 @@ export interface Period {
   readonly notAfter: Date;
 }
 
-const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
-/**
- * Extensions that are the same in many certificates. They are built once, because building one takes the library as
- * long as a signature.
- */
-const EXTENSIONS = {
-  authority: new BasicConstraintsExtension(true, 0, true),
-  noAuthority: new BasicConstraintsExtension(false, undefined, true),
-  signs: new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
-  signsCertificates: new KeyUsagesExtension(KeyUsageFlags.digitalSignature | KeyUsageFlags.keyCertSign, true),
-  server: new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth]),
-  client: new ExtendedKeyUsageExtension([ExtendedKeyUsage.clientAuth]),
-  serverAndClient: new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
-} as const;
 /** `ub-common-name` of RFC 5280. Clients verify longer hosts against the DNS names. */
 const COMMON_NAME_MAX = 64;
 /** Certificates are backdated by this much, in case client clocks are behind. */
@@ -96,22 +80,15 @@ export function certificatePeriod(pem: string): Period & { readonly serial: stri
 }
 
 /** The operator's CA, which may sign only leaf certificates. */
-export async function makeAuthority(commonName: string, period: Period): Promise<KeyAndCertificate> {
-  return selfSigned(commonName, period, [
-    EXTENSIONS.authority,
-    new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
-  ]);
+export function makeAuthority(commonName: string, period: Period): KeyAndCertificate {
+  return selfSigned(commonName, period, [EXTENSIONS.authority, EXTENSIONS.signsOnlyCertificates]);
 }
 
 /**
  * The `federation` port's certificate. Formally a CA, so that clients given this file as their root accept it; path
  * length 0, and the key signs nothing else.
  */
-export async function makeNodeCertificate(
-  nodeID: string,
-  hosts: readonly string[],
-  period: Period,
-): Promise<KeyAndCertificate> {
+export function makeNodeCertificate(nodeID: string, hosts: readonly string[], period: Period): KeyAndCertificate {
   return selfSigned(nodeID, period, [
     EXTENSIONS.authority,
     EXTENSIONS.signsCertificates,
@@ -121,103 +98,69 @@ export async function makeNodeCertificate(
 }
 
 /** Server certificate of a node's admin port, for every pod the node can have. */
-export async function issueServer(
+export function issueServer(
   authority: KeyAndCertificate,
   dnsNames: readonly string[],
   period: Period,
-): Promise<KeyAndCertificate> {
+): KeyAndCertificate {
   return issue(authority, dnsNames[0] ?? "", period, [EXTENSIONS.server, hostsExtension(dnsNames)]);
 }
 
-export async function issueClient(
-  authority: KeyAndCertificate,
-  commonName: string,
-  period: Period,
-): Promise<KeyAndCertificate> {
+export function issueClient(authority: KeyAndCertificate, commonName: string, period: Period): KeyAndCertificate {
   return issue(authority, commonName, period, [EXTENSIONS.client]);
 }
 
-async function selfSigned(commonName: string, period: Period, extensions: Extension[]): Promise<KeyAndCertificate> {
-  const { key, ...keys } = generateKeys();
-  const certificate = await X509CertificateGenerator.createSelfSigned({
-    serialNumber: serialNumber(),
-    name: [{ CN: [commonName] }],
-    ...dates(period),
-    signingAlgorithm: ALGORITHM,
-    keys,
-    extensions: [...extensions, await SubjectKeyIdentifierExtension.create(keys.publicKey)],
-  });
-  return { key, certificate: `${certificate.toString("pem")}\n` };
+function selfSigned(commonName: string, period: Period, extensions: readonly Extension[]): KeyAndCertificate {
+  const { key, privateKey, spki } = generateKeys();
+  const subject = nameOf(commonName);
+  const content = { subject, spki, ...period, extensions: [...extensions, subjectKeyExtension(spki)] };
+  return { key, certificate: signCertificate(content, { name: subject, privateKey }) };
 }
 
-async function issue(
+function issue(
   authority: KeyAndCertificate,
   commonName: string,
   period: Period,
-  extensions: Extension[],
-): Promise<KeyAndCertificate> {
-  const { key, publicKey } = generateKeys();
-  const { issuer, signingKey, issuerKey } = await issuerOf(authority);
-  const certificate = await X509CertificateGenerator.create({
-    serialNumber: serialNumber(),
-    subject: [{ CN: [commonName.slice(0, COMMON_NAME_MAX)] }],
-    issuer,
-    ...dates(period),
-    signingAlgorithm: ALGORITHM,
-    signingKey,
-    publicKey,
-    extensions: [EXTENSIONS.noAuthority, EXTENSIONS.signs, issuerKey, ...extensions],
-  });
-  return { key, certificate: `${certificate.toString("pem")}\n` };
+  extensions: readonly Extension[],
+): KeyAndCertificate {
+  const { key, spki } = generateKeys();
+  const issuer = issuerOf(authority);
+  const content = {
+    subject: nameOf(commonName.slice(0, COMMON_NAME_MAX)),
+    spki,
+    ...period,
+    extensions: [EXTENSIONS.noAuthority, EXTENSIONS.signs, issuer.keyExtension, ...extensions],
+  };
+  return { key, certificate: signCertificate(content, issuer) };
 }
 
-interface Issuer {
-  /** Distinguished name. */
-  readonly issuer: string;
-  readonly signingKey: webcrypto.CryptoKey;
-  readonly issuerKey: AuthorityKeyIdentifierExtension;
+interface Issuer extends Signer {
+  readonly keyExtension: Extension;
 }
 
 /** The same for every certificate of an authority, which signs thousands in a row. */
-const issuers = new WeakMap<KeyAndCertificate, Promise<Issuer>>();
+const issuers = new WeakMap<KeyAndCertificate, Issuer>();
 
-async function issuerOf(authority: KeyAndCertificate): Promise<Issuer> {
+function issuerOf(authority: KeyAndCertificate): Issuer {
   const known = issuers.get(authority) ?? readIssuer(authority);
   issuers.set(authority, known);
   return known;
 }
 
-async function readIssuer(authority: KeyAndCertificate): Promise<Issuer> {
+function readIssuer(authority: KeyAndCertificate): Issuer {
   const certificate = new X509Certificate(authority.certificate);
-  const publicKey = certificate.publicKey.toCryptoKey(ALGORITHM, true, ["verify"]);
   return {
-    issuer: certificate.subject,
-    signingKey: createPrivateKey(authority.key).toCryptoKey(ALGORITHM, false, ["sign"]),
-    issuerKey: await AuthorityKeyIdentifierExtension.create(publicKey),
+    name: subjectOf(certificate.raw),
+    privateKey: createPrivateKey(authority.key),
+    keyExtension: authorityKeyExtension(certificate.publicKey.export({ type: "spki", format: "der" })),
   };
-}
-
-function dates({ notBefore, notAfter }: Period) {
-  return { notBefore, notAfter };
-}
-
-/** @param hosts - names and IP addresses */
-function hostsExtension(hosts: readonly string[]): Extension {
-  return new SubjectAlternativeNameExtension(
-    hosts.map((value) => ({ type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const), value })),
-  );
-}
-
-/** 16 random bytes, first bit clear: positive, and far over the 64 bits that RFC 5280 users ask for. */
-function serialNumber(): string {
-  return Buffer.concat([Buffer.of(0x40), randomBytes(15)]).toString("hex");
 }
 
 function generateKeys() {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   return {
     key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
-    privateKey: privateKey.toCryptoKey(ALGORITHM, false, ["sign"]),
-    publicKey: publicKey.toCryptoKey(ALGORITHM, true, ["verify"]),
+    privateKey,
+    spki: publicKey.export({ type: "spki", format: "der" }),
   };
 }

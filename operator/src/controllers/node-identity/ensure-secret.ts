@@ -26,7 +26,7 @@ interface SecretGenerator<S> {
   /** State of usable content; undefined when it has to be generated. */
   readonly inspect: (data: SecretData) => S | undefined;
   /** @param before - the existing, unusable content; keys that are not generated are kept */
-  readonly make: (before?: SecretData) => Promise<SecretData>;
+  readonly make: (before?: SecretData) => SecretData;
 }
 
 /** The Secret with usable content: as found, renewed, or created. */
@@ -42,7 +42,7 @@ export async function ensureSecret<S>(
   const isCached = deps.secrets.cachedMetadata(key) !== undefined;
   let found = isCached || deps.secrets.freshness(key) === "lagging" ? await deps.secrets.read(key, signal) : undefined;
   if (found === undefined) {
-    const created = await deps.secrets.create(childSecret(node, name, await generator.make()), signal);
+    const created = await deps.secrets.create(childSecret(node, name, generator.make()), signal);
     if (created !== "exists") return { secret: created, state: undefined };
     found = await deps.secrets.read(key, signal);
     if (found === undefined)
@@ -54,7 +54,7 @@ export async function ensureSecret<S>(
     return { secret: found, state };
   }
   return {
-    secret: await deps.secrets.replaceData(found, await generator.make(found.data ?? {}), signal),
+    secret: await deps.secrets.replaceData(found, generator.make(found.data ?? {}), signal),
     state: undefined,
   };
 }

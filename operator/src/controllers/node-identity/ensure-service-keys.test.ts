@@ -72,8 +72,8 @@ function setUp() {
 
 const authority = makeAuthority("ca", periodFrom(new Date(START), 365 * DAY_MS));
 
-async function issued(): Promise<SecretData> {
-  const pair = await issueServer(await authority, ["archive.example.org"], periodFrom(new Date(START), 365 * DAY_MS));
+function issued(): SecretData {
+  const pair = issueServer(authority, ["archive.example.org"], periodFrom(new Date(START), 365 * DAY_MS));
   return { [KEY_FILES.tlsKey]: encode(pair.key), [KEY_FILES.tlsCert]: encode(pair.certificate) };
 }
 
@@ -83,8 +83,8 @@ test("the named certificate is served, and each one that follows it, while the s
   const { ensure, give } = setUp();
   const own = await ensure();
   expect(own.certificate.source).toBeUndefined();
-  const first = await issued();
-  const second = await issued();
+  const first = issued();
+  const second = issued();
   give("mine", first);
   const given = await ensure(NAMED);
   expect(given.served).toMatchObject(first);
@@ -100,7 +100,7 @@ test("the named certificate is served, and each one that follows it, while the s
 
 test("a certificate that is lost or damaged is still served, also when the service key is renewed", async () => {
   const { ensure, give, lose, pass } = setUp();
-  const pair = await issued();
+  const pair = issued();
   give("mine", pair);
   const before = await ensure(NAMED);
   lose("mine");
@@ -112,7 +112,7 @@ test("a certificate that is lost or damaged is still served, also when the servi
   const renewed = await ensure(NAMED);
   expect(renewed.service).not.toBe(before.service);
   expect(renewed.served).toMatchObject(pair);
-  give("mine", { ...(await issued()), [KEY_FILES.tlsKey]: pair[KEY_FILES.tlsKey] ?? "" });
+  give("mine", { ...issued(), [KEY_FILES.tlsKey]: pair[KEY_FILES.tlsKey] ?? "" });
   const damaged = await ensure(NAMED);
   expect(damaged.certificate.problem?.message).toContain("tls.crt does not match the key in tls.key");
   expect(damaged.served).toMatchObject(pair);
@@ -123,7 +123,7 @@ test("a node whose certificate does not exist yet starts with a self-signed one"
   const waiting = await ensure({ certManager: { issuerRef: { name: "ca" } } });
   expect(waiting.cert).toContain("BEGIN CERTIFICATE");
   expect(waiting.certificate.problem?.message).toContain("kubectl describe certificate alpha-certificate");
-  const pair = await issued();
+  const pair = issued();
   give("alpha-certificate", pair);
   const given = await ensure({ certManager: { issuerRef: { name: "ca" } } });
   expect([given.served, given.service]).toEqual([expect.objectContaining(pair), waiting.service]);

@@ -51,13 +51,13 @@ export async function ensureServiceKeys(
       const found = inspect(data);
       return found !== undefined && isServed({ given, hosts }, data, found) ? found : undefined;
     },
-    make: async (before = {}) => {
+    make: (before = {}) => {
       const now = deps.now();
       // The service key stays when only the certificate changes, because sessions of peers depend on the key.
       if (inspect(before) !== undefined)
         return given.state === "given" ? given.pair : makeTlsPair(identity, hosts, now);
       const moved = keysAfterSuccession(name, before, identity, now);
-      return { ...(moved ?? (await makeServiceKeys(identity, hosts, now))), ...pairToKeep(given, before, identity) };
+      return { ...(moved ?? makeServiceKeys(identity, hosts, now)), ...pairToKeep(given, before, identity) };
     },
   });
   const keys = state ?? inspectServiceKeys(name, secret.data ?? {}, identity);

@@ -48,7 +48,7 @@ test.each([
 
 test("the delegation verifies with the identity key and is for 90 days", async () => {
   const identity = readIdentity("s", newIdentity());
-  const data = await makeServiceKeys(identity, ["alpha"], NOW);
+  const data = makeServiceKeys(identity, ["alpha"], NOW);
   const { delegation, sig } = JSON.parse(decode(data, KEY_FILES.delegation)) as Delegation;
   const bytes = Buffer.from(DOMAINS.delegation + canonicalize(delegation));
   expect(verify(null, bytes, createPublicKey(identity.key), Buffer.from(sig, "base64url"))).toBe(true);
@@ -58,7 +58,7 @@ test("the delegation verifies with the identity key and is for 90 days", async (
 
 test("peers receive the recovery key's hash", async () => {
   const data = newIdentity();
-  const keys = await makeServiceKeys(readIdentity("s", data), ["alpha"], NOW);
+  const keys = makeServiceKeys(readIdentity("s", data), ["alpha"], NOW);
   const { delegation } = JSON.parse(decode(keys, KEY_FILES.delegation)) as Delegation;
   const recoveryKey = createPublicKey(decode(data, IDENTITY_FILES.recoveryPublic));
   expect(delegation.recovery_key_hash).toBe(recoveryKeyHash(recoveryKey));
@@ -66,7 +66,7 @@ test("peers receive the recovery key's hash", async () => {
 
 test("service keys are due at two thirds and unusable for another identity", async () => {
   const identity = readIdentity("s", newIdentity());
-  const data = await makeServiceKeys(identity, ["alpha"], NOW);
+  const data = makeServiceKeys(identity, ["alpha"], NOW);
   const state = inspectServiceKeys("s", data, identity);
   if (state === "unusable") throw new Error("fresh keys are unusable");
   expect(Math.round((state.renewAfter.getTime() - NOW.getTime()) / DAY_MS)).toBe(60);
@@ -77,17 +77,17 @@ test.each(
   Object.values({ a: KEY_FILES.serviceKey, b: KEY_FILES.delegation, c: KEY_FILES.tlsKey, d: KEY_FILES.tlsCert }),
 )("a keys Secret without %s is unusable", async (file) => {
   const identity = readIdentity("s", newIdentity());
-  const { [file]: _gone, ...data } = await makeServiceKeys(identity, ["alpha"], NOW);
+  const { [file]: _gone, ...data } = makeServiceKeys(identity, ["alpha"], NOW);
   expect(inspectServiceKeys("s", data, identity)).toBe("unusable");
 });
 
 test("the CA signs servers and clients, each for one use", async () => {
-  const authority = readAuthority(await renewAuthority(undefined, NOW));
+  const authority = readAuthority(renewAuthority(undefined, NOW));
   const ca = new X509Certificate(authority.certificate);
   const server = new X509Certificate(
-    decode(await makeAdminTls(authority, ["alpha-0.alpha-headless.ns.svc"], NOW), KEY_FILES.tlsCert),
+    decode(makeAdminTls(authority, ["alpha-0.alpha-headless.ns.svc"], NOW), KEY_FILES.tlsCert),
   );
-  const client = new X509Certificate((await makeAdminClient(authority, NOW)).certificate);
+  const client = new X509Certificate(makeAdminClient(authority, NOW).certificate);
   expect([server.verify(ca.publicKey), client.verify(ca.publicKey)]).toEqual([true, true]);
   expect(server.keyUsage).toEqual(["1.3.6.1.5.5.7.3.1"]);
   expect(client.keyUsage).toEqual(["1.3.6.1.5.5.7.3.2"]);
@@ -96,10 +96,10 @@ test("the CA signs servers and clients, each for one use", async () => {
 });
 
 test("the bundle of a rotated CA has both certificates, and admin certificates follow at once", async () => {
-  const old = readAuthority(await renewAuthority(undefined, NOW));
-  const adminTls = await makeAdminTls(old, ["alpha-0"], NOW);
+  const old = readAuthority(renewAuthority(undefined, NOW));
+  const adminTls = makeAdminTls(old, ["alpha-0"], NOW);
   expect(adminTlsRenewal(adminTls, old, NOW)).toBeInstanceOf(Date);
-  const next = readAuthority(await renewAuthority(old, new Date(NOW.getTime() + 1_000)));
+  const next = readAuthority(renewAuthority(old, new Date(NOW.getTime() + 1_000)));
   expect(next.bundle).toContain(old.certificate);
   expect(next.bundle).toContain(next.certificate);
   expect(adminTlsRenewal(adminTls, next, NOW)).toBe("now");
@@ -108,13 +108,13 @@ test("the bundle of a rotated CA has both certificates, and admin certificates f
 test("keys issued while the clock was ahead are due as soon as it is corrected", async () => {
   const ahead = new Date(NOW.getTime() + 70 * 24 * 3_600_000);
   const identity = readIdentity("s", newIdentity());
-  const keys = inspectServiceKeys("s", await makeServiceKeys(identity, ["alpha"], ahead), identity);
-  const authority = readAuthority(await renewAuthority(undefined, ahead));
-  const client = await makeAdminClient(authority, ahead);
+  const keys = inspectServiceKeys("s", makeServiceKeys(identity, ["alpha"], ahead), identity);
+  const authority = readAuthority(renewAuthority(undefined, ahead));
+  const client = makeAdminClient(authority, ahead);
   const dated = [keys === "unusable" ? undefined : keys, authority, client].filter((one) => one !== undefined);
   expect(dated.map((one) => isDue(one, ahead))).toEqual([false, false, false]);
   expect(dated.map((one) => isDue(one, NOW))).toEqual([true, true, true]);
-  const adminTls = await makeAdminTls(authority, ["alpha-0"], ahead);
+  const adminTls = makeAdminTls(authority, ["alpha-0"], ahead);
   expect(adminTlsRenewal(adminTls, authority, ahead)).toBeInstanceOf(Date);
   expect(adminTlsRenewal(adminTls, authority, NOW)).toBe("now");
 });

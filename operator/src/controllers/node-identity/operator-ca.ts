@@ -42,8 +42,8 @@ export type DatedAuthority = OperatorAuthority & RenewalPeriod & { readonly notA
 export type KnownAuthority = Pick<OperatorAuthority, "certificate">;
 
 /** A first CA, or the successor of `before` with both in the bundle. */
-export async function renewAuthority(before: KnownAuthority | undefined, now: Date): Promise<SecretData> {
-  const next = await makeAuthority("archive-operator-ca", periodFrom(now, AUTHORITY_LIFETIME_MS));
+export function renewAuthority(before: KnownAuthority | undefined, now: Date): SecretData {
+  const next = makeAuthority("archive-operator-ca", periodFrom(now, AUTHORITY_LIFETIME_MS));
   const kept = before !== undefined && certificatePeriod(before.certificate).notAfter > now ? before.certificate : "";
   return {
     [AUTHORITY_FILES.key]: encode(next.key),
@@ -84,12 +84,8 @@ export function readKnownAuthority(data: SecretData): KnownAuthority | undefined
 }
 
 /** Content of `<n>-admin-tls`. */
-export async function makeAdminTls(
-  authority: OperatorAuthority,
-  serverNames: readonly string[],
-  now: Date,
-): Promise<SecretData> {
-  const { key, certificate } = await issueServer(authority, serverNames, periodFrom(now, SERVER_LIFETIME_MS));
+export function makeAdminTls(authority: OperatorAuthority, serverNames: readonly string[], now: Date): SecretData {
+  const { key, certificate } = issueServer(authority, serverNames, periodFrom(now, SERVER_LIFETIME_MS));
   return {
     [KEY_FILES.tlsKey]: encode(key),
     [KEY_FILES.tlsCert]: encode(certificate),
@@ -112,13 +108,10 @@ export function adminTlsRenewal(data: SecretData, authority: OperatorAuthority, 
 }
 
 /** The operator's client certificate for pods. Short-lived and only in memory: each process issues its own. */
-export async function makeAdminClient(
-  authority: OperatorAuthority,
-  now: Date,
-): Promise<KeyAndCertificate & RenewalPeriod> {
+export function makeAdminClient(authority: OperatorAuthority, now: Date): KeyAndCertificate & RenewalPeriod {
   const period = periodFrom(now, CLIENT_LIFETIME_MS);
   return {
-    ...(await issueClient(authority, ADMIN_CLIENT_NAME, period)),
+    ...issueClient(authority, ADMIN_CLIENT_NAME, period),
     notBefore: period.notBefore,
     renewAfter: renewAt(period),
   };

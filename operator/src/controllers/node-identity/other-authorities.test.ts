@@ -6,9 +6,9 @@ import { OtherAuthorities } from "./other-authorities.ts";
 const NODE = { namespace: "archives", name: "alpha" };
 const authorityOf = (day: string) => makeAuthority("archive-operator-ca", periodFrom(new Date(day), 86_400_000));
 
-test("of two operators that replace each other's certificates, the one with the newer CA yields", async () => {
-  const elder = await authorityOf("2026-01-01");
-  const younger = await authorityOf("2026-01-02");
+test("of two operators that replace each other's certificates, the one with the newer CA yields", () => {
+  const elder = authorityOf("2026-01-01");
+  const younger = authorityOf("2026-01-02");
   const clock = createFakeClock();
   const ofYounger = new OtherAuthorities(clock);
   const ofElder = new OtherAuthorities(clock);
@@ -28,9 +28,9 @@ test("of two operators that replace each other's certificates, the one with the 
   ]);
 });
 
-test("a former CA that reappears occasionally is replaced each time", async () => {
-  const former = await authorityOf("2026-01-01");
-  const ours = await authorityOf("2026-01-02");
+test("a former CA that reappears occasionally is replaced each time", () => {
+  const former = authorityOf("2026-01-01");
+  const ours = authorityOf("2026-01-02");
   const clock = createFakeClock();
   const others = new OtherAuthorities(clock);
   for (let count = 0; count < 5; count++) {

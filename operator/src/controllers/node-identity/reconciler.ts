@@ -273,7 +273,7 @@ async function ensureAccess(deps: NodeIdentityDeps, node: ArchiveNode, signal: A
       if (reason !== undefined) throw new IdentityError("BAD_KEY", { secret, field, reason });
       return token;
     },
-    make: async () => ({ [field]: encode(randomBytes(TOKEN_BYTES).toString("base64url")) }),
+    make: () => ({ [field]: encode(randomBytes(TOKEN_BYTES).toString("base64url")) }),
   });
 }
 

@@ -27,7 +27,7 @@ async function setUp() {
     return stored;
   };
   const said: IdentityFact[] = [];
-  const newAuthority = async () => readAuthority(await renewAuthority(undefined, new Date(nowMs)));
+  const newAuthority = async () => readAuthority(renewAuthority(undefined, new Date(nowMs)));
   let authority: OperatorAuthority = await newAuthority();
   const others = new OtherAuthorities(createFakeClock());
   let isRefusing = false;

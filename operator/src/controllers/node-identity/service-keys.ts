@@ -37,12 +37,12 @@ export interface ServiceKeysState {
   readonly isOwnCertificate: boolean;
 }
 
-export async function makeServiceKeys(identity: Identity, hosts: readonly string[], now: Date): Promise<SecretData> {
+export function makeServiceKeys(identity: Identity, hosts: readonly string[], now: Date): SecretData {
   const { privateKey } = generateKeyPairSync("ed25519");
   return {
     [KEY_FILES.serviceKey]: encode(privatePem(privateKey)),
     ...delegationFiles(identity, privateKey, now),
-    ...(await makeTlsPair(identity, hosts, now)),
+    ...makeTlsPair(identity, hosts, now),
   };
 }
 
@@ -77,8 +77,8 @@ function delegationFiles(identity: Identity, serviceKey: KeyObject, now: Date): 
 }
 
 /** A self-signed certificate with the maximum lifetime of a delegation. */
-export async function makeTlsPair(identity: Identity, hosts: readonly string[], now: Date): Promise<SecretData> {
-  const tls = await makeNodeCertificate(identity.nodeID, hosts, periodFrom(now, DELEGATION_LIFETIME_MS));
+export function makeTlsPair(identity: Identity, hosts: readonly string[], now: Date): SecretData {
+  const tls = makeNodeCertificate(identity.nodeID, hosts, periodFrom(now, DELEGATION_LIFETIME_MS));
   return { [KEY_FILES.tlsKey]: encode(tls.key), [KEY_FILES.tlsCert]: encode(tls.certificate) };
 }
 
