@@ -3,6 +3,7 @@
  * orders: test/integration/gitops-deletion.test.ts.
  */
 import { readFile } from "node:fs/promises";
+import { FINALIZERS } from "@archivestream/crds";
 import { afterAll, expect, test } from "vitest";
 import { OPERATOR_NAMESPACE, RELEASE } from "../demo/release.mjs";
 import { output } from "../run/command.mjs";
@@ -22,7 +23,7 @@ async function documentedCommand(): Promise<string> {
 
 afterAll(() => reinstallOperator(cluster));
 
-test("the command in the guide unblocks a namespace that outlived the operator", async () => {
+test("an operator that is pruned takes its finalizers with it", async () => {
   await provideRestrictedNamespace(cluster, NAMESPACE);
   await archives.applyArchive("library", { replicas: 0, deletion: { announce: "2m" } });
   await archives.applyArchive("annex", { replicas: 0 });
@@ -31,6 +32,13 @@ test("the command in the guide unblocks a namespace that outlived the operator",
     async () => (await archives.field("anode/library", "{.metadata.finalizers}")) !== "",
     CLUSTER_WAIT,
   );
+  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "deployment", RELEASE, "--cascade=foreground"]);
+  expect(await archives.field("anode/library", "{.metadata.finalizers}")).toBe("");
+});
+
+test("the command in the guide unblocks a namespace in which a crashed operator left its finalizer", async () => {
+  const left = JSON.stringify({ metadata: { finalizers: [FINALIZERS.announceDeparture] } });
+  await kubectl(cluster, ["-n", NAMESPACE, "patch", "anode/library", "--type=merge", "-p", left]);
   await helm(cluster, ["uninstall", RELEASE, "-n", OPERATOR_NAMESPACE, "--no-hooks", "--wait"]);
   await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--wait=false"]);
   await kubectl(cluster, [

@@ -177,3 +177,19 @@ test("a finalizer that the uninstall of another operator removed is restored at 
   await waitUntil("the finalizer", hasFinalizer, { deadlineMs: 20_000 });
   expect(await hasFinalizer()).toBe(true);
 });
+
+test("an operator that stops leaves no finalizer behind, and the next one sets them again", async () => {
+  const finalizers = async (name: string) => (await world.node(name))?.metadata.finalizers ?? [];
+  operator.standIn.departure = { peers: 2, told: 1 };
+  for (const name of ["staying", "leaving"]) await world.create(name, { deletion: { announce: "10m" } });
+  for (const name of ["staying", "leaving"]) await world.until(name, "Ready", "True");
+  await world.remove("ArchiveNode", "leaving");
+  expect(await finalizers("leaving")).toEqual([FINALIZERS.announceDeparture]);
+
+  await operator[Symbol.asyncDispose]();
+  expect(await world.node("leaving")).toBeUndefined();
+  expect(await finalizers("staying")).toEqual([]);
+
+  operator = await world.startOperator();
+  await waitUntil("the finalizer", async () => (await finalizers("staying")).length === 1, WAIT);
+});

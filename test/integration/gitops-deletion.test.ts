@@ -81,9 +81,8 @@ describe("in any order", { tags: "full" }, () => {
     await kubectl(["delete", "namespace", "namespace-first", TIMEOUT]);
   });
 
-  // With `spec.deletion.announce`, this order needs the chart's uninstall hook: test/e2e/smoke.test.ts.
   test("operator first", async () => {
-    const namespace = await populated("operator-first", DELETING);
+    const namespace = await populated("operator-first", { ...ANNOUNCING, ...DELETING });
     await operator[Symbol.asyncDispose]();
     await deleteNamespace("operator-first");
     expect(await namespace.node("main")).toBeUndefined();

@@ -110,7 +110,7 @@ it("replaces a CA that is due, keeps the former one in the bundle, and gives the
   const { admin, signal } = world;
   const target = { resource: RESOURCES.Secret, key: { namespace: HOME, name: AUTHORITY_SECRET } };
   const patch = { contentType: "application/merge-patch+json", fieldManager: "test" } as const;
-  const due = await renewAuthority(undefined, new Date(Date.now() - FOUR_YEARS_MS));
+  const due = renewAuthority(undefined, new Date(Date.now() - FOUR_YEARS_MS));
   await admin.patch(target, { data: due }, patch, signal);
   await running.restart();
   const data = async (resource: ResourceType, key: ObjectKey) =>

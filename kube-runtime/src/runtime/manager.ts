@@ -2,7 +2,7 @@
  * Starts the parts of an operator in order and stops them in reverse.
  *
  * Start: reflectors, caches synced, queues fill, lease, workers. Stop: no new keys, running reconciles finish,
- * reflectors end, the lease is released. Followers keep warm caches and full queues.
+ * controllers hand over, reflectors end, the lease is released. Followers keep warm caches and full queues.
  */
 import { addAbortListener } from "node:events";
 import { aborted } from "../client/aborted.ts";
@@ -17,6 +17,8 @@ import type { BoundSource } from "./sources.ts";
 
 export interface ManagedController extends ControllerOptions {
   readonly sources: readonly BoundSource[];
+  /** Runs when the leader stops in order: after its last reconcile, while it still holds the lease. */
+  readonly handOver?: (signal: AbortSignal) => Promise<void>;
 }
 
 /** Runs alongside the controllers, on the leader only, until `signal` aborts. */
@@ -41,8 +43,9 @@ export interface ManagerDeps extends ControllerDeps {
 
 /** The default of controller-runtime. */
 const SYNC_TIMEOUT_MS = 120_000;
-/** Less than the 40 s that the pod has to stop, so that there is time to release the lease and flush the log. */
+/** These three add up to less than the 40 s that the pod has to stop. */
 const DRAIN_TIMEOUT_MS = 25_000;
+const HAND_OVER_TIMEOUT_MS = 8_000;
 const RELEASE_TIMEOUT_MS = 5_000;
 const SYNC_POLL_MS = 50;
 /** How long to wait for the first response for an optional kind, which would otherwise be reported as missing. */
@@ -77,6 +80,7 @@ class OrderedManager implements Manager {
   readonly #controllers: Controller[] = [];
   readonly #sources: { start(signal: AbortSignal): Promise<void> }[] = [];
   readonly #backgrounds: Background[] = [];
+  readonly #handOvers: NonNullable<ManagedController["handOver"]>[] = [];
   #stopping = false;
 
   constructor(deps: ManagerDeps) {
@@ -91,6 +95,7 @@ class OrderedManager implements Manager {
   addController(options: ManagedController): Controller {
     const controller = new Controller(options, this.#deps);
     this.#controllers.push(controller);
+    if (options.handOver !== undefined) this.#handOvers.push(options.handOver);
     for (const bind of options.sources) this.#sources.push(bind(controller, this.#deps.clock));
     return controller;
   }
@@ -135,7 +140,9 @@ class OrderedManager implements Manager {
     const drain = new AbortController();
     const abort = new AbortController();
     const holding = new AbortController();
+    const lost = new AbortController();
     const held = this.#hold(holding.signal, (error) => {
+      lost.abort(error);
       drain.abort(error);
       abort.abort(error);
     });
@@ -151,8 +158,16 @@ class OrderedManager implements Manager {
     // Returns immediately when leadership is lost: another process might lead while slow reconciles are awaited.
     await Promise.race([work, held.lost]);
     cancel();
+    if (!lost.signal.aborted) await this.#handOver(lost.signal);
     holding.abort();
     await held.ended;
+  }
+
+  async #handOver(lost: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([lost, AbortSignal.timeout(HAND_OVER_TIMEOUT_MS)]);
+    const failed = (error: unknown) =>
+      this.#deps.log.warn({ err: error }, "a controller could not finish its shutdown");
+    await Promise.all(this.#handOvers.map((handOver) => handOver(signal).catch(failed)));
   }
 
   /** Resolves when draining starts. After the drain timeout, running work is aborted. */

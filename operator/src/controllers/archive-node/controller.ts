@@ -15,7 +15,11 @@ import { type ControllerContext, heldBackFacts, type WiredController } from "../
 import { Children } from "./children/children.ts";
 import { watchForeignObjects } from "./children/foreign-objects.ts";
 import type { DataRetention } from "./deletion/data-retention.ts";
-import { announceDeparture, updateDepartureFinalizer } from "./deletion/departure-announcement.ts";
+import {
+  announceDeparture,
+  releaseDepartureFinalizers,
+  updateDepartureFinalizer,
+} from "./deletion/departure-announcement.ts";
 import type { DocumentIssuer } from "./documents.ts";
 import type { OperatorSettings } from "./effective.ts";
 import { archivePods } from "./observe.ts";
@@ -84,6 +88,8 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     // Every change of pods, documents or identity triggers a reconcile, so the poller needs no event sources of its own.
     // Documents are pushed even if the reconcile fails.
     reconcile: (key, signal) => reconcile(key, signal).finally(() => admin.poller.setPods(keyText(key), podsOf(key))),
+    handOver: (signal) =>
+      releaseDepartureFinalizers(departure, caches.archiveNodes.list().filter(context.isOurs), signal),
     heldBack: heldBackFacts(facts, NAME),
     sources: [
       ...ownSources(caches, "ArchiveNode", resyncMs),

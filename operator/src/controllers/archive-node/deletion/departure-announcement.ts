@@ -1,11 +1,12 @@
 /**
  * Delays the deletion of an ArchiveNode with `spec.deletion.announce` until its peers are notified. Only such nodes get
- * the finalizer. It is removed when all peers are notified, when no pod can notify them, or when the timeout expires:
- * see decision 0003.
+ * the finalizer. It is removed when all peers are notified, when no pod can notify them, when the timeout expires, or
+ * when the operator stops: see decision 0003.
  */
 import { type ArchiveNode, FINALIZERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
-import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import { DONE, type ReconcileResult, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { AdminDeparture } from "@archivestream/node/contract";
 import { durationMs } from "../../../cluster/duration.ts";
@@ -68,6 +69,39 @@ export async function announceDeparture(
 }
 
 /**
+ * For an operator that stops. It may not come back, and its finalizers would then block the deletion of namespaces. The next
+ * leader sets them again.
+ */
+export async function releaseDepartureFinalizers(
+  deps: DepartureAnnouncementDeps,
+  nodes: readonly ArchiveNode[],
+  signal: AbortSignal,
+): Promise<void> {
+  // The cache may not show a finalizer that was just set.
+  const mayHaveOne = ({ spec, metadata }: ArchiveNode) =>
+    spec.deletion?.announce !== undefined || metadata.finalizers?.includes(FINALIZER) === true;
+  await awaitAll(nodes.filter(mayHaveOne).map((node) => release(deps, keyOf(node), signal)));
+}
+
+async function release(deps: DepartureAnnouncementDeps, key: ObjectKey, signal: AbortSignal): Promise<void> {
+  const node = await deps.client.get<ArchiveNode & KubeObject>(RESOURCES.ArchiveNode, key, signal);
+  const { finalizers = [], deletionTimestamp } = node?.metadata ?? {};
+  if (node === undefined || !finalizers.includes(FINALIZER)) return;
+  const others = finalizers.filter((one) => one !== FINALIZER);
+  try {
+    await setFinalizers(deps, node, others, signal);
+  } catch (error) {
+    if (error instanceof KubeError && error.code === "CONFLICT") return release(deps, key, signal);
+    throw error;
+  }
+  if (deletionTimestamp === undefined) return;
+  const outcome = notAnnounced(
+    "the operator stopped before all peers were notified; they will detect the departure themselves",
+  );
+  await deps.recordEvent(node, { ...outcome, action: "AnnounceDeparture" }, signal);
+}
+
+/**
  * The list includes other controllers' finalizers, so it is replaced only if the node has not changed since it was read.
  *
  * @returns whether the node still existed
@@ -97,13 +131,12 @@ interface Attempt {
 
 /** @returns undefined while it is worth waiting */
 function outcomeOf({ departure, leftMs, announce, childrenFirst }: Attempt): AnnouncementOutcome | undefined {
-  const failed = (note: string) => ({ type: "Warning", reason: "DepartureNotAnnounced", note }) as const;
   if (departure === "no-pod" && childrenFirst)
-    return failed(
+    return notAnnounced(
       "a foreground deletion terminates the pods first, so the peers were not notified and will detect the departure themselves; next time delete with --cascade=background",
     );
   if (departure === "no-pod")
-    return failed("no pod is running to notify the peers; they will detect the departure themselves");
+    return notAnnounced("no pod is running to notify the peers; they will detect the departure themselves");
   if (departure !== undefined && departure.told >= departure.peers)
     return {
       type: "Normal",
@@ -111,7 +144,11 @@ function outcomeOf({ departure, leftMs, announce, childrenFirst }: Attempt): Ann
       note: `${departure.told} peers were notified of the departure`,
     };
   if (leftMs > 0) return undefined;
-  return failed(
+  return notAnnounced(
     `not all peers could be notified within ${announce} (spec.deletion.announce); they will detect the departure themselves`,
   );
+}
+
+function notAnnounced(note: string): AnnouncementOutcome {
+  return { type: "Warning", reason: "DepartureNotAnnounced", note };
 }
