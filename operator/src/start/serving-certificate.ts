@@ -26,7 +26,7 @@ export function selfSignedCertificate(name: string, now: () => Date): () => Prom
   let made: ServingCertificate | undefined;
   return async () => {
     if (made === undefined || renewAt(certificatePeriod(made.certificate)) <= now())
-      made = await makeNodeCertificate(name, [name], periodFrom(now(), SELF_SIGNED_MS));
+      made = makeNodeCertificate(name, [name], periodFrom(now(), SELF_SIGNED_MS));
     return made;
   };
 }

@@ -3,7 +3,7 @@ import type { ArchiveNode, ArchiveNodeStatus } from "@archivestream/crds";
 import type { BackupRequests, RestoreReport } from "@archivestream/node/contract";
 import type { EffectiveNode } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
-import { primaryResponse } from "./pod-reports.ts";
+import { primaryResponse } from "./observed.ts";
 import { type Decision, storedOrPending, verdict } from "./status/verdict.ts";
 
 type BackupStatus = NonNullable<ArchiveNodeStatus["backup"]>;

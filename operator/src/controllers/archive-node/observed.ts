@@ -1,8 +1,8 @@
-/** The observed state of one ArchiveNode's children, reduced to the fields that decisions need. */
-
+/** The observed state of one ArchiveNode: its children, reduced to the fields that decisions need, and the reports of its pods. */
 import type { OptionalKind } from "../../cluster/resource-types.ts";
-import type { NodeFacts } from "../../model/facts.ts";
-import type { PrimaryRecord } from "../../model/primary-record.ts";
+import type { NodeFacts, PodReport } from "../../model/facts.ts";
+import { type PrimaryRecord, primaryPod } from "../../model/primary-record.ts";
+import type { EffectiveNode } from "./effective.ts";
 
 /** The settings from which a volume claim is created. */
 export interface ClaimTemplate {
@@ -112,4 +112,25 @@ export interface ObservedState extends ObservedPods {
   readonly recoveryKeyInCluster: boolean;
   /** The optional kinds that are installed in this cluster. */
   readonly optionalKinds: ReadonlySet<OptionalKind>;
+}
+
+export type PodResponse = Extract<PodReport, { state: "answered" }>;
+
+/** The report of this exact pod, not of an earlier one with the same name. */
+export function reportOf(observed: ObservedState, pod: ObservedPod): PodReport | undefined {
+  const report = observed.facts.pods.get(pod.name);
+  return report?.podUid === pod.uid ? report : undefined;
+}
+
+/** Pods that have not responded yet are left out. */
+export function podResponses(observed: ObservedState): { readonly pod: string; readonly report: PodResponse }[] {
+  return observed.pods.flatMap((pod) => {
+    const report = reportOf(observed, pod);
+    return report?.state === "answered" ? [{ pod: pod.name, report }] : [];
+  });
+}
+
+/** The primary's report. Only the primary knows about backups and the bucket. */
+export function primaryResponse(node: EffectiveNode, observed: ObservedState): PodResponse | undefined {
+  return podResponses(observed).find(({ pod }) => pod === primaryPod(node))?.report;
 }

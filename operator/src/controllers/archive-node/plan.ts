@@ -11,7 +11,7 @@ import type { OptionalKind } from "../../cluster/resource-types.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
 import { type EffectiveNode, type OperatorSettings, storageProblem } from "./effective.ts";
 import type { ObservedState } from "./observed.ts";
-import { primaryResponse } from "./pod-reports.ts";
+import { primaryResponse } from "./observed.ts";
 import { readersOf } from "./readers/reader-names.ts";
 import {
   browserNetworkPolicy,

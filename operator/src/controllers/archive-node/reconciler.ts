@@ -44,9 +44,8 @@ import type { Rollouts } from "./rollout/rollouts.ts";
 import { type Blocked, blockedBy } from "./status/blocked.ts";
 import { peeringOf } from "./status/peering.ts";
 import { archiveNodeStatus } from "./status/status.ts";
-import { withGrownVolumes } from "./volumes/automatic-growth.ts";
 import { growVolumes, resizeCaches } from "./volumes/volume-effects.ts";
-import { planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";
+import { planGrowth, type VolumeGrowth, withGrownVolumes } from "./volumes/volume-growth.ts";
 
 interface Deps extends Pick<ControllerContext, "client" | "caches" | "facts" | "archiveNodes" | "now"> {
   readonly settings: OperatorSettings;

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFakeClock } from "../../../../test/testkit/fake-clock.ts";
-import { Pace } from "./pace.ts";
+import { Pace } from "./schedule.ts";
 
 const NEVER = new AbortController().signal;
 const RATE = { perSecond: 50, burst: 10 };

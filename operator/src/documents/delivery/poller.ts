@@ -13,10 +13,9 @@ import { ADMIN_PATHS, type AdminStatus } from "@archivestream/node/contract";
 import type { FactBoard } from "../../model/facts.ts";
 import type { AdminClient, PushOutcome } from "./client.ts";
 import { AdminError } from "./errors.ts";
-import { ADMIN_PACE, Pace } from "./pace.ts";
 import type { PolledPod, WantedDocuments } from "./polled-pod.ts";
 import { REPORT_PAGES, type ReportPage } from "./reports.ts";
-import { PollSlots, retryPollMs } from "./schedule.ts";
+import { ADMIN_PACE, Pace, PollSlots, retryPollMs } from "./schedule.ts";
 
 export interface PollerDeps {
   readonly client: Pick<AdminClient, "status" | "push" | "report">;

@@ -7,7 +7,6 @@ import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/obje
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
-import { ALLOW_LIST_KEY, parseAllowList } from "./allow-list.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
 import { type ReadSecret, storedTrust } from "./stored-document.ts";
 
@@ -71,4 +70,26 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
   if (encoded === undefined) return invalid(`it has no key ${ALLOW_LIST_KEY}`);
   const list = parseAllowList(Buffer.from(encoded, "base64").toString());
   return list.state === "read" ? { version, items: list.nodeIDs } : invalid(list.problem);
+}
+
+/** Key inside the Secret. */
+export const ALLOW_LIST_KEY = "node-ids";
+const NODE_ID = /^[0-9a-f]{64}$/;
+
+export type AllowList =
+  | { readonly state: "read"; readonly nodeIDs: readonly string[] }
+  /** The message names the line. */
+  | { readonly state: "invalid"; readonly problem: string };
+
+/** One node id per line; `#` starts a comment. */
+export function parseAllowList(text: string): AllowList {
+  const nodeIDs = new Set<string>();
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
+    const nodeID = line.replace(/#.*$/, "").trim();
+    if (nodeID === "") continue;
+    if (!NODE_ID.test(nodeID))
+      return { state: "invalid", problem: `line ${index + 1} is not a node id (64 lower-case hexadecimal digits)` };
+    nodeIDs.add(nodeID);
+  }
+  return { state: "read", nodeIDs: [...nodeIDs].sort() };
 }

@@ -14,7 +14,7 @@ const authority = (index: number) => authorities[index] ?? "";
 beforeAll(async () => {
   const period = periodFrom(new Date(), 24 * 3_600_000);
   for (let made = 0; made < 9; made += 1)
-    authorities.push((await makeAuthority(`authority ${made}`, period)).certificate.trim());
+    authorities.push(makeAuthority(`authority ${made}`, period).certificate.trim());
 });
 
 /** A process with these Secrets in the cluster, which it watches. */

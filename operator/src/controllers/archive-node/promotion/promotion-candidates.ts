@@ -4,7 +4,7 @@ import type { AdminStatus, RoleReport } from "@archivestream/node/contract";
 import { podName } from "../../../cluster/names.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedPod, ObservedState } from "../observed.ts";
-import { reportOf } from "../pod-reports.ts";
+import { reportOf } from "../observed.ts";
 
 /** A pod that responds, and whose version supports promotions. */
 export interface Member {

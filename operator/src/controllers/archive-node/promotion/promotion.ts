@@ -11,7 +11,7 @@ import { podName } from "../../../cluster/names.ts";
 import { type PrimaryRecord, primaryPod } from "../../../model/primary-record.ts";
 import { type EffectiveNode, replicasOf } from "../effective.ts";
 import type { ObservedPod, ObservedState } from "../observed.ts";
-import { podResponses, reportOf } from "../pod-reports.ts";
+import { podResponses, reportOf } from "../observed.ts";
 import { MAX_NORMAL_LAG_FILES } from "../status/replicas-condition.ts";
 import { candidatesOf, type Member, memberAt, podAt, riskOf, unreadySinceOf } from "./promotion-candidates.ts";
 

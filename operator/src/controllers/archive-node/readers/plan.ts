@@ -7,8 +7,8 @@ import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { type Child, childMetadata } from "../../../cluster/ownership.ts";
 import { type EffectiveNode, MIN_STORAGE_SIZE } from "../effective.ts";
 import type { ClaimTemplate, ObservedState, ObservedStatefulSet } from "../observed.ts";
+import { podResponses } from "../observed.ts";
 import type { Plan } from "../plan.ts";
-import { podResponses } from "../pod-reports.ts";
 import { readersStatefulSet } from "../resources/readers.ts";
 import { readersName, readersOf } from "./reader-names.ts";
 

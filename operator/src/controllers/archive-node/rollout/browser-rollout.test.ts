@@ -3,8 +3,8 @@ import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts
 import { RUNNING, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
 import type { ObservedStatefulSet } from "../observed.ts";
-import { browserImageNow, browserRolloutsInProgress, browserStage } from "./browser-rollout.ts";
 import { FleetRollout } from "./fleet-rollout.ts";
+import { browserImageNow, browserRolloutsInProgress, browserStage } from "./rollouts.ts";
 
 const FORMER = "example.test/archive-browser:1";
 const NEXT = "example.test/archive-browser:2";

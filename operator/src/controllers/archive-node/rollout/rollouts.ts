@@ -5,10 +5,18 @@ import { childNames, podName } from "../../../cluster/names.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import { type EffectiveNode, effectiveNode, type OperatorSettings } from "../effective.ts";
 import { observedBrowser, observedStatefulSet } from "../observe.ts";
-import type { ObservedState } from "../observed.ts";
+import type { ObservedState, ObservedStatefulSet } from "../observed.ts";
+import { hasBrowser } from "../resources/browser.ts";
 import { hasImagePullFailure } from "../status/pod-problems.ts";
-import { browserImageNow, browserRolloutsInProgress, browserStage } from "./browser-rollout.ts";
-import { FleetRollout, type FoundArchive, rolloutsInProgress, stageOf, waitsForTurn } from "./fleet-rollout.ts";
+import {
+  type ChangeStage,
+  FleetRollout,
+  type FoundArchive,
+  rolloutsInProgress,
+  servesWithItsImage,
+  stageOf,
+  waitsForTurn,
+} from "./fleet-rollout.ts";
 
 type Context = Pick<ControllerContext, "caches" | "isOurs">;
 
@@ -87,4 +95,42 @@ function browsersInProgress({ caches, isOurs }: Context, settings: OperatorSetti
     statefulSet: observedBrowser(metadata, caches)?.statefulSet,
   });
   return browserRolloutsInProgress(caches.archiveNodes.list().filter(isOurs).map(found), settings.browserImage);
+}
+
+interface BrowserArchive {
+  readonly node: EffectiveNode;
+  readonly observed: Pick<ObservedState, "browser">;
+}
+
+/**
+ * Only the change of the image waits for its turn. The rest of the pod spec, such as the node id, belongs to the archive.
+ *
+ * @param image - the image of this release
+ * @returns the image that the browser pod should run now. A failing pod gets the new image immediately.
+ */
+export function browserImageNow(rollout: FleetRollout, { node, observed }: BrowserArchive, image: string): string {
+  const set = observed.browser?.statefulSet;
+  if (set === undefined || set.image === image || set.readyReplicas === 0 || !hasBrowser(node)) return image;
+  const { namespace, name } = node;
+  return rollout.begin({ namespace, name, image }) ? image : set.image;
+}
+
+/** @returns undefined if no browser pod should run, or it is left unchanged */
+export function browserStage({ node, observed }: BrowserArchive, image: string): ChangeStage | undefined {
+  if (!hasBrowser(node) || node.replicas === 0 || node.spec.suspend === true) return undefined;
+  const set = observed.browser?.statefulSet;
+  return set?.image === image && servesWithItsImage(set) ? "done" : "changing";
+}
+
+interface FoundBrowser {
+  readonly node: ObjectKey;
+  readonly statefulSet: ObservedStatefulSet | undefined;
+}
+
+/**
+ * Archives whose browser pods were the first to get the image when the operator became leader. The image may not exist.
+ */
+export function browserRolloutsInProgress(found: readonly FoundBrowser[], image: string): readonly ObjectKey[] {
+  const changed = found.filter(({ statefulSet: set }) => set?.image === image && set.specReplicas > 0);
+  return changed.some(({ statefulSet }) => servesWithItsImage(statefulSet)) ? [] : changed.map(({ node }) => node);
 }

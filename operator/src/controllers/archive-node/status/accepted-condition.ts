@@ -1,14 +1,14 @@
-/** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect. Pure. */
-import type { ArchiveNodeConditionType, ArchiveNodeReason } from "@archivestream/crds";
+/** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect or another one than they specify. Pure. */
+import { ANNOTATIONS, type ArchiveNodeConditionType, type ArchiveNodeReason, LABELS } from "@archivestream/crds";
 import { isUrl } from "../../../cluster/peer-address.ts";
+import { outsideOfRange, partsOfBytes } from "../../../model/adjusted-values.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { isRouted } from "../resources/routes.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
-import { adjustedValues } from "./adjusted-values.ts";
+import { unconfirmedOpenSearch } from "./backend-conditions.ts";
 import type { Blocked } from "./blocked.ts";
-import { unconfirmedOpenSearch } from "./opensearch-conditions.ts";
 import { immutableSettingsMessage } from "./storage-condition.ts";
 import { verdict } from "./verdict.ts";
 
@@ -72,4 +72,44 @@ function unroutedMessage(node: EffectiveNode, { optionalKinds }: ObservedState):
     return `this cluster has no ${missing.join(" and no ")} of gateway.networking.k8s.io/v1, so no such route is created for spec.endpoint.gateway; install Gateway API 1.5 or newer`;
   if (isRouted(node)) return undefined;
   return "no routes are created for spec.endpoint.gateway, because without a host name they would match requests for other applications; set spec.endpoint.advertised to a URL with a host name";
+}
+
+/** The operator sets them on every pod. */
+const OUR_POD_LABELS = [
+  LABELS.node,
+  LABELS.appName,
+  LABELS.appInstance,
+  LABELS.appManagedBy,
+  LABELS.appPartOf,
+] as const;
+/** Container resources that are measured in bytes. */
+const BYTE_RESOURCES = ["memory", "ephemeral-storage"] as const;
+
+export function adjustedValues({ spec }: Pick<EffectiveNode, "spec">): readonly string[] {
+  return [
+    ...outsideOfRange("spec.search.timeout", spec.search?.timeout, { shortest: "50ms", longest: "10s" }),
+    ...(["requests", "limits"] as const).flatMap((part) =>
+      BYTE_RESOURCES.flatMap((name) => partsOfBytes(`spec.resources.${part}.${name}`, spec.resources?.[part]?.[name])),
+    ),
+    ...(spec.crawl ?? []).flatMap(({ name, limits }) =>
+      partsOfBytes(`spec.crawl[${name}].limits.bytes`, limits?.bytes),
+    ),
+    ...ignoredRotation(spec),
+    ...reservedMetadata(spec),
+  ];
+}
+
+function ignoredRotation({ identity }: EffectiveNode["spec"]): readonly string[] {
+  if (identity?.secretRef === undefined || identity.rotation === undefined) return [];
+  return ["spec.identity.rotation has no effect, because the operator rotates only keys that it generated; remove it"];
+}
+
+function reservedMetadata({ podTemplate }: EffectiveNode["spec"]): readonly string[] {
+  const { labels = {}, annotations = {} } = podTemplate?.metadata ?? {};
+  const names = [
+    ...OUR_POD_LABELS.filter((name) => name in labels),
+    ...(ANNOTATIONS.configHash in annotations ? [ANNOTATIONS.configHash] : []),
+  ];
+  if (names.length === 0) return [];
+  return [`the operator sets ${names.join(", ")} itself; remove them from spec.podTemplate.metadata`];
 }

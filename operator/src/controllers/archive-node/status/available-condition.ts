@@ -2,7 +2,7 @@
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { LeavingPod, ObservedPod, ObservedState } from "../observed.ts";
-import { podResponses, primaryResponse, reportOf } from "../pod-reports.ts";
+import { podResponses, primaryResponse, reportOf } from "../observed.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
 import { explainCreateFailure } from "./pod-creation-failures.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";

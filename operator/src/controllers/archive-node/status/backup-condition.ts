@@ -3,7 +3,7 @@ import type { ArchiveNodeStatus } from "@archivestream/crds";
 import { requestResults } from "../backup-requests.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
-import { primaryResponse } from "../pod-reports.ts";
+import { primaryResponse } from "../observed.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 

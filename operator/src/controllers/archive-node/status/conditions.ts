@@ -10,7 +10,7 @@ import { backupRestoredCondition } from "../backup-requests.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
-import { podResponses, reportOf } from "../pod-reports.ts";
+import { podResponses, reportOf } from "../observed.ts";
 import type { PromotionStep } from "../promotion/promotion.ts";
 import { promotedCondition } from "../promotion/promotion-status.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
@@ -18,14 +18,12 @@ import type { RedisFinding } from "../references/redis-secrets.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { acceptedCondition } from "./accepted-condition.ts";
 import { availableCondition } from "./available-condition.ts";
-import { objectStoreCondition, redisConditions } from "./backend-conditions.ts";
+import { objectStoreCondition, openSearchConditions, redisConditions } from "./backend-conditions.ts";
 import { backupCondition } from "./backup-condition.ts";
 import type { Blocked } from "./blocked.ts";
-import { damageCondition } from "./damage-condition.ts";
-import { openSearchConditions } from "./opensearch-conditions.ts";
 import type { Peering } from "./peering.ts";
 import { replicasCondition } from "./replicas-condition.ts";
-import { shrinkMessage, storageCondition } from "./storage-condition.ts";
+import { damageCondition, shrinkMessage, storageCondition } from "./storage-condition.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 export interface ConditionInput {

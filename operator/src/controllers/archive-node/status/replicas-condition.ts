@@ -2,7 +2,7 @@
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
-import { type PodResponse, podResponses, primaryResponse } from "../pod-reports.ts";
+import { type PodResponse, podResponses, primaryResponse } from "../observed.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 interface ReplicasInput {

@@ -15,7 +15,7 @@ import { podSelector } from "../../../cluster/ownership.ts";
 import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../../model/kstatus.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
-import { podResponses, reportOf } from "../pod-reports.ts";
+import { podResponses, reportOf } from "../observed.ts";
 import { primaryStatus } from "../promotion/promotion-status.ts";
 import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";

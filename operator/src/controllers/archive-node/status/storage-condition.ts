@@ -1,13 +1,15 @@
-/** Compares a node's volumes with its spec. Pure. */
+/** The conditions of a node's volumes: whether they match the spec, and whether files on them are damaged. Pure. */
 
+import type { Condition } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import { childNames, DATA_VOLUME, podName } from "../../../cluster/names.ts";
+import { primaryPod } from "../../../model/primary-record.ts";
 import type { EffectiveNode } from "../effective.ts";
-import type { ObservedClaim, ObservedState } from "../observed.ts";
+import { type ObservedClaim, type ObservedState, primaryResponse } from "../observed.ts";
 import { readersOf } from "../readers/reader-names.ts";
-import { fullClaims } from "../volumes/automatic-growth.ts";
-import type { VolumeGrowth } from "../volumes/volume-growth.ts";
-import { type Decision, verdict } from "./verdict.ts";
+import { MOUNTS } from "../resources/mounts.ts";
+import { fullClaims, type VolumeGrowth } from "../volumes/volume-growth.ts";
+import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 interface StorageInput {
   readonly node: EffectiveNode;
@@ -133,4 +135,26 @@ export function smallestCapacity(observed: ObservedState): string | undefined {
     capacity === undefined || isSpare === true ? [] : [capacity],
   );
   return capacities.sort((a, b) => quantityBytes(a) - quantityBytes(b))[0];
+}
+
+/**
+ * @param before - the stored conditions: the stored verdict is kept while the pod that checks for damage does not
+ *   respond
+ * @returns undefined when no damage is known
+ */
+export function damageCondition(
+  { node, observed }: Omit<StorageInput, "growth">,
+  before: readonly Condition[],
+): Decision | undefined {
+  const report = primaryResponse(node, observed);
+  if (report === undefined)
+    return before.some(({ type }) => type === "FilesDamaged")
+      ? storedOrPending("FilesDamaged", "waiting for the pod to report")
+      : undefined;
+  const { damaged } = report.status;
+  if (damaged === undefined) return undefined;
+  const pod = primaryPod(node);
+  const list = `kubectl exec ${pod} -- cat ${MOUNTS.data}/damaged-files.txt`;
+  const message = `${damaged.files} stored files of pod ${pod} are damaged, such as ${damaged.example}, and no peer has an intact copy; upload them again, or restore them from a backup; ${list} lists them all`;
+  return verdict("FilesDamaged", "True", "NotRepaired", message);
 }

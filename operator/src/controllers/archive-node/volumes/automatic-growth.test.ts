@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
 import { nodeFacts, RUNNING, SETTINGS } from "../../../../../test/testkit/archive-node-status.ts";
 import { effectiveNode } from "../effective.ts";
-import { withGrownVolumes } from "./automatic-growth.ts";
+import { withGrownVolumes } from "./volume-growth.ts";
 
 const GIB = 1024 ** 3;
 
