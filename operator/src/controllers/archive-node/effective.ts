@@ -77,7 +77,7 @@ const DEFAULT_STORAGE_SIZE = "10Gi";
  */
 export const MIN_STORAGE_SIZE = "512Mi";
 /**
- * Memory use of an archive while indexing (test/bench/README.md). No limit, because running slowly is better than being
+ * Memory use of an archive while indexing (test/bench/results/scale.md). No limit, because running slowly is better than being
  * killed.
  */
 const DEFAULT_RESOURCES = { requests: { cpu: "100m", memory: "512Mi" } } as const;
