@@ -34,9 +34,9 @@ async function ask(query: string, entries: readonly BatchEntry[]) {
   await using dir = await tempDir("leaf-search");
   using index: IndexInProcess = openIndexInProcess(`${dir.path}/fulltext.db`);
   index.add(entries);
-  const asked = { query, collections: ["web"], filters: {}, size: 20, features: true, stats: true };
+  const asked = { query: parseQuery(query), collections: ["web"], size: 20, features: true, stats: true };
   const response = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
-  const units = countUnits(parseQuery(query).groups);
+  const units = countUnits(asked.query.groups);
   return { response, checked: validateResponse(response, { nodeId: "a", size: 20, units }) };
 }
 
@@ -84,7 +84,7 @@ test("a long query of rare words can be ranked exactly", async () => {
 test("a response does not depend on pages that the caller may not see", async () => {
   await using dir = await tempDir("leaf-search");
   using index: IndexInProcess = openIndexInProcess(`${dir.path}/fulltext.db`);
-  const asked = { query: "zebra", collections: ["web"], filters: {}, size: 20, features: true, stats: true };
+  const asked = { query: parseQuery("zebra"), collections: ["web"], size: 20, features: true, stats: true };
   const response = async () => {
     const found = await index.leaf.ask({ ...asked, budgetMs: 60_000 }, new AbortController().signal);
     return { ...found, took_ms: 0 };

@@ -26,14 +26,12 @@ import {
   type CandidateResult,
   type CollectionScope,
   type FacetCount,
-  type FacetFilter,
   type IndexQuery,
   type PresentedDocument,
   SCORING_SHARE,
 } from "./query/index-query.ts";
 import { SCORER } from "./query/ranking.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
-import { parseQuery } from "./query-parser.ts";
 import { ANALYZER } from "./text/analyzer.ts";
 
 export interface LeafSearchDeps {
@@ -64,9 +62,7 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
       const startedMs = clock.monotonicMs();
       const took = () => ({ took_ms: Math.round(clock.monotonicMs() - startedMs) });
       const scopes = scopesOf(request.collections);
-      const parsed =
-        typeof request.query === "string" ? parseQuery(request.query, boundsOf(request.filters)) : request.query;
-      const query = { ...parsed, scopes, languages: request.languages ?? [] };
+      const query = { ...request.query, scopes, languages: request.languages ?? [] };
       if (scopes.length === 0) return { ...emptyResponse(request), rest: 0, ...took(), timed_out: false };
       using deadline = new Deadline(clock, request.budgetMs, signal);
       try {
@@ -93,15 +89,6 @@ async function respond(
   const range = { limit, shown: request.size, isRankedAgain: request.features, softMs: leftMs * SCORING_SHARE };
   const found = await untilAborted(index.candidates(query, range, signal), signal);
   return found && { ...toMessage(request, found), timed_out: found.isCut };
-}
-
-function boundsOf({ from, to, host, mime = [], lang = [] }: LeafQuery["filters"] = {}) {
-  const filters: FacetFilter[] = [
-    ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
-    ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
-    ...lang.map((value) => ({ field: "language", value: value.toLowerCase() }) as const),
-  ];
-  return { from, to, filters };
 }
 
 /** An empty result: nothing is visible, or time ran out. */

@@ -1,5 +1,5 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
-import type { SearchFilters, SearchResponseMessage } from "../../protocol/search-messages.ts";
+import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
 
 export interface Clause {
   /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
@@ -171,12 +171,9 @@ export interface FederatedSearchService {
 
 /** A query for this node's own index, as part of a federated search. */
 export interface LeafQuery {
-  /** The text that a peer sent, or the query that this node has already parsed. */
-  readonly query: string | ParsedQuery;
+  readonly query: ParsedQuery;
   /** The collections that the caller may read. */
   readonly collections: readonly string[];
-  /** The filters that a peer sent with the text. A parsed query includes its own. */
-  readonly filters?: Omit<SearchFilters, "collections">;
   /** Number of results to return. */
   readonly size: number;
   readonly budgetMs: number;

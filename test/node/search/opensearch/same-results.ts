@@ -4,6 +4,7 @@ import { validateResponse } from "../../../../node/src/federation/search/leaf-re
 import { mergeLeaves } from "../../../../node/src/federation/search/merge.ts";
 import { Probe } from "../../../../node/src/search/opensearch/probe.ts";
 import type { CollectionScope } from "../../../../node/src/search/query/index-query.ts";
+import { parseQuery } from "../../../../node/src/search/query-parser.ts";
 import { htmlOf, makePage, wordOf } from "../../../bench/synthetic-pages.ts";
 import { type FullTextArchive, temporaryFullTextArchive } from "../../../testkit/full-text-archive.ts";
 import type { OpenSearchUnderTest } from "./searching-node.ts";
@@ -54,7 +55,7 @@ export function sameResultsCases({ newIndex }: OpenSearchUnderTest): void {
 
     const ask = (archive: FullTextArchive, query: string) =>
       archive.leaf.ask(
-        { query, collections, filters: {}, size: 10, features: true, stats: true, budgetMs: 60_000 },
+        { query: parseQuery(query), collections, size: 10, features: true, stats: true, budgetMs: 60_000 },
         SIGNAL,
       );
     const [expected, found] = await both((archive) => ask(archive, `${common} ${usual}`));

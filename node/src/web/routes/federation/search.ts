@@ -10,12 +10,15 @@ import { ANONYMOUS, type Caller, isKnown } from "../../../archive/caller.ts";
 import {
   LOAD_HEADER,
   SEARCH_LIMITS,
+  type SearchFilters,
   type SearchRequestMessage,
   SearchRequestSchema,
   type SearchResponseMessage,
   SearchResponseSchema,
 } from "../../../protocol/search-messages.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
+import type { FacetFilter } from "../../../search/query/index-query.ts";
+import { parseQuery, type QueryBounds } from "../../../search/query-parser.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
@@ -131,15 +134,14 @@ async function runSearch(
   if (Buffer.byteLength(query) > SEARCH_LIMITS.queryBytes) {
     throw new HttpProblem("bad-query", `shorten the query: at most ${SEARCH_LIMITS.queryBytes} bytes`);
   }
-  const { collections: named, ...bounds } = filters;
+  const named = filters.collections;
   const readable = readableFor(message.audience, caller, access);
   const collections = named === undefined ? readable : readable.filter((name) => named.includes(name));
   const found = await leaf.ask(
     {
-      query,
+      query: parseQuery(query, boundsOf(filters)),
       languages,
       collections,
-      filters: bounds,
       size,
       features,
       stats,
@@ -151,6 +153,15 @@ async function runSearch(
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, found),
   };
+}
+
+function boundsOf({ from, to, host, mime = [], lang = [] }: SearchFilters): QueryBounds {
+  const filters: FacetFilter[] = [
+    ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
+    ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
+    ...lang.map((value) => ({ field: "language", value: value.toLowerCase() }) as const),
+  ];
+  return { from, to, filters };
 }
 
 /**
