@@ -7,6 +7,8 @@ import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { LeafSearchService } from "../../../archive/archive.ts";
 import { ANONYMOUS, type Caller, isKnown } from "../../../archive/caller.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
+import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import {
   LOAD_HEADER,
   SEARCH_LIMITS,
@@ -24,8 +26,6 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
-import { SharedResponses } from "../../responses/shared-responses.ts";
-import { FEDERATION_PATH } from "./sync-options.ts";
 
 export interface LeafSearchRoutesOptions {
   readonly leaf: LeafSearchService;
@@ -44,7 +44,7 @@ const BUSY_RETRY_MS = 1_000;
 export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions> = async (app, options) => {
   const forUntrusted = new TokenBuckets(SEARCH_LIMITS, options.monotonicMs);
   const forTrusted = new TokenBuckets(SEARCH_LIMITS.trusted, options.monotonicMs);
-  const shared = new SharedResponses<SearchResponseMessage>();
+  const shared = new Map<string, SharedSearch>();
   let running = 0;
   app.post(
     `${FEDERATION_PATH}/search`,
@@ -80,8 +80,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         const caller = options.callerOf(request);
         const work = (signal: AbortSignal) => runSearch(request.body, caller, options, signal);
         if (caller.kind !== "peer" || request.body.query_id === undefined) return await work(requestSignal(request));
-        // A peer that waits longer than usual repeats the query over another address.
-        return await shared.get(JSON.stringify([caller.nodeId, request.body]), requestSignal(request), work);
+        return await searchOnce(shared, JSON.stringify([caller.nodeId, request.body]), work, requestSignal(request));
       } finally {
         running -= 1;
       }
@@ -111,6 +110,45 @@ export function searcherOf(caller: Caller, request: FastifyRequest): string {
 export function readableFor(audience: string | undefined, caller: Caller, access: AccessPolicy): readonly string[] {
   const reader = audience === "member" && caller.kind === "peer" ? caller : ANONYMOUS;
   return access.allReadable(reader).map(({ name }) => name);
+}
+
+interface SharedSearch {
+  readonly response: Promise<SearchResponseMessage>;
+  readonly ended: AbortController;
+  waiting: number;
+}
+
+/**
+ * A peer that waits longer than usual repeats its query over another address. Such requests share one search, which is
+ * aborted when none of them is waiting for it.
+ *
+ * @param key - identifies the peer and its query
+ * @throws whatever the work throws, or the signal's reason
+ */
+async function searchOnce(
+  shared: Map<string, SharedSearch>,
+  key: string,
+  work: (signal: AbortSignal) => Promise<SearchResponseMessage>,
+  signal: AbortSignal,
+): Promise<SearchResponseMessage> {
+  let search = shared.get(key);
+  if (search === undefined) {
+    const ended = new AbortController();
+    search = { response: work(ended.signal), ended, waiting: 0 };
+    // The last request may end before the work fails.
+    search.response.catch(() => {});
+    shared.set(key, search);
+  }
+  search.waiting += 1;
+  try {
+    return await unlessAborted(search.response, signal);
+  } finally {
+    search.waiting -= 1;
+    if (search.waiting === 0) {
+      shared.delete(key);
+      search.ended.abort(signal.reason);
+    }
+  }
 }
 
 async function runSearch(
