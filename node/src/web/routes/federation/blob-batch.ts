@@ -1,6 +1,7 @@
 /** `POST /api/v1/federation/blobs`: many small files in one response, for peers that copy collections of them. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { HeldFile } from "../../../archive/archive.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { type BatchedFile, BLOB_BATCH, BlobBatchRequestSchema, frameHead } from "../../../protocol/blob-batch.ts";
 import { type Slots, takeSlot } from "../../limits/caller-slots.ts";
 import { liftIdleLimit } from "../../requests/idle-limit.ts";
@@ -9,7 +10,7 @@ import { strictBody } from "../../requests/strict-body.ts";
 import { restrictedFor } from "../../requests/whole-files.ts";
 import { ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
-import { FEDERATION_PATH, type SyncRoutesOptions } from "./sync-options.ts";
+import type { SyncRoutesOptions } from "./sync-options.ts";
 
 /** Files that are read from the volume at the same time. */
 const READ_AHEAD = 16;

@@ -7,6 +7,7 @@ import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { BlobInfo } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { type SignedPieceList, SignedPieceListSchema } from "../../../protocol/piece-list.ts";
 import { pieceBytesOf, pieceDigests } from "../../../protocol/pieces.ts";
 import { BLOB_NAME_HEADER, SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
@@ -22,7 +23,7 @@ import { sendBlob } from "../../responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../responses/stream-reply.ts";
 import { blobBatchRoute } from "./blob-batch.ts";
 import { availabilityRoute, counted, readablePart, sendPart } from "./partial.ts";
-import { FEDERATION_PATH, type SyncRoutesOptions } from "./sync-options.ts";
+import type { SyncRoutesOptions } from "./sync-options.ts";
 
 const JSON_TYPE = "application/json";
 const PiecesReply = {

@@ -7,6 +7,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { PeerCaller } from "../../../archive/caller.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import {
   AUDIT,
   type AuditFindings,
@@ -23,7 +24,7 @@ import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash, ProblemReplies } from "../../responses/schemas.ts";
 import { heldBlob } from "./blob.ts";
-import { FEDERATION_PATH, requireStore, type SyncRoutesOptions } from "./sync-options.ts";
+import { requireStore, type SyncRoutesOptions } from "./sync-options.ts";
 
 export interface CopiesService {
   /** The audit results of a peer. */

@@ -1,11 +1,11 @@
 /** `GET /api/v1/federation/crawls/{campaign}`: this node's progress in a crawl that it shares with the caller. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../../protocol/shared-crawl.ts";
 import { type CallerOf, requireKnownCaller } from "../../requests/authenticate.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash, ProblemReplies } from "../../responses/schemas.ts";
-import { FEDERATION_PATH } from "./sync-options.ts";
 
 export interface CrawlRoutesOptions {
   readonly callerOf: CallerOf;

@@ -6,11 +6,11 @@ import type { TLSSocket } from "node:tls";
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { CHANNEL, DocumentHandshakeSchema, HANDSHAKE_PATH } from "../../../protocol/handshake.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
-import { FEDERATION_PATH } from "./sync-options.ts";
 
 export interface HandshakeResponder {
   /** @throws {HandshakeError} */

@@ -5,13 +5,14 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { AvailabilitySchema, availabilityOf } from "../../../protocol/availability.ts";
 import { parseRange } from "../../requests/byte-range.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { Hash, ProblemReplies } from "../../responses/schemas.ts";
 import { sendBytes } from "../../responses/stream-reply.ts";
-import { FEDERATION_PATH, type PartialFile, type SyncRoutesOptions } from "./sync-options.ts";
+import type { PartialFile, SyncRoutesOptions } from "./sync-options.ts";
 
 export const availabilityRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (app, options) => {
   app.get(

@@ -7,12 +7,13 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { Caller } from "../../../archive/caller.ts";
 import type { CollectionConfig } from "../../../contract/config-schema.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { RECONCILE_LIMITS, RECONCILE_TYPE } from "../../../protocol/reconcile-message.ts";
 import { formatCursor } from "../../../protocol/sync-messages.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
-import { FEDERATION_PATH, type SyncRoutesOptions } from "./sync-options.ts";
+import type { SyncRoutesOptions } from "./sync-options.ts";
 
 export interface ReconcileRouteOptions extends Pick<SyncRoutesOptions, "comparing"> {
   /** @throws {HttpProblem} the caller may not copy it */

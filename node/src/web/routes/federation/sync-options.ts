@@ -80,5 +80,3 @@ export function requireStore(app: FastifyInstance, { hasStore }: Pick<SyncRoutes
     if (!hasStore) throw new HttpProblem("feature-unsupported", "this node lacks the capability store");
   });
 }
-
-export const FEDERATION_PATH = "/api/v1/federation";

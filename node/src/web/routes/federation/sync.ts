@@ -9,6 +9,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import { type Caller, isKnown } from "../../../archive/caller.ts";
 import type { CollectionConfig } from "../../../contract/config-schema.ts";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import {
   bareHash,
   type Change,
@@ -26,7 +27,7 @@ import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName, Hash, ProblemReplies } from "../../responses/schemas.ts";
 import { blobRoute } from "./blob.ts";
 import { reconcileRoute } from "./reconcile.ts";
-import { FEDERATION_PATH, requireStore, type SyncRoutesOptions } from "./sync-options.ts";
+import { requireStore, type SyncRoutesOptions } from "./sync-options.ts";
 
 const AccessReply = Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")]);
 const CollectionsReply = Type.Object({

@@ -1,5 +1,6 @@
 /** `POST /api/v1/federation/withdrawals`: receives withdrawal requests from peers. An administrator decides on each. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import { FEDERATION_PATH } from "../../../contract/federation-url.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
 import {
   type SignedWithdrawalRequest,
@@ -13,7 +14,6 @@ import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
-import { FEDERATION_PATH } from "./sync-options.ts";
 
 export interface WithdrawalRequestRoutesOptions {
   readonly callerOf: CallerOf;
