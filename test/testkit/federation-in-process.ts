@@ -118,7 +118,7 @@ export function federationOf(
       clock,
       metrics,
     }),
-    directory: checks,
+    directory,
     profiles,
     self: SELF,
     settings: () => ({ maxPeers, ...options.settings }),

@@ -82,8 +82,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
     local: services.search,
     leaf: services.leaf,
     client: new PeerClient({ calls, alternates: peers.others, health, withheld, clock, metrics }),
-    // The same peers, with those that failed a spot check demoted.
-    directory: checks,
+    directory,
     // Read for each query, because the node may move to another identity while it runs.
     get self() {
       return identity.keys().nodeId;

@@ -18,6 +18,7 @@ import type { FederatedMetrics } from "./metrics.ts";
 import type { PeerProfiles } from "./peer-profiles.ts";
 import { expectedGain, type Selection, selectPeers, withoutSummaryChecks } from "./peer-selection.ts";
 import type { SearchCache } from "./search-cache.ts";
+import type { SpotChecks } from "./spot-checks.ts";
 
 /** The settings in the federation document. */
 export interface FederatedSettings {
@@ -29,6 +30,7 @@ export interface FederatedSettings {
 
 export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps {
   readonly directory: PeerDirectory;
+  readonly checks: Pick<SpotChecks, "offer" | "withDemotions">;
   readonly profiles: Pick<PeerProfiles, "want" | "of" | "disproved">;
   /** The current settings. */
   readonly settings: () => FederatedSettings;
@@ -127,8 +129,8 @@ async function search(
 }
 
 function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analyzed: AnalyzedQuery): Selection {
-  const { self, directory, health, statistics, profiles, settings, random } = deps;
-  const peers = directory.known();
+  const { self, directory, checks, health, statistics, profiles, settings, random } = deps;
+  const peers = checks.withDemotions(directory.known());
   const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
   health.keepOnly(nodeIds);
   statistics.keepOnly(new Set([...nodeIds, self]));
@@ -176,12 +178,12 @@ async function withSuggestion(
 }
 
 function collapse(
-  { directory }: FederatedSearchDeps,
+  { directory, checks }: FederatedSearchDeps,
   request: FederatedRequest,
   response: FederatedResponse,
 ): FederatedResponse {
   if (request.collapse !== "similar") return response;
-  const untrusted = directory.known().filter(({ isTrusted }) => !isTrusted);
+  const untrusted = checks.withDemotions(directory.known()).filter(({ isTrusted }) => !isTrusted);
   return { ...response, hits: collapseSimilar(response.hits, new Set(untrusted.map(({ nodeId }) => nodeId))) };
 }
 

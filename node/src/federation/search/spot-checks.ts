@@ -61,12 +61,13 @@ export class SpotChecks {
     this.#deps = deps;
   }
 
-  /** The same peers, with weight and trust adjusted for false claims. */
-  readonly known = (): readonly KnownPeer[] =>
-    this.#deps.directory.known().map((peer) => {
+  /** The same peers, with less weight and no trust for those that made false claims. */
+  withDemotions(peers: readonly KnownPeer[]): readonly KnownPeer[] {
+    return peers.map((peer) => {
       const falseClaims = this.#falseClaimsOf(peer.nodeId).length;
       return falseClaims === 0 ? peer : { ...peer, weight: peer.weight / 2 ** falseClaims, isTrusted: false };
     });
+  }
 
   /** Occasionally checks one of these hits in the background. */
   offer(query: ParsedQuery, languages: readonly string[], hits: readonly ShownHit[]): void {
