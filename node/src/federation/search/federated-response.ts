@@ -5,7 +5,7 @@
 import type { ArchiveReport, FederatedHit, FederatedRequest, FederatedResponse } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { SearchError } from "../../search/errors.ts";
-import { isNearDuplicate } from "../../search/query/diversify.ts";
+import { isNearDuplicate } from "../../search/query/shown-hits.ts";
 import type { Merged } from "./merge.ts";
 import type { Outcome } from "./peer-client.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";

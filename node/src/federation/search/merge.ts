@@ -7,7 +7,6 @@
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import type { FeaturesMessage, LevelMessage, StatsMessage } from "../../protocol/search-messages.ts";
 import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
-import { type Diverse, diversify } from "../../search/query/diversify.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import {
   compareKeys,
@@ -19,6 +18,7 @@ import {
   weightsOf,
 } from "../../search/query/ranking.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
+import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
 import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-response.ts";
 

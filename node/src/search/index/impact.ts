@@ -57,8 +57,3 @@ export function impacts(fields: AnalysedFields, terms: number): Uint8Array {
   }
   return saturated;
 }
-
-/** BM25 inverse document frequency, never negative: both numbers may be estimates. */
-export function inverseFrequency(documents: number, df: number): number {
-  return Math.log(1 + Math.max(0, documents - df + 0.5) / (df + 0.5));
-}

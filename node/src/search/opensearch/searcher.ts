@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import { IMPACT_MAX } from "../index/impact.ts";
-import { chooseShown, diversify, matchesVisibleText, WINDOW } from "../query/diversify.ts";
 import { MERGED_FACET_VALUES, SHOWN_VALUES } from "../query/facets.ts";
 import type { ProfileResult } from "../query/index-profile.ts";
 import type {
@@ -21,6 +20,7 @@ import type {
 } from "../query/index-query.ts";
 import { RESCORED_HITS, rankHits, type Statistics, weightsOf } from "../query/ranking.ts";
 import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
+import { chooseShown, diversify, matchesVisibleText, WINDOW } from "../query/shown-hits.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
 import { keyOf } from "./documents.ts";

@@ -6,7 +6,6 @@ import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
 import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { chooseShown, diversify, matchesVisibleText, WINDOW } from "./diversify.ts";
 import { DocColumns } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
 import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES } from "./facets.ts";
@@ -37,6 +36,7 @@ import {
   weightsOf,
 } from "./ranking.ts";
 import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES } from "./resolve.ts";
+import { chooseShown, diversify, matchesVisibleText, WINDOW } from "./shown-hits.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";

@@ -3,7 +3,7 @@
  * best hits it also considers how close together the words are, and how much of the title they cover. A node uses this
  * for its own hits and for those of its peers, so that they form one order. Pure.
  */
-import { IMPACT_MAX, inverseFrequency } from "../index/impact.ts";
+import { IMPACT_MAX } from "../index/impact.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
 
 /** Name of these rules. Change it whenever a change here or in features.ts changes any score. */
@@ -88,6 +88,11 @@ export function roughScore(impacts: ArrayLike<number>, weights: Float64Array): n
     present += 1;
   }
   return sum * presenceFactor(present, weights.length);
+}
+
+/** BM25 inverse document frequency, never negative: both numbers may be estimates. */
+function inverseFrequency(documents: number, df: number): number {
+  return Math.log(1 + Math.max(0, documents - df + 0.5) / (df + 0.5));
 }
 
 /** Weight of each unit. */

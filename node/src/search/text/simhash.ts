@@ -75,15 +75,3 @@ export function simhash(hashes: Int32Array, weights: Uint8Array): readonly [numb
   const tally = tallyGroups(hashes, weights);
   return [half(tally, 0), half(tally, GROUPS / 2)];
 }
-
-/** Counts set bits, in all groups of two, four and eight bits at once. */
-function ones(value: number): number {
-  const pairs = value - ((value >>> 1) & 0x5555_5555);
-  const fours = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
-  return Math.imul((fours + (fours >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
-}
-
-/** Bits in which two simhashes differ, 0 to 64. */
-export function simhashDistance(a: readonly [number, number], b: readonly [number, number]): number {
-  return ones(a[0] ^ b[0]) + ones(a[1] ^ b[1]);
-}

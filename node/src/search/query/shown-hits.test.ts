@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { diversify } from "./diversify.ts";
 import type { RankedDocument } from "./index-query.ts";
+import { diversify } from "./shown-hits.ts";
 
 /** Hashes far from each other unless a test says otherwise. */
 const far = (doc: number): [number, number] => [Math.imul(doc, 0x9e3779b1) >>> 0, Math.imul(doc, 0x85ebca6b) >>> 0];

@@ -1,12 +1,8 @@
 /**
- * Reorders ranked hits so that neither one host nor copies of one text fill the first page. Pure. The first two hits
- * of a host keep their score, and later ones lose a tenth each. Copies of a text that is already shown lose half. Hits
- * that are all of one host keep their order. Reordering removes no hit; `chooseShown` then selects those that are sent
- * to a peer with title and snippet.
+ * Decides which ranked hits are shown, and in which order. `diversify` keeps one host or copies of one text from filling
+ * the first page, and `chooseShown` selects the hits that are sent to a peer with title and snippet. Pure.
  */
-
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
-import { simhashDistance } from "../text/simhash.ts";
 import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
 
 const FREE_PER_HOST = 2;
@@ -18,10 +14,23 @@ const COPY_BITS = 3;
 /** Simhash of a page without words, and of one whose words are not known. */
 const isEmpty = ([a, b]: Diverse["simhash"]): boolean => a === 0 && b === 0;
 
+/** Counts set bits, in all groups of two, four and eight bits at once. */
+function ones(value: number): number {
+  const pairs = value - ((value >>> 1) & 0x5555_5555);
+  const fours = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
+  return Math.imul((fours + (fours >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;
+}
+
+/** Bits in which two simhashes differ, 0 to 64. */
+function simhashDistance(a: readonly [number, number], b: readonly [number, number]): number {
+  return ones(a[0] ^ b[0]) + ones(a[1] ^ b[1]);
+}
+
 /** Whether two texts are near-duplicates. */
 export function isNearDuplicate(a: Diverse["simhash"], b: Diverse["simhash"]): boolean {
   return !isEmpty(a) && !isEmpty(b) && simhashDistance(a, b) <= COPY_BITS;
 }
+
 /** Number of top hits that are reordered; lower ones are rarely viewed. */
 export const WINDOW = 200;
 
@@ -63,7 +72,8 @@ function lower(remaining: readonly Remaining<Diverse>[], shown: Diverse, perHost
 }
 
 /**
- * The same hits in the order they are shown.
+ * The same hits in the order they are shown. The first two hits of a host keep their score, and later ones lose a tenth
+ * each. Copies of a text that is already shown lose half. Hits that are all of one host keep their order.
  *
  * @param shown - hits whose order matters; later ones are not reordered
  */
