@@ -53,7 +53,8 @@ export function addSignedRequests(app: FastifyInstance, { callerOf, sign, recogn
   });
 }
 
-const isSigned = ({ headers }: FastifyRequest) => headers["signature-input"] !== undefined;
+/** The caller of a signed request is known only once the body is read: from the `preValidation` hooks of routes on. */
+export const isSigned = ({ headers }: FastifyRequest) => headers["signature-input"] !== undefined;
 
 /** The request as the caller signed it. TLS terminates here, so the scheme is known. */
 function plainRequest({ method, headers, raw }: FastifyRequest): PlainRequest {

@@ -23,6 +23,7 @@ import type { FacetFilter } from "../../../search/query/index-query.ts";
 import { parseQuery, type QueryBounds } from "../../../search/query-parser.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
+import { isSigned } from "../../requests/signed-requests.ts";
 import { strictBody } from "../../requests/strict-body.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
@@ -46,6 +47,16 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
   const forTrusted = new TokenBuckets(SEARCH_LIMITS.trusted, options.monotonicMs);
   const shared = new Map<string, SharedSearch>();
   let running = 0;
+  const admit = (request: FastifyRequest): void => {
+    admitSearch(request, options);
+    const caller = options.callerOf(request);
+    const isTrusted = isKnown(caller);
+    const retryAfterMs = (isTrusted ? forTrusted : forUntrusted).take(searcherOf(caller, request));
+    if (retryAfterMs > 0) {
+      const { perSecond } = isTrusted ? SEARCH_LIMITS.trusted : SEARCH_LIMITS;
+      throw new HttpProblem("rate-limited", `at most ${perSecond} searches per second`, { retryAfterMs });
+    }
+  };
   app.post(
     `${FEDERATION_PATH}/search`,
     {
@@ -56,16 +67,12 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         body: SearchRequestSchema,
         response: { 200: SearchResponseSchema, ...ProblemReplies },
       },
+      // Callers are refused before the body is read, unless it takes the body to identify them.
       onRequest: async (request) => {
-        admitSearch(request, options);
-        const caller = options.callerOf(request);
-        const isTrusted = isKnown(caller);
-        const retryAfterMs = (isTrusted ? forTrusted : forUntrusted).take(searcherOf(caller, request));
-        if (retryAfterMs > 0) {
-          const { perSecond } = isTrusted ? SEARCH_LIMITS.trusted : SEARCH_LIMITS;
-          const detail = `at most ${perSecond} searches per second`;
-          throw new HttpProblem("rate-limited", detail, { retryAfterMs });
-        }
+        if (!isSigned(request)) admit(request);
+      },
+      preValidation: async (request) => {
+        if (isSigned(request)) admit(request);
       },
     },
     async (request, reply) => {
