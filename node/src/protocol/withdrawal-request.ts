@@ -9,7 +9,13 @@ import { DOMAINS } from "../contract/domains.ts";
 import { Sha256Hex } from "../contract/sha256.ts";
 import { isSignedBy, signValue } from "../contract/signature.ts";
 
-export const WITHDRAWAL_REQUESTS = { path: "/withdrawals", requestBytes: 16 * 1024, responseBytes: 4 * 1024 } as const;
+export const WITHDRAWAL_REQUESTS = {
+  path: "/withdrawals",
+  requestBytes: 16 * 1024,
+  responseBytes: 4 * 1024,
+  /** Interval at which a request is repeated until it is decided. */
+  repeatMs: 10 * 60_000,
+} as const;
 
 const Moment = Type.String({ pattern: "^[0-9]{4,14}$" });
 const Text = Type.String({ minLength: 1, maxLength: 500 });

@@ -43,7 +43,6 @@ export interface SentRequestsParts {
 
 const KIND = "sent-withdrawal-request";
 const CALL_MS = 30_000;
-const POLL_MS = 10 * 60_000;
 /** A request that is still undecided after this time is abandoned. */
 const EXPIRY_MS = 180 * 24 * 3_600_000;
 /** Status codes that mean the peer does not support the endpoint. */
@@ -66,7 +65,7 @@ export class SentRequests implements Component {
   }
 
   async start(): Promise<void> {
-    this.#timer = setInterval(() => this.sendAll(), POLL_MS);
+    this.#timer = setInterval(() => this.sendAll(), WITHDRAWAL_REQUESTS.repeatMs);
     this.#timer.unref();
     this.sendAll();
   }

@@ -56,8 +56,11 @@ export const withdrawalRequestRoutes: FastifyPluginAsyncTypebox<WithdrawalReques
       const response = await receive(caller.nodeId, request.body, requestSignal(request));
       if (response === "bad-signature")
         throw new HttpProblem("bad-signature", "sign the request with your service key");
-      if (response === "too-many")
-        throw new HttpProblem("rate-limited", "too many of your requests are waiting for a decision");
+      if (response === "too-many") {
+        throw new HttpProblem("rate-limited", "too many of your requests are waiting for a decision", {
+          retryAfterMs: WITHDRAWAL_REQUESTS.repeatMs,
+        });
+      }
       if (response !== "not-for-us") return response;
       throw new HttpProblem(
         "bad-request",
