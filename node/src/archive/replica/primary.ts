@@ -35,7 +35,10 @@ export interface SnapshotSource {
 }
 
 /** @param token - the access token, read each time because it may change */
-export function createPrimary(connection: MemberConnection, token: () => Promise<string>): Primary & SnapshotSource {
+export function createPrimary(
+  connection: Pick<MemberConnection, "request">,
+  token: () => Promise<string>,
+): Primary & SnapshotSource {
   const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberResponse> => {
     const headers = { authorization: `Bearer ${await token()}` };
     return connection.request({ method, path, headers }, signal);
