@@ -71,6 +71,13 @@ test("a target is stuck when all files are blocked, or when each one failed", ()
   expect(isStuck({ corrupt: 1, "window-closed": 1 }, { held: 0 })).toBe(false);
 });
 
+test("a target that is pending, failed or synced is not reported as stuck", () => {
+  const blocked = "access-wider";
+  expect(stateOf(viewOf({ queued: 2 }, { blocked, hasEnded: false }))).toEqual({ state: "Pending", reason: blocked });
+  expect(stateOf(viewOf({ queued: 2 }, { blocked, listFailed: true }))).toEqual({ state: "Failed", reason: blocked });
+  expect(stateOf(viewOf({}, { held: 0 }))).toEqual({ state: "Synced" });
+});
+
 test("counts follow files that change their reason or arrive", () => {
   const tally = new Tally({ queued: 2 });
   tally.move("queued", "corrupt");
