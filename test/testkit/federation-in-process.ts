@@ -17,7 +17,6 @@ import { type Clock, SYSTEM_CLOCK } from "../../node/src/platform/lifecycle/dead
 import { PROFILE, type ProfileMessage } from "../../node/src/protocol/profile.ts";
 import type { SearchRequestMessage } from "../../node/src/protocol/search-messages.ts";
 import { scorePage } from "../../node/src/search/query/score-page.ts";
-import { parseQuery } from "../../node/src/search/query-parser.ts";
 
 /** How a peer responds. */
 export type PeerHandler = (
@@ -160,7 +159,7 @@ export function leafProfile(leaf: ArchiveServices["leaf"], collections: readonly
 export function leafPeer(leaf: ArchiveServices["leaf"], collections: readonly string[] = ["web"]): PeerHandler {
   return async (message, signal) => {
     const { query, size = 20, features = false, stats = false, timeout_ms: budgetMs = 2_000 } = message;
-    const asked = { query: parseQuery(query), collections, size, budgetMs, features, stats };
+    const asked = { query: leaf.parse(query, {}), collections, size, budgetMs, features, stats };
     const question = { ...asked, languages: message.languages ?? [] };
     return { status: 200, body: await leaf.ask(question, signal) };
   };

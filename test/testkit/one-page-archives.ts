@@ -2,6 +2,7 @@
 import type { ArchiveServices, FederatedResponse } from "../../node/src/archive/archive.ts";
 import type { SearchResponseMessage } from "../../node/src/protocol/search-messages.ts";
 import { SCORER } from "../../node/src/search/query/ranking.ts";
+import { parsePeerQuery } from "../../node/src/search/query-parser.ts";
 import { ANALYZER } from "../../node/src/search/text/analyzer.ts";
 import type { PeerHandler } from "./federation-in-process.ts";
 
@@ -53,7 +54,11 @@ export const localServices: Pick<ArchiveServices, "search" | "leaf"> = {
       facets: { host: [], type: [], language: [], year: [] },
     }),
   },
-  leaf: { ask: async () => onePageResponse("own"), profile: () => Promise.reject(new Error("not used in tests")) },
+  leaf: {
+    parse: parsePeerQuery,
+    ask: async () => onePageResponse("own"),
+    profile: () => Promise.reject(new Error("not used in tests")),
+  },
 };
 
 /** The status of each peer. */

@@ -32,6 +32,7 @@ import {
 } from "./query/index-query.ts";
 import { SCORER } from "./query/ranking.ts";
 import type { FullTextIndex } from "./query/reader-pool.ts";
+import { parsePeerQuery } from "./query-parser.ts";
 import { ANALYZER } from "./text/analyzer.ts";
 
 export interface LeafSearchDeps {
@@ -57,6 +58,7 @@ export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
   const profile = new OwnProfile(deps.index, clock.monotonicMs);
   const scopesOf = (collections: readonly string[]) => collections.flatMap((name) => scopeOf(name) ?? []);
   return {
+    parse: parsePeerQuery,
     profile: (collections, signal) => profile.of(scopesOf(collections), signal),
     ask: async (request, signal) => {
       const startedMs = clock.monotonicMs();

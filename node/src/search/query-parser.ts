@@ -5,6 +5,7 @@
  */
 import { surt } from "../archive/captures/surt.ts";
 import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
+import type { SearchFilters } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 
@@ -160,6 +161,16 @@ export function parseQuery(
     ),
     scopes,
   };
+}
+
+/** Parses the query of a peer, with the filters of its request. @throws as {@link parseQuery} */
+export function parsePeerQuery(text: string, { from, to, host, mime = [], lang = [] }: SearchFilters): IndexQuery {
+  const filters: FacetFilter[] = [
+    ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
+    ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
+    ...lang.map((value) => ({ field: "language", value: value.toLowerCase() }) as const),
+  ];
+  return parseQuery(text, { from, to, filters });
 }
 
 function parseText(text: string): QueryBuilder {

@@ -1,5 +1,5 @@
 /** The searches of the archive: of its own index, of the federation, and of this index for peers. Types only. */
-import type { SearchResponseMessage } from "../../protocol/search-messages.ts";
+import type { SearchFilters, SearchResponseMessage } from "../../protocol/search-messages.ts";
 
 export interface Clause {
   /** `prefix`: the text is a word prefix. A word or phrase may analyse to several terms in a row. */
@@ -194,6 +194,8 @@ export interface ProfileDocument {
 
 /** Throws `SearchError` (`BAD_QUERY`, `OVERLOADED`). */
 export interface LeafSearchService {
+  /** Parses what a peer sent. `filters.collections` is left to the caller, which knows the access rules. */
+  parse(text: string, filters: SearchFilters): ParsedQuery;
   ask(query: LeafQuery, signal: AbortSignal): Promise<SearchResponseMessage>;
   /** @param collections - those that the caller may read */
   profile(collections: readonly string[], signal: AbortSignal): Promise<ProfileDocument>;

@@ -12,15 +12,12 @@ import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import {
   LOAD_HEADER,
   SEARCH_LIMITS,
-  type SearchFilters,
   type SearchRequestMessage,
   SearchRequestSchema,
   type SearchResponseMessage,
   SearchResponseSchema,
 } from "../../../protocol/search-messages.ts";
 import { TokenBuckets } from "../../../protocol/token-buckets.ts";
-import type { FacetFilter } from "../../../search/query/index-query.ts";
-import { parseQuery, type QueryBounds } from "../../../search/query-parser.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { isSigned } from "../../requests/signed-requests.ts";
@@ -184,7 +181,7 @@ async function runSearch(
   const collections = named === undefined ? readable : readable.filter((name) => named.includes(name));
   const found = await leaf.ask(
     {
-      query: parseQuery(query, boundsOf(filters)),
+      query: leaf.parse(query, filters),
       languages,
       collections,
       size,
@@ -198,15 +195,6 @@ async function runSearch(
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, found),
   };
-}
-
-function boundsOf({ from, to, host, mime = [], lang = [] }: SearchFilters): QueryBounds {
-  const filters: FacetFilter[] = [
-    ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
-    ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
-    ...lang.map((value) => ({ field: "language", value: value.toLowerCase() }) as const),
-  ];
-  return { from, to, filters };
 }
 
 /**
