@@ -1,8 +1,9 @@
 /** Who may search a private node, and how a peer's request becomes a query of the index. */
 import { hash } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { localServices } from "../../../../../test/testkit/one-page-archives.ts";
+import { localServices, onePageResponse } from "../../../../../test/testkit/one-page-archives.ts";
 import { AccessPolicy } from "../../../archive/access.ts";
+import type { LeafSearchService } from "../../../archive/archive.ts";
 import { createLogger } from "../../../platform/observability/logging.ts";
 import { createRegistry } from "../../../platform/observability/registry.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
@@ -26,7 +27,7 @@ async function privateNode() {
     sign: () => ({}),
     recognise: (request, caller) => void recognised.set(request, caller),
   });
-  const ask = vi.fn(localServices.leaf.ask);
+  const ask = vi.fn<LeafSearchService["ask"]>(async () => onePageResponse("own"));
   await app.register(leafSearchRoutes, {
     leaf: { ...localServices.leaf, ask },
     access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
@@ -68,7 +69,7 @@ test("the filters of a request become part of the query, and an invalid query do
 test("a query that is repeated while it runs is searched once", async () => {
   const { search, ask } = await privateNode();
   const released = Promise.withResolvers<void>();
-  ask.mockImplementation((query, signal) => released.promise.then(() => localServices.leaf.ask(query, signal)));
+  ask.mockImplementation(() => released.promise.then(() => onePageResponse("own")));
   const message = { query: "word", query_id: "a".repeat(32) };
   const other = { ...message, query_id: "b".repeat(32) };
   const requests = Promise.all([message, message, other].map((sent) => search("trusted", sent)));
