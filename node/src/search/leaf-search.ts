@@ -2,9 +2,10 @@
  * Searches this node's index for a federated search. Hits include features and statistics, so that the requesting node
  * (possibly this one) can rank them with those of other indexes. At the deadline it returns partial results.
  */
-import { Compile } from "typebox/compile";
+
 import type { LeafQuery, LeafSearchService } from "../archive/archive.ts";
 import { timestampText } from "../archive/captures/timestamp.ts";
+import { lazyValidator } from "../platform/lazy-validator.ts";
 import { type Clock, Deadline } from "../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { packSample } from "../protocol/document-samples.ts";
@@ -50,8 +51,8 @@ const HITS_BYTES = 400_000;
 const SAMPLES_CHARS = 350_000;
 const TITLE_CHARS = 1_000;
 
-const Result = Compile(SearchResultSchema);
-const OtherHit = Compile(OtherHitSchema);
+const isSearchResult = lazyValidator(SearchResultSchema);
+const isOtherHit = lazyValidator(OtherHitSchema);
 
 export function createLeafSearch(deps: LeafSearchDeps): LeafSearchService {
   const { clock, scopeOf } = deps;
@@ -140,8 +141,8 @@ function sendable(results: readonly SearchResultMessage[], others: readonly Othe
     return bytesLeft >= 0;
   };
   return {
-    results: results.filter((result) => Result.Check(result) && fits(result)),
-    others: others.filter((other) => OtherHit.Check(other) && fits(other)),
+    results: results.filter((result) => isSearchResult(result) && fits(result)),
+    others: others.filter((other) => isOtherHit(other) && fits(other)),
   };
 }
 

@@ -3,7 +3,6 @@
  * Any of them can have a description and an image.
  */
 import { createHash } from "node:crypto";
-import { Compile } from "typebox/compile";
 import {
   type CollectionDescription,
   CollectionDescriptionSchema,
@@ -12,6 +11,7 @@ import {
   NO_DESCRIPTION,
 } from "../../contract/collection-settings.ts";
 import type { CollectionConfig } from "../../contract/config-schema.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import type { CachedEdits, EditService } from "../edits/edits.ts";
 import { excludedCaptures, isHidden } from "../withdrawals/hidden-captures.ts";
@@ -19,8 +19,8 @@ import { CollectionImages } from "./collection-images.ts";
 
 const RULES = "collection";
 const DESCRIPTION = "collection-description";
-const rules = Compile(CollectionRulesSchema);
-const description = Compile(CollectionDescriptionSchema);
+const areRules = lazyValidator(CollectionRulesSchema);
+const isDescription = lazyValidator(CollectionDescriptionSchema);
 
 /** `embargo`: captures that are younger are not shown. Nothing is said about whether there are any. */
 export type Restriction = { readonly kind: "excluded" } | { readonly kind: "embargo"; readonly seconds: number };
@@ -56,7 +56,7 @@ export class CollectionList {
 
   descriptionOf(name: string): CollectionDescription {
     const value = this.#descriptions.get(name)?.value;
-    return description.Check(value) ? value : NO_DESCRIPTION;
+    return isDescription(value) ? value : NO_DESCRIPTION;
   }
 
   /** Why readers may find nothing of an address, as far as they are to know. */
@@ -88,7 +88,7 @@ export class CollectionList {
   #read(): void {
     const made = this.#made
       .all()
-      .flatMap(({ key, value }) => (rules.Check(value) && !this.isDeclared(key) ? [{ ...value, name: key }] : []))
+      .flatMap(({ key, value }) => (areRules(value) && !this.isDeclared(key) ? [{ ...value, name: key }] : []))
       .toSorted((one, other) => (one.name < other.name ? -1 : 1));
     this.#all = [...this.#declared, ...made];
     this.digest = made.length === 0 ? "" : createHash("sha256").update(JSON.stringify(made)).digest("base64url");

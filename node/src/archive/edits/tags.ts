@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { Compile } from "typebox/compile";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import type { CachedEdits, Edit, EditService } from "./edits.ts";
 
@@ -23,7 +23,7 @@ export interface Tagged extends Static<typeof StoredSchema> {
 export type TagSubject = { readonly url: string } | { readonly file: string };
 
 const KIND = "tags";
-const stored = Compile(StoredSchema);
+const isStored = lazyValidator(StoredSchema);
 
 export class Tags {
   readonly #edits: Pick<EditService, "write">;
@@ -87,5 +87,5 @@ function keyOf(collection: string, subject: TagSubject): string {
 
 function taggedIn({ key, value }: Edit): readonly Tagged[] {
   const [collection = ""] = key.split("/");
-  return stored.Check(value) ? [{ ...value, collection }] : [];
+  return isStored(value) ? [{ ...value, collection }] : [];
 }

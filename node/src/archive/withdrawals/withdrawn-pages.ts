@@ -3,8 +3,8 @@
  * those that the configuration excludes.
  */
 import { createHash } from "node:crypto";
-import { Compile } from "typebox/compile";
 import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import type { CachedEdits, Edit, EditService } from "../edits/edits.ts";
 import { type HiddenCaptures, hiddenCaptures, isHidden } from "./hidden-captures.ts";
@@ -20,7 +20,7 @@ export interface WithdrawnPage extends PageWithdrawal {
 }
 
 const KIND = "withdrawn-page";
-const stored = Compile(PageWithdrawalSchema);
+const isStored = lazyValidator(PageWithdrawalSchema);
 
 export class WithdrawnPages {
   readonly #edits: Pick<EditService, "write">;
@@ -107,5 +107,5 @@ function idOf({ address, from = "", to = "" }: PageWithdrawal): string {
 
 function pageOf({ key, value, author, editedAt }: Edit): readonly WithdrawnPage[] {
   const [collection = "", id = ""] = key.split("/");
-  return stored.Check(value) ? [{ ...value, id, collection, author, withdrawnAt: editedAt }] : [];
+  return isStored(value) ? [{ ...value, id, collection, author, withdrawnAt: editedAt }] : [];
 }

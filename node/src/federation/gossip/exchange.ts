@@ -2,7 +2,7 @@
  * Exchanges peer lists with one peer: pulls the changes since the last exchange and pushes the local ones. Peers
  * without the feature `gossip-push` are only pulled from; they respond 304 when nothing changed.
  */
-import { Compile } from "typebox/compile";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { SignedPeerRecord } from "../../protocol/peer-record.ts";
 import { PEERS_PAGE, PEERS_PUSH, type PeersPage, PeersPageSchema } from "../../protocol/peers-page.ts";
 import type { SignedRevocation } from "../../protocol/revocation.ts";
@@ -24,7 +24,7 @@ interface Position {
 }
 
 /** Compiled, because every exchange brings a page of up to 500 peers. */
-const Page = Compile(PeersPageSchema);
+const isPeersPage = lazyValidator(PeersPageSchema);
 
 const START: Position = { etag: undefined, cursor: undefined, pushedUpTo: 0, isWhole: true };
 const RECENT_ONLY: Position = { ...START, isWhole: false };
@@ -109,7 +109,7 @@ export class ListExchange {
     const response = await this.#parts.calls.json(nodeId, call, { maxBytes: PEERS_PAGE.bytes, signal });
     if (response.status === 304) return "unchanged";
     if (response.status !== 200) return "refused";
-    if (!Page.Check(response.body)) return "garbage";
+    if (!isPeersPage(response.body)) return "garbage";
     return { page: response.body, etag: response.headers["etag"], pushedUpTo };
   }
 

@@ -3,9 +3,10 @@
  * addresses, and the features of a hit must fit the query. Hits that do not pass are dropped, and so are those that this
  * archive withholds.
  */
-import { Compile } from "typebox/compile";
+
 import { surt } from "../../archive/captures/surt.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
   type FeaturesMessage,
   type LevelMessage,
@@ -76,7 +77,7 @@ export interface Leaf {
   readonly leftOut?: readonly string[] | undefined;
 }
 
-const ResponseValidator = Compile(SearchResponseSchema);
+const isSearchResponse = lazyValidator(SearchResponseSchema);
 const TITLE_CHARS = 300;
 const SNIPPET_CHARS = 600;
 const DEFAULT_COLLECTION = "default";
@@ -98,7 +99,7 @@ export interface ValidatedResponse {
 
 /** Returns `undefined` when the body is not a search response. */
 export function validateResponse(body: unknown, expected: Expected): ValidatedResponse | undefined {
-  if (!ResponseValidator.Check(body)) return undefined;
+  if (!isSearchResponse(body)) return undefined;
   const response: SearchResponseMessage = body;
   const { nodeId, size } = expected;
   // A peer sends all hits of stricter levels, even if fewer were requested. They are always fewer than

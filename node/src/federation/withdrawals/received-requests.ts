@@ -1,8 +1,8 @@
 /** Withdrawal requests from peers, stored until a user of this archive decides on them. */
 import type { KeyObject } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { Compile } from "typebox/compile";
 import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
   isSignedRequest,
   type SignedWithdrawalRequest,
@@ -35,7 +35,7 @@ export interface ReceivedRequestsParts {
 const KIND = "withdrawal-request";
 /** Limit per peer. The oldest decided request is evicted for a new one; if all are undecided, new ones are refused. */
 const MAX_PER_PEER = 200;
-const stored = Compile(StoredSchema);
+const isStored = lazyValidator(StoredSchema);
 
 export type Refusal = "not-for-us" | "bad-signature" | "too-many";
 
@@ -51,9 +51,7 @@ export class ReceivedRequests {
 
   /** Undecided ones first, then the newest. */
   all(): readonly ReceivedRequest[] {
-    const requests = this.#kept
-      .all()
-      .flatMap(({ value, author }) => (stored.Check(value) ? [{ ...value, author }] : []));
+    const requests = this.#kept.all().flatMap(({ value, author }) => (isStored(value) ? [{ ...value, author }] : []));
     const rank = ({ state, request }: ReceivedRequest) => (state === "received" ? 1e15 : 0) + request.at;
     return requests.toSorted((one, other) => rank(other) - rank(one));
   }
@@ -104,7 +102,7 @@ export class ReceivedRequests {
 
   #find(peer: string, id: string): ReceivedRequest | undefined {
     const edit = this.#kept.get(keyOf({ from: peer, id }));
-    return edit !== undefined && stored.Check(edit.value) ? { ...edit.value, author: edit.author } : undefined;
+    return edit !== undefined && isStored(edit.value) ? { ...edit.value, author: edit.author } : undefined;
   }
 }
 

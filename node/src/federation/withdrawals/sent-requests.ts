@@ -1,9 +1,9 @@
 /** Asks peers to withdraw what was withdrawn here, repeating each request until the peer has decided. */
 import { type KeyObject, randomBytes } from "node:crypto";
 import Type, { type Static } from "typebox";
-import { Compile } from "typebox/compile";
 import Value from "typebox/value";
 import type { CachedEdits, EditService } from "../../archive/edits/edits.ts";
+import { lazyValidator } from "../../platform/lazy-validator.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import {
@@ -47,7 +47,7 @@ const CALL_MS = 30_000;
 const EXPIRY_MS = 180 * 24 * 3_600_000;
 /** Status codes that mean the peer does not support the endpoint. */
 const UNSUPPORTED: ReadonlySet<number> = new Set([404, 405, 415, 501]);
-const stored = Compile(StoredSchema);
+const isStored = lazyValidator(StoredSchema);
 
 export class SentRequests implements Component {
   readonly name = "withdrawal requests";
@@ -81,7 +81,7 @@ export class SentRequests implements Component {
     return this.#kept
       .all()
       .flatMap(({ value, author }) =>
-        stored.Check(value) ? [{ ...value, author, lastError: this.#errors.get(value.request.id) }] : [],
+        isStored(value) ? [{ ...value, author, lastError: this.#errors.get(value.request.id) }] : [],
       )
       .toSorted((one, other) => other.request.at - one.request.at);
   }
