@@ -11,6 +11,7 @@ import { parseHostPort } from "../platform/config/host-port.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createAdminApp } from "../web/admin-app.ts";
+import { createDeferredApp } from "../web/deferred-app.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
 import { createUntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../web/limits/upload-slots.ts";
@@ -77,10 +78,10 @@ export async function readerListeners(
     listeners.push(new Listener("replay", app, parseHostPort(replay, "listen.replay")));
   }
   if (web !== undefined) {
-    const app = await createArchiveApp({ ...options, listener: "web", sites });
+    const app = webApp({ ...options, listener: "web", sites });
     listeners.push(new Listener("web", app, parseHostPort(web, "listen.web")));
   } else if (embedded) {
-    const app = await createArchiveApp({ ...shared, listener: "web", sites, isLocalOnly: true });
+    const app = webApp({ ...shared, listener: "web", sites, isLocalOnly: true });
     const onNoPort = (error: unknown) =>
       shared.logger.warn(
         { err: error },
@@ -89,6 +90,11 @@ export async function readerListeners(
     listeners.push(new Listener("web", app, LOCAL_WEB, { onNoPort }));
   }
   return listeners;
+}
+
+/** Archives that only serve peers and API clients never get a request on this listener. */
+function webApp(options: PublicAppOptions) {
+  return createDeferredApp(options, () => createArchiveApp(options));
 }
 
 /**

@@ -108,6 +108,8 @@ export function createApp(options: AppOptions): FastifyInstance {
     },
     routerOptions: { maxParamLength: HTTP_LIMITS.headerBytes, ignoreTrailingSlash: false },
     return503OnClosing: false,
+    // Plugins only add routes and wait for nothing. A timer for each of them slows down the start.
+    pluginTimeout: 0,
     clientErrorHandler: handleClientError,
     frameworkErrors: (error: Error, request: FastifyRequest, reply: FastifyReply) => {
       sendProblem(request, reply, toProblem(error));

@@ -1,0 +1,50 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import { Registry } from "prom-client";
+import { expect, test, vi } from "vitest";
+import { RunningWork } from "../platform/lifecycle/running-work.ts";
+import { createLogger } from "../platform/observability/logging.ts";
+import { createApp } from "./app.ts";
+import { createDeferredApp } from "./deferred-app.ts";
+import { createHttpMetrics } from "./metrics.ts";
+
+/** An app that echoes bodies, and whose routes are added when `finish` is called. */
+async function deferred() {
+  const work = new RunningWork();
+  const metrics = createHttpMetrics(new Registry());
+  const options = { logger: createLogger("error", "test"), metrics, listener: "web", work };
+  const { promise, resolve: finish } = Promise.withResolvers<void>();
+  const create = vi.fn(async () => {
+    await promise;
+    return createApp(options).post("/", async ({ body }) => body);
+  });
+  const app = createDeferredApp(options, create);
+  const url = await app.listen({ host: "127.0.0.1", port: 0 });
+  const echo = async (body: string) => (await fetch(url, { method: "POST", body })).text();
+  return { server: app.server, url, work, create, finish, echo, [Symbol.asyncDispose]: () => app.close() };
+}
+
+test("routes are added once, at the first request, and requests that arrive meanwhile are served", async () => {
+  await using app = await deferred();
+  expect(app.create).not.toHaveBeenCalled();
+  const echoes = [];
+  for (const body of ["first", "second"]) {
+    echoes.push(app.echo(body));
+    await once(app.server, "request");
+  }
+  app.finish();
+  expect([...(await Promise.all(echoes)), await app.echo("third")]).toEqual(["first", "second", "third"]);
+  expect(app.create).toHaveBeenCalledOnce();
+});
+
+test("a client that leaves before the routes are added does not delay a stop", async () => {
+  await using app = await deferred();
+  const client = connect(Number(new URL(app.url).port), "127.0.0.1");
+  client.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  const [, response] = (await once(app.server, "request")) as [unknown, NodeJS.EventEmitter];
+  client.destroy();
+  await once(response, "close");
+  app.finish();
+  expect(await app.echo("next")).toBe("next");
+  expect(await app.work.finished(AbortSignal.timeout(5_000))).toBe(true);
+});
