@@ -51,8 +51,9 @@ export async function bundle({ entries, sources, out, packageFiles = {} }) {
     sourcemap: "hidden",
     sourcemapExcludeSources: true,
     comments: false,
-    // Names stay, for stack traces and for `error.name`.
-    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true } },
+    // Names stay, for stack traces and for `error.name`. Node decodes a file faster if it is all ASCII, and keeps it
+    // with one byte per character.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } },
   });
   await build.close();
   const files = new Set(output.map(({ fileName }) => fileName));
