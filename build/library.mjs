@@ -41,10 +41,11 @@ function declarationsOf(entry, extension) {
     noEmit: false,
     declaration: true,
     emitDeclarationOnly: true,
+    // `npm run check` checks the types.
+    noCheck: true,
   });
   const files = new Map();
   const write = (path, text) => {
-    if (dirname(path) !== dirname(entry)) return;
     const name = basename(path).replace(/\.ts$/, `.${extension === "cjs" ? "cts" : "ts"}`);
     files.set(
       name,
@@ -53,7 +54,9 @@ function declarationsOf(entry, extension) {
         .replaceAll(`"${CRDS}"`, `"./crds.${extension}"`),
     );
   };
-  program.emit(undefined, write);
+  for (const source of program.getSourceFiles()) {
+    if (dirname(source.fileName) === dirname(entry)) program.emit(source, write);
+  }
   const text = [...files.values()].join("\n");
   if (text.includes(`"./crds.${extension}"`))
     files.set(`crds.d.${extension === "cjs" ? "cts" : "ts"}`, specTypes(program));
