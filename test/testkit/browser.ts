@@ -1,7 +1,7 @@
 /** The installed Chromium, headless. It makes no background requests and resolves no host except this machine. */
 import { execFileSync } from "node:child_process";
 import { type Browser, chromium } from "playwright-core";
-import { PLAYWRIGHT_SWITCHES } from "../../node/src/collect/browser/playwright-switches.ts";
+import { FEWER_FEATURES } from "../../node/src/collect/browser/playwright-switches.ts";
 import { runsWithoutError } from "./no-hard-links.ts";
 
 const QUIET = [
@@ -15,9 +15,7 @@ const QUIET = [
  * Playwright disables storage partitioning. Users' browsers enable it, and need it to start a service worker in a
  * cross-site frame.
  */
-const PARTITIONED_STORAGE = PLAYWRIGHT_SWITCHES.filter((one) => one.startsWith("--disable-features=")).map((one) =>
-  one.replace("ThirdPartyStoragePartitioning,", ""),
-);
+const PARTITIONED_STORAGE = FEWER_FEATURES.replace("ThirdPartyStoragePartitioning,", "");
 const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE *.localhost";
 const START_MS = 60_000;
 
@@ -29,7 +27,7 @@ export async function openBrowser(hosts: readonly string[] = []): Promise<Browse
   const rules = [...hosts.map((host) => `MAP ${host} 127.0.0.1`), THIS_MACHINE].join(", ");
   const args = [
     ...QUIET,
-    ...PARTITIONED_STORAGE,
+    PARTITIONED_STORAGE,
     `--host-resolver-rules=${rules}`,
     ...(hosts.length > 0 ? ["--ignore-certificate-errors"] : []),
   ];
