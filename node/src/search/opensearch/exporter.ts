@@ -148,10 +148,12 @@ export class Exporter {
   async #updateMark(found: Inspection): Promise<void> {
     const { remote } = this.#deps;
     const isCurrent = this.#phase === "Serving" && this.#writeFault === undefined && found.block === undefined;
+    const isFirst = !found.marked.includes(remote.name);
     if (!isCurrent) await remote.unmark(found);
-    else if (!found.marked.includes(remote.name) || performance.now() >= this.#due.mark) {
+    else if (isFirst || performance.now() >= this.#due.mark) {
       await remote.mark();
-      this.#due.mark = performance.now() + RENEW_MS;
+      // Replicas wait for a mark to change, so the first one is renewed at the next inspection.
+      this.#due.mark = performance.now() + (isFirst ? 0 : RENEW_MS);
     }
   }
 
