@@ -2,10 +2,11 @@
  * One archive run by several real processes, like the pods of a StatefulSet: the same keys, token and configuration,
  * and one folder each.
  */
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DEFAULT_LIMITS, type NodeConfig } from "../../node/src/contract/config-schema.ts";
 import { ensureLocalIdentity } from "../../node/src/federation/identity/local-identity.ts";
+import type { ArchiveNodeProcess } from "./archive-node-process.ts";
 import { freePort } from "./free-port.ts";
 import { SyncNode } from "./sync-nodes.ts";
 import { tempDir } from "./temp-dir.ts";
@@ -20,6 +21,16 @@ export interface ArchiveMembers extends AsyncDisposable {
   readonly federation: string;
   /** The first is the primary. None runs yet. */
   readonly places: readonly SyncNode[];
+  /** Starts the primary while it has no files: see `withoutReplicas`. */
+  readonly startNewPrimary: () => Promise<ArchiveNodeProcess>;
+}
+
+/**
+ * The configuration of a primary whose replicas are added later. An empty primary that knows of replicas waits ten seconds for them,
+ * since it may have lost its volume.
+ */
+export function withoutReplicas(config: NodeConfig): NodeConfig {
+  return config.primary === undefined ? config : { ...config, primary: { ...config.primary, replicas: [] } };
 }
 
 export async function archiveMembers(count: number, settings: Partial<NodeConfig> = {}): Promise<ArchiveMembers> {
@@ -58,6 +69,15 @@ export async function archiveMembers(count: number, settings: Partial<NodeConfig
     configFile: at("config.json"),
     federation: at("federation"),
     places,
+    startNewPrimary: async () => {
+      const [primary] = places;
+      if (primary === undefined) throw new Error("the archive has no members");
+      const text = await readFile(at("config.json"), "utf8");
+      await writeFile(at("config.json"), JSON.stringify(withoutReplicas(JSON.parse(text) as NodeConfig)));
+      const node = await primary.start();
+      await writeFile(at("config.json"), text);
+      return node;
+    },
     [Symbol.asyncDispose]: async () => {
       for (const place of places) await place.end();
       await folder.remove();

@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { Bucket } from "../../node/src/archive/s3/bucket.ts";
 import { configuredBucket } from "../../node/src/archive/s3/settings.ts";
 import type { NodeConfig, ObjectStoreConfig } from "../../node/src/contract/config-schema.ts";
-import { archiveMembers } from "./archive-members.ts";
+import { archiveMembers, withoutReplicas } from "./archive-members.ts";
 import { startArchiveNode } from "./archive-node-process.ts";
 import { s3Bucket } from "./s3-bucket.ts";
 import { s3Proxy } from "./s3-proxy.ts";
@@ -28,12 +28,15 @@ export async function membersWithBucket(count: number) {
   const member = async (number: number) => {
     const proxy = cleanUp.use(await s3Proxy(s3.endpoint));
     const dataDir = places[number]?.dataDir ?? "";
+    let isNewPrimary = number === 0;
     const start = async ({ objectStore = {}, openSearch, ...options }: StartOptions = {}) => {
       const own = objectStore && {
         objectStore: { ...place, endpoint: proxy.endpoint, freePercent: 100, ...objectStore },
       };
       const file = `${configFile}.${number}.json`;
-      await writeFile(file, JSON.stringify({ ...config, ...own, openSearch }));
+      const base = isNewPrimary ? withoutReplicas(config) : config;
+      isNewPrimary = false;
+      await writeFile(file, JSON.stringify({ ...base, ...own, openSearch }));
       const port = Number(new URL(urls[number] ?? "").port);
       const env = { ARCHIVE_MEMBER: `library-${number}` };
       const node = await startArchiveNode({ dataDir, port, args: ["--config", file], env, ...options });

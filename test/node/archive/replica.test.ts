@@ -9,7 +9,7 @@ import { ensureLocalIdentity } from "../../../node/src/federation/identity/local
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { certificateKey } from "../../../node/src/platform/outgoing/spki.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
-import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { addPeer } from "../../testkit/running-node.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
@@ -35,12 +35,14 @@ async function membersOf(
   return { ...members, primary, replica };
 }
 
-/** Starts a member unless it is running, and returns a client for it. */
-async function started(place: SyncNode): Promise<NodeArchive> {
-  const archive = new NodeArchive(await place.start());
+function clientOf(node: ArchiveNodeProcess): NodeArchive {
+  const archive = new NodeArchive(node);
   cleanUp.push(archive);
   return archive;
 }
+
+const started = async (place: SyncNode) => clientOf(await place.start());
+const newPrimary = async (members: ArchiveMembers) => clientOf(await members.startNewPrimary());
 
 async function stored(archive: NodeArchive, ...files: readonly SampleFile[]): Promise<void> {
   for (const { bytes } of files) expect((await archive.upload(bytes)).status).toBe(201);
@@ -57,7 +59,7 @@ test("a file sent to the primary, or through a replica, is found at both, and wi
     SampleFile,
   ];
   const members = await membersOf(2);
-  const primary = await started(members.primary);
+  const primary = await newPrimary(members);
   await stored(primary, early);
   const replica = await started(members.replica);
   // A replica is ready when it has what the primary had.
@@ -82,7 +84,7 @@ test("a file sent to the primary, or through a replica, is found at both, and wi
 });
 
 test("a replica's host for an archived site serves captures that only a peer has", async () => {
-  const { primary, replica, configFile, federation } = await membersOf(2);
+  const { startNewPrimary, replica, configFile, federation } = await membersOf(2);
   await using peer = await startArchiveNode();
   await using ofPeer = new NodeArchive(peer);
   await ofPeer.upload(gzipEach([pageRecord("https://town.example/", "held by the peer")]));
@@ -95,7 +97,7 @@ test("a replica's host for an archived site serves captures that only a peer has
   await issue(join(federation, "../trust", DOCUMENT_FILES.trust), { node: "library", ...trusting });
   const peers = [{ nodeID, endpoints: [federationUrl(peer.url)] }];
   await issue(join(federation, DOCUMENT_FILES.federation), { node: "library", peers, policies: [] });
-  await addPeer(peer, await primary.start());
+  await addPeer(peer, await startNewPrimary());
   const member = { dataDir: replica.dataDir, args: ["--config", configFile], env: { ARCHIVE_MEMBER: "library-1" } };
   await using reader = await startArchiveNode({ ...member, web: true });
   await using client = nodeClient(reader.webUrl ?? "");
@@ -111,7 +113,7 @@ test("while the primary is down, a replica serves reads and asks writers to retr
   const file = sampleFile({ name: "kept", pages: 2 });
   const next = sampleFile({ name: "next", pages: 1 });
   const members = await membersOf(2);
-  await stored(await started(members.primary), file);
+  await stored(await newPrimary(members), file);
   const replica = await started(members.replica);
   await replica.searchable(file.sha256);
   await members.primary.kill();
@@ -137,7 +139,7 @@ const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 75;
 test("every file arrives once, although either member is killed during the uploads", async () => {
   const files = Array.from({ length: 2 * WAVE }, (_none, at) => sampleFile({ name: `small${at}`, pages: 1 }));
   const members = await membersOf(2);
-  let primary = await started(members.primary);
+  let primary = await newPrimary(members);
   let replica = await started(members.replica);
   // The first half is uploaded while the replica is killed, the second while the primary is.
   for (const [half, place] of [members.replica, members.primary].entries()) {
@@ -167,7 +169,7 @@ test("a replica keeps following the primary after keys and token change", async 
   const before = sampleFile({ name: "before", pages: 1 });
   const after = sampleFile({ name: "after", pages: 1 });
   const members = await membersOf(2);
-  const primary = await started(members.primary);
+  const primary = await newPrimary(members);
   const replica = await started(members.replica);
   await stored(primary, before);
   await held(replica, before);
@@ -193,7 +195,7 @@ test("a file that the primary cannot read does not block the others, and is repl
   const lost = sampleFile({ name: "lost", pages: 1 });
   const other = sampleFile({ name: "other", pages: 1 });
   const members = await membersOf(2);
-  const primary = await started(members.primary);
+  const primary = await newPrimary(members);
   await stored(primary, lost, other);
   const { blobs } = dataFiles(members.primary.dataDir);
   await rm(join(blobs, "sha256", lost.sha256.slice(0, 2), lost.sha256.slice(2, 4), lost.sha256));
@@ -208,7 +210,7 @@ test("a file that the primary cannot read does not block the others, and is repl
 test("a primary that lost its volume and started first recovers everything once the replica runs", async () => {
   const file = sampleFile({ name: "outlasts", pages: 2 });
   const members = await membersOf(2);
-  await stored(await started(members.primary), file);
+  await stored(await newPrimary(members), file);
   await held(await started(members.replica), file);
   await members.primary.kill();
   await members.replica.kill();
@@ -228,7 +230,7 @@ test("a primary that lost its volume and started first recovers everything once 
 test("a primary that lost its volume and stored a file since stops serving once the replica runs", async () => {
   const members = await membersOf(2);
   const old = ["first", "second"].map((name) => sampleFile({ name, pages: 1 }));
-  await stored(await started(members.primary), ...old);
+  await stored(await newPrimary(members), ...old);
   const hashes = await (await started(members.replica)).hashes();
   await members.primary.kill();
   await members.replica.kill();
@@ -247,7 +249,7 @@ test("a primary that lost its volume recovers everything from a replica before i
   const early = sampleFile({ name: "survives", pages: 2 });
   const late = sampleFile({ name: "afterwards", pages: 1 });
   const members = await membersOf(2);
-  const primary = await started(members.primary);
+  const primary = await newPrimary(members);
   await stored(primary, early);
   const replica = await started(members.replica);
   await held(replica, early);

@@ -82,8 +82,9 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
   test("a read replica searches OpenSearch without an index of its own, also while the primary is down", async () => {
     await using members = await archiveMembers(2);
     await setOpenSearch(join(members.keys, "..", "config.json"), { ...newIndex(), embeddedIndex: "Delete" });
-    const [primary, replica] = await Promise.all(members.places.map((place) => place.start()));
-    if (primary === undefined || replica === undefined) throw new Error("two members were asked for");
+    const primary = await members.startNewPrimary();
+    const replica = await members.places[1]?.start();
+    if (replica === undefined) throw new Error("two members were asked for");
     await using writing = new NodeArchive(primary);
     await using reading = new NodeArchive(replica);
     const file = sampleFile({ name: "shared", pages: 3 });
@@ -110,7 +111,7 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     // A rollback leaves the index in OpenSearch, and it gets no more files.
     await Promise.all([primary.kill(), replica.kill()]);
     await setOpenSearch(members.configFile, undefined);
-    await using writing = new NodeArchive(await primary.start());
+    await using writing = new NodeArchive(await members.startNewPrimary());
     const file = sampleFile({ name: "later", pages: 3 });
     await writing.upload(file.bytes);
 
