@@ -25,12 +25,14 @@ export interface OpenSearchOptions {
   readonly heapMb?: number;
   /** A folder for the indexes that is kept. Otherwise they are temporary. */
   readonly dataDir?: string;
+  /** Leaves out Java's optimizing compiler, which takes more CPU time in the first minutes than it saves. Not for benchmarks. */
+  readonly isShortLived?: boolean;
 }
 
 /** Starts a server, unless `ARCHIVE_TEST_OPENSEARCH` names one that is running. */
 export async function startOpenSearch(
   major: 2 | 3,
-  { heapMb = 512, dataDir }: OpenSearchOptions = {},
+  { heapMb = 512, dataDir, isShortLived = false }: OpenSearchOptions = {},
 ): Promise<OpenSearchServer> {
   const given = process.env["ARCHIVE_TEST_OPENSEARCH"];
   if (given !== undefined) return { ...requestsTo(given), pid: undefined, [Symbol.asyncDispose]: async () => {} };
@@ -52,11 +54,12 @@ export async function startOpenSearch(
     "path.data": dataDir ?? at("data"),
     "path.logs": at("logs"),
   };
+  const compilers = isShortLived ? " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m" : "";
   const environment = [
     `OPENSEARCH_JAVA_HOME=${program.javaHome}`,
     `OPENSEARCH_PATH_CONF=${at("config")}`,
     `OPENSEARCH_TMPDIR=${at("tmp")}`,
-    `OPENSEARCH_JAVA_OPTS=-Xms${heapMb}m -Xmx${heapMb}m -Xlog:disable -XX:-HeapDumpOnOutOfMemoryError`,
+    `OPENSEARCH_JAVA_OPTS=-Xms${heapMb}m -Xmx${heapMb}m -Xlog:disable -XX:-HeapDumpOnOutOfMemoryError${compilers}`,
   ];
   // OpenSearch refuses to run as root. In a user namespace of its own it has another user id.
   const asUser = process.getuid?.() === 0 ? ["unshare", "--user"] : [];

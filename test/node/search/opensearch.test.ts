@@ -16,7 +16,7 @@ for (const major of VERSIONS) {
   describe.skipIf(!(await hasOpenSearch(major)))(`OpenSearch ${major}`, () => {
     let server: OpenSearchServer;
     beforeAll(async () => {
-      server = await startOpenSearch(major);
+      server = await startOpenSearch(major, { isShortLived: true });
     });
     afterAll(() => server?.[Symbol.asyncDispose]());
     const openSearch: OpenSearchUnderTest = {
