@@ -5,9 +5,12 @@ export interface WaitOptions {
   /** How long to wait at most, milliseconds. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
-  /** Polling interval, milliseconds; default 50. */
+  /** Polling interval, milliseconds. By default it grows from 50 to 200 during a long wait. */
   readonly everyMs?: number;
 }
+
+/** Checks take CPU time from what they wait for. Pausing for this share of the time waited so far prolongs a wait only slightly. */
+const PAUSE = { share: 1 / 20, leastMs: 50, longestMs: 200 };
 
 type NotYet = undefined | null | false;
 
@@ -43,6 +46,7 @@ export async function waitUntil<T>(
     stop.addEventListener("abort", () => reject(abortReason(stop)), { once: true });
   });
   stopped.catch(() => undefined);
+  const startMs = performance.now();
   let lastFailure: unknown;
   while (!stop.aborted) {
     try {
@@ -52,7 +56,8 @@ export async function waitUntil<T>(
     } catch (error) {
       if (!stop.aborted) lastFailure = error;
     }
-    await delay(options.everyMs ?? 50, undefined, { signal: stop }).catch(() => undefined);
+    const pauseMs = Math.min(PAUSE.longestMs, Math.max(PAUSE.leastMs, PAUSE.share * (performance.now() - startMs)));
+    await delay(options.everyMs ?? pauseMs, undefined, { signal: stop }).catch(() => undefined);
   }
   if (options.signal?.aborted === true) throw abortReason(options.signal);
   throw new WaitTimeoutError(what, options.deadlineMs, lastFailure);
