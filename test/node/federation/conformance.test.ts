@@ -33,7 +33,7 @@ test("a Public node passes every rule", async () => {
   ]);
 });
 
-test("each rule detects a node that violates it", async () => {
+test("each rule detects a node that violates it", { tags: "full" }, async () => {
   const broken = new Set<string>();
   // One sends empty responses, one accepts everything, and one rejects everything.
   const empty: ScriptedPeerOptions = { answer: (_request, response) => void response.end("{}") };

@@ -13,6 +13,8 @@ import { gzipEach, pageRecord, warcinfo } from "../../testkit/warc-builder.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const EXAMPLES = FULL ? 500 : 5;
+/** `coverage` tries the boundaries of every parameter, in thousands of requests. */
+const PHASES = FULL ? "examples,coverage,fuzzing" : "examples,fuzzing";
 const RUN_MS = FULL ? 1_800_000 : 280_000;
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
 
@@ -155,7 +157,7 @@ test(
     await using cwd = await tempDir("schemathesis");
     await writeFile(join(cwd.path, "schemathesis.toml"), await settings(node));
     const args = ["run", `${node.url}/api/v1/openapi.json`, "--tls-verify", node.caFile, "--no-color"];
-    const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", "examples,coverage,fuzzing"];
+    const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", PHASES];
     // A slow machine is not a failure.
     const patience = ["--request-timeout", "60", "--suppress-health-check", "too_slow"];
     // With the token, so that the rate limit for anonymous clients does not interfere.
