@@ -1,17 +1,19 @@
 /** X.509 certificates of the operator: its own CA, what that CA signs, and the nodes' self-signed ones. ECDSA P-256. */
-import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import {
   authorityKeyExtension,
   EXTENSIONS,
   type Extension,
+  generateKeys,
   hostsExtension,
   nameOf,
+  nodeExtensions,
   type Signer,
+  selfSigned,
   signCertificate,
-  subjectKeyExtension,
   subjectOf,
-} from "./certificate-encoding.ts";
+} from "@archivestream/node/x509";
 
 export interface KeyAndCertificate {
   /** PKCS#8 PEM. */
@@ -84,17 +86,9 @@ export function makeAuthority(commonName: string, period: Period): KeyAndCertifi
   return selfSigned(commonName, period, [EXTENSIONS.authority, EXTENSIONS.signsOnlyCertificates]);
 }
 
-/**
- * The `federation` port's certificate. Formally a CA, so that clients given this file as their root accept it; path
- * length 0, and the key signs nothing else.
- */
+/** The `federation` port's certificate. */
 export function makeNodeCertificate(nodeID: string, hosts: readonly string[], period: Period): KeyAndCertificate {
-  return selfSigned(nodeID, period, [
-    EXTENSIONS.authority,
-    EXTENSIONS.signsCertificates,
-    EXTENSIONS.serverAndClient,
-    hostsExtension(hosts),
-  ]);
+  return selfSigned(nodeID, period, nodeExtensions(hosts));
 }
 
 /** Server certificate of a node's admin port, for every pod the node can have. */
@@ -108,13 +102,6 @@ export function issueServer(
 
 export function issueClient(authority: KeyAndCertificate, commonName: string, period: Period): KeyAndCertificate {
   return issue(authority, commonName, period, [EXTENSIONS.client]);
-}
-
-function selfSigned(commonName: string, period: Period, extensions: readonly Extension[]): KeyAndCertificate {
-  const { key, privateKey, spki } = generateKeys();
-  const subject = nameOf(commonName);
-  const content = { subject, spki, ...period, extensions: [...extensions, subjectKeyExtension(spki)] };
-  return { key, certificate: signCertificate(content, { name: subject, privateKey }) };
 }
 
 function issue(
@@ -153,14 +140,5 @@ function readIssuer(authority: KeyAndCertificate): Issuer {
     name: subjectOf(certificate.raw),
     privateKey: createPrivateKey(authority.key),
     keyExtension: authorityKeyExtension(certificate.publicKey.export({ type: "spki", format: "der" })),
-  };
-}
-
-function generateKeys() {
-  const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  return {
-    key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
-    privateKey,
-    spki: publicKey.export({ type: "spki", format: "der" }),
   };
 }

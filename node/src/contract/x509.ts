@@ -1,8 +1,10 @@
 /**
- * Encodes and signs X.509 certificates (RFC 5280) with ECDSA and SHA-256. The structure is written with ASN.1 primitives,
- * because certificate libraries parse each part again, which is slow for a thousand archives at once.
+ * Encodes and signs the X.509 certificates (RFC 5280) of nodes and of the operator, with ECDSA P-256 and SHA-256. The structure is
+ * written with ASN.1 primitives: certificate libraries load slowly, and take four times as long for a certificate.
+ *
+ * Not part of `index.ts`, so that only those who make certificates load it.
  */
-import { hash, type KeyObject, randomBytes, sign } from "node:crypto";
+import { generateKeyPairSync, hash, type KeyObject, randomBytes, sign } from "node:crypto";
 import { isIP } from "node:net";
 import * as asn1 from "asn1js";
 import ipaddr from "ipaddr.js";
@@ -65,6 +67,43 @@ export const EXTENSIONS = {
   serverAndClient: extension(OIDS.extendedKeyUsage, sequence(oid(OIDS.serverAuth), oid(OIDS.clientAuth))),
 } as const;
 
+export interface CertificateKeys {
+  /** PKCS#8 PEM. */
+  readonly key: string;
+  readonly privateKey: KeyObject;
+  /** The public key as DER. */
+  readonly spki: Uint8Array;
+}
+
+export function generateKeys(): CertificateKeys {
+  const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  return {
+    key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+    privateKey,
+    spki: publicKey.export({ type: "spki", format: "der" }),
+  };
+}
+
+/** A new key with its self-signed certificate, both as PEM. */
+export function selfSigned(
+  commonName: string,
+  { notBefore, notAfter }: Pick<CertificateContent, "notBefore" | "notAfter">,
+  extensions: readonly Extension[],
+): { readonly key: string; readonly certificate: string } {
+  const { key, privateKey, spki } = generateKeys();
+  const subject = nameOf(commonName);
+  const content = { subject, spki, notBefore, notAfter, extensions: [...extensions, subjectKeyExtension(spki)] };
+  return { key, certificate: signCertificate(content, { name: subject, privateKey }) };
+}
+
+/**
+ * For the `federation` port. Formally a CA, so that `curl --cacert` and Go accept the certificate as its own root; path length 0,
+ * and the key signs nothing else.
+ */
+export function nodeExtensions(hosts: readonly string[]): readonly Extension[] {
+  return [EXTENSIONS.authority, EXTENSIONS.signsCertificates, EXTENSIONS.serverAndClient, hostsExtension(hosts)];
+}
+
 /** @returns PEM */
 export function signCertificate(content: CertificateContent, signer: Signer): string {
   const signed = sequence(
@@ -104,7 +143,7 @@ export function hostsExtension(hosts: readonly string[]): Extension {
   return extension(OIDS.subjectAltName, sequence(...names));
 }
 
-export function subjectKeyExtension(spki: Uint8Array): Extension {
+function subjectKeyExtension(spki: Uint8Array): Extension {
   return extension(OIDS.subjectKeyIdentifier, new asn1.OctetString({ valueHex: keyIdentifier(spki) }));
 }
 
