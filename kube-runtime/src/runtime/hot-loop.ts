@@ -63,6 +63,7 @@ export class HotLoopBreaker {
 
   #windowOf(key: string, about: string, now: number): Window {
     const known = this.#windows.get(key);
+    this.#sweep(now, key);
     if (known?.about === about) {
       if (now - known.startedMs >= WINDOW_MS) {
         known.startedMs = now;
@@ -70,16 +71,18 @@ export class HotLoopBreaker {
       }
       return known;
     }
-    this.#sweep(now);
     const fresh = { about, startedMs: now, count: 0, own: 0 };
     this.#windows.set(key, fresh);
     return fresh;
   }
 
-  #sweep(now: number): void {
+  /** Forgets the keys that have not run for a while, unless they may be in a throttled loop. */
+  #sweep(now: number, running: string): void {
     if (this.#windows.size < 1_000 || now - this.#sweptMs < WINDOW_MS) return;
     this.#sweptMs = now;
-    for (const [key, window] of this.#windows) if (now - window.startedMs >= WINDOW_MS) this.#windows.delete(key);
+    for (const [key, { startedMs, own }] of this.#windows) {
+      if (key !== running && own < OWN_LIMIT && now - startedMs >= WINDOW_MS) this.#windows.delete(key);
+    }
   }
 }
 

@@ -12,6 +12,12 @@ const MIN_GROWTH_BYTES = 24 * 1024 ** 2;
 /** A smaller heap is not worth it, and a larger one would pause the renewal of the lease for too long. */
 const HEAP_BYTES = { min: 96 * 1024 ** 2, max: 512 * 1024 ** 2 };
 
+/**
+ * How much a compacted heap may grow before the next full collection, in percent. The limit of the image suits the start, when
+ * collections are frequent.
+ */
+const IDLE_GROWTH_PERCENT = 10;
+
 const heapBytes = (): number => getHeapStatistics().total_heap_size;
 
 export function compactHeapWhenIdle(): Disposable {
@@ -21,6 +27,7 @@ export function compactHeapWhenIdle(): Disposable {
     const isIdle = performance.eventLoopUtilization(previous).utilization < MAX_UTILIZATION;
     const bytes = heapBytes();
     if (isIdle && bytes > Math.max(HEAP_BYTES.min, compactedBytes + MIN_GROWTH_BYTES) && bytes < HEAP_BYTES.max) {
+      setFlagsFromString(`--heap-growing-percent=${IDLE_GROWTH_PERCENT}`);
       // `gc` exists only in contexts that are created after the flag is set.
       setFlagsFromString("--expose-gc");
       runInNewContext('gc({ type: "major", flavor: "last-resort" })');

@@ -8,6 +8,7 @@
 import { randomBytes } from "node:crypto";
 import type { ArchiveNode } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import type { CacheState } from "@archivestream/kube-runtime/client/last-responses.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
@@ -153,7 +154,7 @@ function areSecretsWatched(deps: NodeIdentityDeps, node: ArchiveNode): boolean {
 function fingerprintOf(deps: NodeIdentityDeps, node: ArchiveNode): string {
   const { metadata } = node;
   const named = [identitySecretName(node), certificateSecretName(node) ?? ""];
-  return JSON.stringify([
+  return documentDigest([
     metadata.uid,
     metadata.generation,
     deps.authority()?.bundle,

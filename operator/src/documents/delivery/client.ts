@@ -51,6 +51,11 @@ const KEEP_ALIVE_MS = 8_000;
  * for five minutes, so sessions are of no use in large clusters, where each pod is polled less often.
  */
 const SESSIONS = 300;
+/**
+ * Without the post-quantum key exchange that OpenSSL prefers, which adds two thirds to the CPU time of a handshake. No key or
+ * token is sent over this connection, so a recording is of little use later.
+ */
+const KEY_EXCHANGES = "X25519:P-256";
 /** A status is under 4 KiB; a larger response is invalid. */
 const BODY_LIMIT_BYTES = 64 * 1024;
 /** 4,000 peers with long addresses. */
@@ -142,7 +147,9 @@ export class AdminClient {
 
   async #send(target: AdminTarget, call: Call, signal: AbortSignal): Promise<Response> {
     const agent = this.#agent();
-    const deadline = AbortSignal.timeout(this.#deadlineMs);
+    // Not `AbortSignal.timeout`, which would keep the request in memory until it fires.
+    const deadline = new AbortController();
+    const timer = setTimeout(() => deadline.abort(), this.#deadlineMs);
     try {
       const outgoing = request({
         agent,
@@ -152,7 +159,7 @@ export class AdminClient {
         method: call.method,
         path: call.path,
         headers: { ...call.headers, host: target.serverName },
-        signal: AbortSignal.any([signal, deadline]),
+        signal: AbortSignal.any([signal, deadline.signal]),
       });
       outgoing.end(call.body);
       const [response] = (await once(outgoing, "response")) as [IncomingMessage];
@@ -164,9 +171,12 @@ export class AdminClient {
       };
     } catch (cause) {
       if (cause instanceof AdminError) throw cause;
-      if (deadline.aborted) throw new AdminError("TIMEOUT", { pod: target.pod, afterMs: this.#deadlineMs }, { cause });
+      if (deadline.signal.aborted)
+        throw new AdminError("TIMEOUT", { pod: target.pod, afterMs: this.#deadlineMs }, { cause });
       const reason = reasonOf(cause);
       throw new AdminError(codeOf(reason), { pod: target.pod, reason }, { cause });
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -178,7 +188,7 @@ export class AdminClient {
     const { key, certificate: cert, ca } = credentials;
     const agent = new Agent({
       // Created once: a context for each connection costs as much as its handshake, and memory until it is collected.
-      secureContext: createSecureContext({ key, cert, ca, minVersion: "TLSv1.3" }),
+      secureContext: createSecureContext({ key, cert, ca, minVersion: "TLSv1.3", ecdhCurve: KEY_EXCHANGES }),
       maxCachedSessions: SESSIONS,
       keepAlive: true,
       timeout: KEEP_ALIVE_MS,
