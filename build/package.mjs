@@ -24,7 +24,7 @@ const BUILDS = {
   },
   pulumi: () => buildLibrary("pulumi"),
 };
-const NOT_PUBLISHED = ["dependencies", "devDependencies", "scripts", "publishConfig"];
+const NOT_PUBLISHED = ["private", "dependencies", "devDependencies", "scripts", "publishConfig"];
 
 const STEPS = {
   prepack: async (folder) => {

@@ -20,7 +20,7 @@ jobs:
       - run: |
           git config --global --add safe.directory "$PWD"
           curl -Ls https://micro.mamba.pm/api/micromamba/linux-64/latest | tar -xj -C /usr/local bin/micromamba
-          npm ci
+          npm install --no-save
       - name: Log in to the registry
         # Where podman, cosign, oras and syft all look.
         run: |

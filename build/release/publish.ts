@@ -9,13 +9,22 @@ import { tool } from "./tools.ts";
 export type Layout = string;
 
 /**
+ * Some registries deny access to a repository that does not exist yet; if access is really denied, the push fails too. After any
+ * other error the name may exist.
+ */
+const ABSENT = /: not found$|status code 40[13]\b|: (unauthorized|denied):/im;
+
+/**
  * @param name - name in the registry, with the version as tag
  * @throws {PlainError} the name already exists with different contents
  */
 export async function publish({ isLocal }: Release, layout: Layout, name: string, signer: Signer): Promise<void> {
   const plain = isLocal ? ["--plain-http"] : [];
   const digest = await output(tool("oras"), ["resolve", "--oci-layout", layout]);
-  const held = await output(tool("oras"), ["resolve", ...plain, name]).catch(() => undefined);
+  const held = await output(tool("oras"), ["resolve", ...plain, name]).catch((error: Error) => {
+    if (!ABSENT.test(error.message)) throw error;
+    return undefined;
+  });
   if (held !== undefined && held !== digest) {
     throw new PlainError(`${name} exists with other contents. A release is never replaced: commit, and release that.`);
   }

@@ -1,4 +1,5 @@
 /** Reads the options of a release, and its commit metadata from git. */
+import { existsSync, readdirSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { output } from "../../test/run/command.mjs";
@@ -23,12 +24,15 @@ export interface Release {
 
 const USAGE = `npm run release -- --registry HOST/PATH [--key FILE] [--out FOLDER]
 
-  --registry  where images, chart and files go, such as ghcr.io/my-archive; log in to it first (podman login, helm registry login)
+  --registry  where images, chart and files go, such as ghcr.io/my-archive; log in to it first:
+              podman login HOST --authfile ~/.docker/config.json
   --key       private key that signs them, FILE.key; made if it is not there. COSIGN_PASSWORD holds its password.
               In a GitHub workflow with the permission id-token, the workflow signs without a key.
-  --out       folder for the manifests and npm packages; default: release`;
+  --out       folder for the manifests and npm packages; default: release. It must be empty, or hold an earlier release.`;
 
 const REGISTRY = /^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._-]+)+$/;
+const RELEASE_FILE =
+  /^(install\.yaml|kubectl-archive|SHA256SUMS(\.sigstore\.json)?|(archive-operator|archivestream-[a-z]+)-[\d.]+\.tgz)$/;
 const LOCAL = /^(localhost|127\.0\.0\.1)(:|\/)/;
 
 /** @throws {PlainError} the options or the checkout are invalid */
@@ -47,6 +51,9 @@ export async function releaseOf(args: readonly string[]): Promise<Release> {
   if (key === undefined && process.env["ACTIONS_ID_TOKEN_REQUEST_URL"] === undefined) {
     throw new PlainError(`Nothing can sign the release: --key is missing.\n\n${USAGE}`);
   }
+  if (key?.endsWith(".key") === false) throw new PlainError(`--key ${key}: the name must end in .key`);
+  const folder = resolve(out);
+  checkReplaceable(folder);
   const git = (...command: readonly string[]) => output("git", [...command], { cwd: ROOT });
   if ((await git("status", "--porcelain")) !== "") {
     throw new PlainError(
@@ -66,9 +73,20 @@ export async function releaseOf(args: readonly string[]): Promise<Release> {
     epoch: Number(await git("show", "--no-patch", "--format=%ct", "HEAD")),
     registry,
     isLocal: LOCAL.test(registry),
-    folder: resolve(out),
+    folder,
     key: key === undefined ? undefined : resolve(key),
   };
+}
+
+/** The folder is emptied before the build. */
+function checkReplaceable(folder: string): void {
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
+  const other = entries.find((entry) => !entry.isFile() || !RELEASE_FILE.test(entry.name));
+  if (other !== undefined) {
+    throw new PlainError(
+      `${folder} holds ${other.name}, which is not part of a release: choose an empty folder with --out`,
+    );
+  }
 }
 
 function parseOptions<T>(parse: () => T): T {

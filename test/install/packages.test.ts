@@ -4,7 +4,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { cp, rm, symlink, writeFile } from "node:fs/promises";
+import { cp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -144,6 +144,10 @@ test("the package of the node serves an archive, and exports its contract with t
   await using folder = await tempDir("node-package");
   await install(folder, await pack("node"));
   await storesAndSearches(folder);
+  // npm refuses to publish a private package.
+  expect(await readFile(join(folder.path, "node_modules/@archivestream/node/package.json"), "utf8")).not.toContain(
+    '"private"',
+  );
   const contract = `import { EXIT_CODES } from "@archivestream/node/contract";\n`;
   await writeFile(join(folder.path, "codes.mjs"), `${contract}console.log(EXIT_CODES.ok);`);
   expect(await run(folder.path, process.execPath, "codes.mjs")).toBe("0\n");

@@ -5,10 +5,14 @@
  * @module-tag full
  */
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { publish } from "../../build/release/publish.ts";
+import type { Release } from "../../build/release/release-of.ts";
+import type { Signer } from "../../build/release/signer.ts";
 import { installTools, tool } from "../../build/release/tools.ts";
 import { clusterDown, clusterUp, inMachineNetwork } from "../cluster/kind.mjs";
 import { output } from "../run/command.mjs";
@@ -99,9 +103,31 @@ test(
       ]);
       await kubectl(["apply", "-f", "-"], ARCHIVE);
       await kubectl(ready);
+      const plugin = join(repository.path, "release/kubectl-archive");
+      expect(await output(plugin, ["status", "-n", "default"], { env })).toMatch(/^archivenode\/first +True$/);
     } finally {
       await clusterDown(CLUSTER);
     }
   },
   TEST_MS,
 );
+
+test("a version is not replaced, also while the registry cannot say what it holds", async () => {
+  await installTools();
+  await using folder = await tempDir("registry");
+  const port = await freePort();
+  const push = async (content: string) => {
+    await writeFile(join(folder.path, "file"), content);
+    const layout = `${join(folder.path, content)}:1`;
+    await output(tool("oras"), ["push", "--oci-layout", layout, "file"], { cwd: folder.path });
+    const signer = { sign: async () => {} } as unknown as Signer;
+    await publish({ isLocal: true } as Release, layout, `localhost:${port}/archives/file:1`, signer);
+  };
+  {
+    await using _registry = await startRegistry(folder.path, port);
+    await push("first");
+    await expect(push("second")).rejects.toThrow("A release is never replaced");
+  }
+  await using _failing = createServer((_request, response) => response.writeHead(500).end()).listen(port, "127.0.0.1");
+  await expect(push("third")).rejects.toThrow(/oras resolve .*500/s);
+});
