@@ -7,7 +7,7 @@ import type { CollectionConfig, NodeConfig } from "../contract/config-schema.ts"
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
-import { parseHostPort } from "../platform/config/host-port.ts";
+import { type HostPort, parseHostPort } from "../platform/config/host-port.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createAdminApp } from "../web/admin-app.ts";
@@ -78,10 +78,10 @@ export async function readerListeners(
     listeners.push(new Listener("replay", app, parseHostPort(replay, "listen.replay")));
   }
   if (web !== undefined) {
-    const app = webApp({ ...options, listener: "web", sites });
-    listeners.push(new Listener("web", app, parseHostPort(web, "listen.web")));
+    const address = parseHostPort(web, "listen.web");
+    listeners.push(new Listener("web", await webApp({ ...options, listener: "web", sites }, address), address));
   } else if (embedded) {
-    const app = webApp({ ...shared, listener: "web", sites, isLocalOnly: true });
+    const app = await webApp({ ...shared, listener: "web", sites, isLocalOnly: true }, LOCAL_WEB);
     const onNoPort = (error: unknown) =>
       shared.logger.warn(
         { err: error },
@@ -92,8 +92,12 @@ export async function readerListeners(
   return listeners;
 }
 
-/** Archives that only serve peers and API clients never get a request on this listener. */
-function webApp(options: PublicAppOptions) {
+/**
+ * Archives that only serve peers and API clients never get a request on this listener, so its routes are deferred. Not for
+ * `localhost`: Fastify opens a second server for its other address, which reaches only the routes of the app that listens.
+ */
+async function webApp(options: PublicAppOptions, { host }: HostPort) {
+  if (host === "localhost") return createArchiveApp(options);
   return createDeferredApp(options, () => createArchiveApp(options));
 }
 

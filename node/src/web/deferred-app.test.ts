@@ -37,6 +37,14 @@ test("routes are added once, at the first request, and requests that arrive mean
   expect(app.create).toHaveBeenCalledOnce();
 });
 
+test("a failure to add the routes ends only the requests that waited for it", async () => {
+  await using app = await deferred();
+  app.create.mockRejectedValueOnce(new Error("too many open files"));
+  app.finish();
+  await expect(app.echo("first")).rejects.toThrow("fetch failed");
+  expect(await app.echo("second")).toBe("second");
+});
+
 test("a client that leaves before the routes are added does not delay a stop", async () => {
   await using app = await deferred();
   const client = connect(Number(new URL(app.url).port), "127.0.0.1");

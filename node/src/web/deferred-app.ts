@@ -1,4 +1,4 @@
-/** An app that listens at once, and adds its routes at the first request. Adding those of an archive takes a tenth of a node's start. */
+/** An app that listens immediately and registers its routes on the first request, which saves a tenth of the startup time. */
 import type { FastifyInstance } from "fastify";
 import { type AppOptions, createApp } from "./app.ts";
 
@@ -21,6 +21,7 @@ export function createDeferredApp(options: AppOptions, create: () => Promise<Fas
       // A request whose client has left would be tracked forever, since its "close" event is past.
       (app) => response.destroyed || app.server.emit("request", request, response),
       (error: unknown) => {
+        creating = undefined; // the next request tries again
         options.logger.error({ err: error, listener: options.listener }, "could not add the routes of a listener");
         response.destroy();
       },
