@@ -1,0 +1,59 @@
+/** The commands of `kubectl archive` that need running pods, with the program as it is released. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { buildProgram } from "../../build/programs.mjs";
+import { output } from "../run/command.mjs";
+import { CLUSTER_WAIT, DeliveredArchives, NAMESPACE } from "../testkit/delivered-archives.ts";
+import { e2eCluster, kubectl, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
+import { tempDir } from "../testkit/temp-dir.ts";
+import { sampleFile } from "../testkit/uploads.ts";
+
+const PLUGIN = join(import.meta.dirname, "../../kubectl/dist/main.js");
+const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
+
+const cluster = e2eCluster();
+const archives = new DeliveredArchives(cluster);
+const file = sampleFile({ name: "uploaded", pages: 2 });
+const archive = (...args: readonly string[]) =>
+  output(process.execPath, [PLUGIN, ...args, "-n", NAMESPACE], { env: cluster.env });
+
+beforeAll(async () => {
+  await buildProgram("kubectl");
+  await provideRestrictedNamespace(cluster, NAMESPACE);
+  await archives.applyPair();
+  const tiny = JSON.stringify({ spec: { limits: { maxItemSize: 10 } } });
+  await archives.kubectl("patch", "syncpolicy", "copies", "--type=merge", "-p", tiny);
+  await archives.ready("--all", "archivenodes,federationpeers");
+});
+afterAll(async () => {
+  await kubectl(cluster, ["delete", "namespace", NAMESPACE, "--timeout=180s"]);
+});
+
+test("upload stores a file once, and says why it rejects another", async () => {
+  await using folder = await tempDir("upload");
+  const path = join(folder.path, "two pages.warc.gz");
+  await writeFile(path, file.bytes);
+  expect(await archive("upload", "library", path)).toBe(`${path}: stored, 2 captures, in manuals`);
+  expect(await archive("upload", "library", path)).toContain("already stored");
+  await archives.untilHeld("library-0", file);
+  await writeFile(path, "not an archive");
+  await expect(archive("upload", "library", path)).rejects.toThrow(/\n.*two pages\.warc\.gz: .*WARC/);
+  await expect(archive("upload", "library", join(folder.path, "absent"))).rejects.toThrow("absent cannot be read");
+});
+
+test("logs shows the lines of an archive's pods only", async () => {
+  const logs = await archive("logs", "library");
+  expect(logs).toMatch(/^\[pod\/library-0\/.*node ready/m);
+  expect(logs).not.toContain("[pod/annex-0/");
+});
+
+test("why names the reason for a file that is not copied, from its hash and from its policy", async () => {
+  const reason = "exceeds the size limit of the policy";
+  await expect
+    .poll(() => archive("why", file.sha256), POLL)
+    .toMatch(new RegExp(`^archivenode/annex\\n.*policy copies.*${reason}`));
+  await expect
+    .poll(() => archive("why", "syncpolicy/copies"), POLL)
+    .toMatch(new RegExp(`archivenode/annex\\n.*${reason}`));
+});
