@@ -23,7 +23,7 @@ async function documentedCommand(): Promise<string> {
 
 afterAll(() => reinstallOperator(cluster));
 
-test("an operator that is pruned takes its finalizers with it", async () => {
+test("an operator whose Deployment is deleted takes its finalizers with it", async () => {
   await provideRestrictedNamespace(cluster, NAMESPACE);
   await archives.applyArchive("library", { replicas: 0, deletion: { announce: "2m" } });
   await archives.applyArchive("annex", { replicas: 0 });
@@ -32,7 +32,8 @@ test("an operator that is pruned takes its finalizers with it", async () => {
     async () => (await archives.field("anode/library", "{.metadata.finalizers}")) !== "",
     CLUSTER_WAIT,
   );
-  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "deployment", RELEASE, "--cascade=foreground"]);
+  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "delete", "deployment", RELEASE]);
+  await kubectl(cluster, ["-n", OPERATOR_NAMESPACE, "wait", "--for=delete", "pod", "--all", "--timeout=120s"]);
   expect(await archives.field("anode/library", "{.metadata.finalizers}")).toBe("");
 });
 

@@ -1,7 +1,8 @@
 /** A reconcile counts as self-triggered only if nothing else triggered it too. */
 import { expect, test } from "vitest";
+import { createFakeClock } from "../../../test/testkit/fake-clock.ts";
 import { OwnWrites } from "../client/own-writes.ts";
-import { WakeCauses } from "./hot-loop.ts";
+import { HotLoopBreaker, WakeCauses } from "./hot-loop.ts";
 
 const object = (resourceVersion: string, uid = "u") => ({
   apiVersion: "v1",
@@ -61,4 +62,17 @@ test("old writes are forgotten, so memory stays bounded", () => {
   for (let index = 0; index < 20_000; index++) writes.note(object(`later-${index}`));
   expect(writes.has("u/first")).toBe(false);
   expect(writes.has("u/later-19999")).toBe(true);
+});
+
+test("a slow loop is detected, and stays throttled, while thousands of other keys come and go", () => {
+  const clock = createFakeClock();
+  const breaker = new HotLoopBreaker(clock);
+  const runAfter = (delayMs: number) => {
+    clock.advance(delayMs);
+    for (let index = 0; index < 2_000; index++) breaker.ran(`${clock.monotonicMs()}/${index}`, "others", "");
+    return breaker.ran("looping", "own-writes", "");
+  };
+  const verdicts = Array.from({ length: 20 }, () => runAfter(25_000));
+  expect(verdicts.findIndex(({ hotLoop }) => hotLoop)).toBe(19);
+  expect(runAfter(120_000).delayMs).toBeGreaterThan(0);
 });

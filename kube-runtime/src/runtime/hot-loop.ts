@@ -23,6 +23,7 @@ interface Window {
   /** The UID and generation that the runs refer to; see {@link HotLoopBreaker.ran}. */
   readonly about: string;
   startedMs: number;
+  lastRunMs: number;
   count: number;
   /** Consecutive runs triggered by our own writes. Outlives the window, or a throttled loop would be forgotten. */
   own: number;
@@ -52,8 +53,10 @@ export class HotLoopBreaker {
    * @param about - the object's desired state: its UID and generation
    */
   ran(key: string, cause: WakeCause, about: string): LoopVerdict {
-    const window = this.#windowOf(key, about, this.#clock.monotonicMs());
+    const now = this.#clock.monotonicMs();
+    const window = this.#windowOf(key, about, now);
     window.count += 1;
+    window.lastRunMs = now;
     if (cause !== "unknown") window.own = cause === "own-writes" ? window.own + 1 : 0;
     const over = Math.max(window.own - OWN_LIMIT, window.count - LIMIT - 1);
     const hotLoop = window.own === OWN_LIMIT;
@@ -71,7 +74,7 @@ export class HotLoopBreaker {
       }
       return known;
     }
-    const fresh = { about, startedMs: now, count: 0, own: 0 };
+    const fresh = { about, startedMs: now, lastRunMs: now, count: 0, own: 0 };
     this.#windows.set(key, fresh);
     return fresh;
   }
@@ -80,8 +83,8 @@ export class HotLoopBreaker {
   #sweep(now: number, running: string): void {
     if (this.#windows.size < 1_000 || now - this.#sweptMs < WINDOW_MS) return;
     this.#sweptMs = now;
-    for (const [key, { startedMs, own }] of this.#windows) {
-      if (key !== running && own < OWN_LIMIT && now - startedMs >= WINDOW_MS) this.#windows.delete(key);
+    for (const [key, { lastRunMs, own }] of this.#windows) {
+      if (key !== running && own < OWN_LIMIT && now - lastRunMs >= WINDOW_MS) this.#windows.delete(key);
     }
   }
 }

@@ -184,3 +184,36 @@ test("a lease is released only when the renewal under way is over", async () => 
   await running;
   expect(steps).toEqual(["renewed", "released"]);
 });
+
+test.each([
+  ["stops", ["handed over", "released"]],
+  ["loses its lease", ["released"]],
+])("a controller hands over only while its leader holds the lease: the leader %s", async (end, expected) => {
+  const steps: string[] = [];
+  const held = Promise.withResolvers<void>();
+  let leads = false;
+  const elector = {
+    isWedged: false,
+    acquire: async () => {},
+    hold: (signal: AbortSignal) => {
+      leads = true;
+      signal.addEventListener("abort", () => held.resolve());
+      return held.promise;
+    },
+    release: async () => void steps.push("released"),
+  } as unknown as LeaderElector;
+  const deps = { clock: createFakeClock(), log: SILENT, metrics: NO_CONTROLLER_METRICS, random: () => 0 };
+  const manager = createManager({ ...deps, elector });
+  const handOver = async () => {
+    steps.push("handed over");
+    throw new Error("a failure does not keep the lease");
+  };
+  manager.addController({ name: "test", reconcile: async () => DONE, sources: [], handOver });
+  const stop = new AbortController();
+  const running = Promise.allSettled([manager.run(stop.signal)]);
+  await waitUntil("it to lead", () => leads, DEADLINE);
+  if (end === "stops") stop.abort();
+  else held.reject(new Error("lost"));
+  await running;
+  expect(steps).toEqual(expected);
+});

@@ -27,6 +27,7 @@ interface AnnouncementOutcome {
 
 /** Retry interval for peers that have not been notified yet. */
 const RETRY_MS = 2_000;
+const RELEASES_AT_ONCE = 32;
 const FINALIZER = FINALIZERS.announceDeparture;
 /** Set by the API server for a foreground deletion, which terminates the node's pods immediately. */
 const CHILDREN_FIRST = "foregroundDeletion";
@@ -80,7 +81,11 @@ export async function releaseDepartureFinalizers(
   // The cache may not show a finalizer that was just set.
   const mayHaveOne = ({ spec, metadata }: ArchiveNode) =>
     spec.deletion?.announce !== undefined || metadata.finalizers?.includes(FINALIZER) === true;
-  await awaitAll(nodes.filter(mayHaveOne).map((node) => release(deps, keyOf(node), signal)));
+  const keys = nodes.filter(mayHaveOne).map(keyOf).values();
+  const work = async () => {
+    for (const key of keys) await release(deps, key, signal);
+  };
+  await awaitAll(Array.from({ length: RELEASES_AT_ONCE }, work));
 }
 
 async function release(deps: DepartureAnnouncementDeps, key: ObjectKey, signal: AbortSignal): Promise<void> {
