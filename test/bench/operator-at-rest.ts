@@ -31,9 +31,11 @@ import { archiveNode, federationPeer, nodeName, syncPolicy } from "./operator/ob
 import { seedCopies } from "./operator/seed.ts";
 
 const NODES = Number(process.env["BENCH_OPERATOR_NODES"] ?? 5_000);
-const IDLE_MS = Number(process.env["BENCH_OPERATOR_IDLE_SECONDS"] ?? 120) * 1_000;
+const IDLE_MS = Number(process.env["BENCH_OPERATOR_IDLE_SECONDS"] ?? 240) * 1_000;
 /** As Prometheus would; the scrapes are part of the operator's work at rest. */
 const SCRAPE_MS = 30_000;
+/** The operator compacts its heap once after the start, as soon as it is idle. */
+const SETTLE_MS = 20_000;
 
 type StoredNode = ArchiveNode & KubeObject;
 
@@ -130,6 +132,7 @@ async function showStart(bench: Bench, { operator, pods, before }: Start): Promi
 
 async function showIdle(bench: Bench, operator: OperatorProcess, pods: PodSimulator): Promise<void> {
   const polls = () => pods.calls.get(`GET ${ADMIN_PATHS.status}`) ?? 0;
+  await sleep(SETTLE_MS, undefined, { signal: bench.signal });
   const before = await bench.audit.counts();
   const cpuBefore = await operator.metric("process_cpu_seconds_total");
   const pollsBefore = polls();

@@ -67,9 +67,14 @@ function countConditions(registry: Registry, objects: CountedObjects): void {
 
 /** Incrementing a series of prom-client for each condition would make scrapes slow in large clusters. */
 function countByTypeAndStatus(objects: readonly WithConditions[]) {
-  return [...Map.groupBy(objects.flatMap(conditionsOf), ({ type }) => type)].flatMap(([type, ofType]) =>
-    [...Map.groupBy(ofType, ({ status }) => status)].map(([status, { length }]) => ({ type, status, count: length })),
-  );
+  const byType = new Map<string, Map<string, number>>();
+  for (const object of objects) {
+    for (const { type, status } of conditionsOf(object)) {
+      const byStatus = byType.get(type) ?? new Map<string, number>();
+      byType.set(type, byStatus.set(status, (byStatus.get(status) ?? 0) + 1));
+    }
+  }
+  return [...byType].flatMap(([type, byStatus]) => [...byStatus].map(([status, count]) => ({ type, status, count })));
 }
 
 function conditionsOf({ status }: WithConditions): readonly ConditionSummary[] {
@@ -148,20 +153,20 @@ function listUnhealthyNodes(registry: Registry, { archiveNodes }: CountedObjects
 
 /** One series per node, unlike the other metrics, because a lag has to be traced to a specific node. */
 function exportTrustSequences(registry: Registry, { archiveNodes }: CountedObjects): void {
-  const sequence = (name: string, help: string, of: (node: ArchiveNode) => number | undefined) =>
-    new Gauge({
-      name,
-      help,
-      labelNames: ["node"],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const node of archiveNodes()) {
-          const value = of(node);
-          if (value !== undefined) this.set({ node: `${node.metadata.namespace}/${node.metadata.name}` }, value);
-        }
-      },
+  const sequence = (name: string, help: string, of: (node: ArchiveNode) => number | undefined) => {
+    const gauge = new Gauge({ name, help, labelNames: ["node"], registers: [registry] });
+    const withoutValues = gauge.get();
+    // The values are not stored in the gauge: thousands that outlive each scrape would fill the heap's old generation.
+    gauge.get = async () => ({
+      ...(await withoutValues),
+      values: archiveNodes().flatMap((node) => {
+        const value = of(node);
+        return value === undefined
+          ? []
+          : { value, labels: { node: `${node.metadata.namespace}/${node.metadata.name}` } };
+      }),
     });
+  };
   sequence(
     "archivestream_trust_sequence",
     "Sequence of the latest trust document of the node",

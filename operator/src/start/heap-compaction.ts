@@ -13,10 +13,14 @@ const MIN_GROWTH_BYTES = 24 * 1024 ** 2;
 const HEAP_BYTES = { min: 96 * 1024 ** 2, max: 512 * 1024 ** 2 };
 
 /**
- * How much a compacted heap may grow before the next full collection, in percent. The limit of the image suits the start, when
- * collections are frequent.
+ * How much a large heap may grow before the next full collection. A tight limit costs little while idle, when collections are
+ * rare. Otherwise the command line applies; 0 leaves the choice to V8.
  */
-const IDLE_GROWTH_PERCENT = 10;
+const GROWTH_FLAG = "--heap-growing-percent=";
+const GROWTH = {
+  idle: `${GROWTH_FLAG}10`,
+  busy: process.execArgv.find((flag) => flag.startsWith(GROWTH_FLAG)) ?? `${GROWTH_FLAG}0`,
+};
 
 const heapBytes = (): number => getHeapStatistics().total_heap_size;
 
@@ -26,8 +30,9 @@ export function compactHeapWhenIdle(): Disposable {
   const timer = setInterval(() => {
     const isIdle = performance.eventLoopUtilization(previous).utilization < MAX_UTILIZATION;
     const bytes = heapBytes();
-    if (isIdle && bytes > Math.max(HEAP_BYTES.min, compactedBytes + MIN_GROWTH_BYTES) && bytes < HEAP_BYTES.max) {
-      setFlagsFromString(`--heap-growing-percent=${IDLE_GROWTH_PERCENT}`);
+    const mayShrink = isIdle && bytes > HEAP_BYTES.min && bytes < HEAP_BYTES.max;
+    setFlagsFromString(mayShrink ? GROWTH.idle : GROWTH.busy);
+    if (mayShrink && bytes > compactedBytes + MIN_GROWTH_BYTES) {
       // `gc` exists only in contexts that are created after the flag is set.
       setFlagsFromString("--expose-gc");
       runInNewContext('gc({ type: "major", flavor: "last-resort" })');
