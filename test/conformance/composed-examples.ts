@@ -22,6 +22,8 @@ const URLS = [
   "http://example.com/?z=1&a=2",
   "http://example.com/a;jsessionid=0123456789abcdef0123456789abcdef",
   "http://example.com/a/./b/../c//d/",
+  "http://3323068417/../a",
+  "dns:Example.org",
   "urn:UUID:A%41 b",
 ];
 
