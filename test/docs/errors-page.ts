@@ -26,7 +26,7 @@ export function errorsPage(): string {
     `What the conditions of objects in Kubernetes mean: [ArchiveNode](archivenode.md#conditions),
 [FederationPeer](federationpeer.md#conditions), [SyncPolicy](syncpolicy.md#conditions).`,
     "## Error codes of the HTTP API",
-    `Every error answer of a node is an RFC 9457 problem (\`application/problem+json\`) with these members:`,
+    `Every error response of a node is an RFC 9457 problem (\`application/problem+json\`) with these members:`,
     table(
       ["member", "meaning"],
       [

@@ -9,7 +9,7 @@ export interface WaitOptions {
   readonly everyMs?: number;
 }
 
-/** Checks take CPU time from what they wait for. Pausing for this share of the time waited so far prolongs a wait only slightly. */
+/** Polling competes for CPU time with the awaited work, so the interval grows with the time already waited. */
 const PAUSE = { share: 1 / 20, leastMs: 50, longestMs: 200 };
 
 type NotYet = undefined | null | false;

@@ -2,7 +2,7 @@
  * Encodes and signs the X.509 certificates (RFC 5280) of nodes and of the operator, with ECDSA P-256 and SHA-256. The structure is
  * written with ASN.1 primitives: certificate libraries load slowly, and take four times as long for a certificate.
  *
- * Not part of `index.ts`, so that only those who make certificates load it.
+ * Not exported from `index.ts`, so that it is loaded only when a certificate is created.
  */
 import { generateKeyPairSync, hash, type KeyObject, randomBytes, sign } from "node:crypto";
 import { isIP } from "node:net";
@@ -108,7 +108,7 @@ export function nodeExtensions(hosts: readonly string[]): readonly Extension[] {
 export function signCertificate(content: CertificateContent, signer: Signer): string {
   const signed = sequence(
     explicit(TAGS.version, new asn1.Integer({ value: VERSION_3 })),
-    // 16 bytes, first bit clear: positive, and far over the 64 random bits that users of RFC 5280 ask for.
+    // 16 bytes with the first bit clear: positive, and well above the commonly required 64 random bits.
     new asn1.Integer({ valueHex: Uint8Array.of(0x40, ...randomBytes(15)) }),
     SIGNATURE_ALGORITHM,
     signer.name,

@@ -13,7 +13,7 @@ export interface FilesWithCapturesInput {
 }
 
 const FILE = `SELECT b.sequence, b.collection, b.first_id, b.last_id FROM blobs b JOIN collections c ON c.id = b.collection
-  WHERE c.name = ? AND b.hash = ?`;
+  WHERE c.name = :collection AND b.hash = :hash`;
 /** Used for a single URL, which has few captures, while a file may have a million. */
 const BY_KEY = `SELECT 1 FROM captures INDEXED BY captures_by_key WHERE collection = :collection AND urlkey >= :keyFrom AND urlkey < :keyTo
     AND timestamp BETWEEN :from AND :to AND blob = :blob LIMIT 1`;
@@ -31,7 +31,7 @@ export function filesWithCaptures(
   { collection, hashes, captures }: FilesWithCapturesInput,
 ): readonly string[] {
   return hashes.filter((hash) => {
-    const file = prepared(database, FILE).get(collection, hash);
+    const file = prepared(database, FILE).get({ collection, hash });
     if (file === undefined) return false;
     const row = file as unknown as FileRow;
     return captures.some((range) => hasAny(database, row, range)) || hasAnyBeside(database, row, captures);

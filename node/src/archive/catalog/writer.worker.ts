@@ -46,10 +46,10 @@ function advance(database: DatabaseSync, journalEnd: number): void {
 }
 
 const KNOWN =
-  "SELECT b.sequence FROM blobs b JOIN collections c ON c.id = b.collection WHERE c.name = ? AND b.hash = ?";
+  "SELECT b.sequence FROM blobs b JOIN collections c ON c.id = b.collection WHERE c.name = :collection AND b.hash = :hash";
 
 function known(database: DatabaseSync, { collection, hash }: JournalEntry | Withdrawal): number | undefined {
-  const row = prepared(database, KNOWN).get(collection, hash);
+  const row = prepared(database, KNOWN).get({ collection, hash });
   return row === undefined ? undefined : Number(row["sequence"]);
 }
 

@@ -59,7 +59,7 @@ export class CollectionList {
     return isDescription(value) ? value : NO_DESCRIPTION;
   }
 
-  /** Why readers may find nothing of an address, as far as they are to know. */
+  /** The restriction that readers are shown when a URL has no visible captures. */
   restrictionOf(names: readonly string[], url: string): Restriction | undefined {
     const urlkey = surt(url);
     const telling = this.#all.filter(({ name }) => names.includes(name) && this.descriptionOf(name).isSilent !== true);

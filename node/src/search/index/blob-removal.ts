@@ -19,7 +19,7 @@ interface Remainder {
 }
 
 const statements = (database: DatabaseSync) => ({
-  pages: database.prepare("SELECT DISTINCT page FROM sightings WHERE blob = ? LIMIT ?"),
+  pages: database.prepare("SELECT DISTINCT page FROM sightings WHERE blob = :blob LIMIT :limit"),
   docsOf: database.prepare("SELECT DISTINCT doc FROM sightings WHERE blob = ? AND page = ?"),
   dropSightings: database.prepare("DELETE FROM sightings WHERE blob = ? AND page = ?"),
   remainders: database.prepare(
@@ -66,7 +66,7 @@ export class BlobRemoval {
    * @returns whether nothing of the blob is left
    */
   step(blob: number): boolean {
-    const pages = this.#sql.pages.all(blob, PAGES_PER_STEP).map((row) => Number(row["page"]));
+    const pages = this.#sql.pages.all({ blob, limit: PAGES_PER_STEP }).map((row) => Number(row["page"]));
     for (const page of pages) this.#removeFromPage(blob, page);
     if (pages.length === PAGES_PER_STEP || !this.#segments.purge()) return false;
     this.#sql.dropWaiting.run(blob);

@@ -22,7 +22,7 @@ interface RenewalRange {
 
 const statements = (database: DatabaseSync) => ({
   state: database.prepare("SELECT value FROM meta WHERE key = ?"),
-  setState: database.prepare("INSERT OR REPLACE INTO meta(key, value) VALUES (?, ?)"),
+  setState: database.prepare("INSERT OR REPLACE INTO meta(key, value) VALUES (:key, :value)"),
   withoutText: database.prepare(
     `SELECT blob, url, mime FROM docs WHERE blob > ? AND blob <= ? AND length = title_words AND mime GLOB 'application/*'`,
   ),
@@ -119,6 +119,6 @@ export class DocumentRenewal {
   }
 
   #note({ done, last }: RenewalRange): void {
-    this.#sql.setState.run(STATE, `${READER} ${done} ${last}`);
+    this.#sql.setState.run({ key: STATE, value: `${READER} ${done} ${last}` });
   }
 }

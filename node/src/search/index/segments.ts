@@ -47,7 +47,7 @@ const statements = (database: DatabaseSync) => ({
     "SELECT id, first, block FROM term_blocks JOIN postings USING (id) WHERE segment = ? ORDER BY first LIMIT ?",
   ),
   dropBlock: database.prepare("DELETE FROM postings WHERE id = ?"),
-  dropTerms: database.prepare("DELETE FROM term_blocks WHERE segment = ? AND first <= ?"),
+  dropTerms: database.prepare("DELETE FROM term_blocks WHERE segment = :segment AND first <= :upTo"),
   addChunk: database.prepare("INSERT INTO places(chunk) VALUES (?)"),
   takeChunk: database.prepare("DELETE FROM places WHERE id = ? RETURNING chunk"),
   renumber: database.prepare("UPDATE term_blocks SET segment = :to WHERE segment = :from"),
@@ -178,7 +178,7 @@ export class SegmentWriter {
       const last = blocks.at(-1);
       if (last === undefined) return;
       for (const { id } of blocks) this.#sql.dropBlock.run(id);
-      this.#sql.dropTerms.run(segment, last.first);
+      this.#sql.dropTerms.run({ segment, upTo: last.first });
       for (const { block } of blocks) yield* readBlock(block);
     }
   }

@@ -1,4 +1,4 @@
-/** The searchable words of a URL: host labels and path, without scheme, `www` and file suffixes of web pages. */
+/** The searchable words of a URL: host labels, path and query, without scheme, `www` and file suffixes of web pages. */
 const MAX_CHARS = 2_000;
 
 export function urlWords(url: string): string {

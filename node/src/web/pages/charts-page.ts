@@ -19,7 +19,7 @@ export interface ChartsPage {
   readonly years: readonly Facet[];
   readonly types: readonly Facet[];
   readonly hosts: readonly Facet[];
-  /** Bytes received by month, as `2024-05`. Absent where the reader may not have whole files. */
+  /** Bytes received by month, as `2024-05`. Absent if the reader may not download whole files. */
   readonly growth: readonly Facet[] | undefined;
 }
 

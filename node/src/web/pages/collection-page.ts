@@ -31,7 +31,7 @@ interface ListedFile extends BlobInfo {
 
 export interface CollectionPage extends ShownCollection {
   readonly totals: CollectionTotals | undefined;
-  /** Newest first. Absent where the reader may not have whole files. */
+  /** Newest first. Absent if the reader may not download whole files. */
   readonly files: readonly ListedFile[] | undefined;
   /** Cursor of the next page of the list. */
   readonly next: string | undefined;

@@ -83,8 +83,10 @@ export function recordCopied(
 }
 
 function isOwn(database: DatabaseSync, { collection, hash }: CopyName): boolean {
-  const own = database.prepare(`SELECT 1 FROM copied WHERE collection = ? AND hash = ? AND listed = ${OWN}`);
-  return own.get(collection, hash) !== undefined;
+  const own = database.prepare(
+    `SELECT 1 FROM copied WHERE collection = :collection AND hash = :hash AND listed = ${OWN}`,
+  );
+  return own.get({ collection, hash }) !== undefined;
 }
 
 function forgetCopied(database: DatabaseSync, { collection, hash }: CopyName): void {

@@ -254,8 +254,8 @@ function keepOnly(database: DatabaseSync, pairs: readonly PairName[]): void {
     "SELECT p.id FROM pairs p JOIN json_each(?) n ON p.peer = n.value ->> 0 AND p.collection = n.value ->> 1";
   database.prepare(`DELETE FROM wanted WHERE pair NOT IN (${kept})`).run(named);
   database.prepare(`DELETE FROM pairs WHERE id NOT IN (${kept})`).run(named);
-  const insert = database.prepare("INSERT OR IGNORE INTO pairs (peer, collection) VALUES (?, ?)");
-  for (const { peer, collection } of pairs) insert.run(peer, collection);
+  const insert = database.prepare("INSERT OR IGNORE INTO pairs (peer, collection) VALUES (:peer, :collection)");
+  for (const { peer, collection } of pairs) insert.run({ peer, collection });
 }
 
 function takePage(
@@ -289,8 +289,9 @@ function takePage(
 /** Files that are still wanted keep their state, such as their failure count. */
 function replaceAll(database: DatabaseSync, input: Parameters<WantedCalls["replace"]>[0]): void {
   const listed = input.items.map(({ hash }) => hash);
-  const others = "DELETE FROM wanted WHERE pair = ? AND hash NOT IN (SELECT value FROM json_each(?)) RETURNING hash";
-  const gone = database.prepare(others).all(input.pair, JSON.stringify(listed));
+  const others =
+    "DELETE FROM wanted WHERE pair = :pair AND hash NOT IN (SELECT value FROM json_each(:listed)) RETURNING hash";
+  const gone = database.prepare(others).all({ pair: input.pair, listed: JSON.stringify(listed) });
   const left = removeHolder(database, input.pair, listed, "others");
   scheduleRecount(database, input.pair, [...gone.map(({ hash }) => String(hash)), ...left]);
   database.prepare("UPDATE pairs SET held = 0 WHERE id = ?").run(input.pair);

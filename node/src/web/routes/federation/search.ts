@@ -64,7 +64,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
         body: SearchRequestSchema,
         response: { 200: SearchResponseSchema, ...ProblemReplies },
       },
-      // Callers are refused before the body is read, unless it takes the body to identify them.
+      // Unsigned requests are checked before the body is read. Signed ones are checked afterwards: the signature covers the body.
       onRequest: async (request) => {
         if (!isSigned(request)) admit(request);
       },
