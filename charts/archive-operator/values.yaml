@@ -78,7 +78,7 @@ logLevel: info
 resources:
   requests:
     cpu: 50m
-    memory: 256Mi # 222 MB with 1,000 archives: test/bench/results/operator.md
+    memory: 256Mi # 217 MB with 1,000 archives: test/bench/results/operator.md
   limits:
     memory: 1Gi
 

@@ -1,5 +1,6 @@
 /** `kubectl archive`: common tasks for archives in a cluster, using only kubectl. */
 import { openAsBlob } from "node:fs";
+import { access, constants, stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { LABELS } from "@archivestream/crds";
@@ -62,11 +63,19 @@ async function upload(cluster: Cluster, archive: string, files: readonly string[
   return 0;
 }
 
+async function contentOf(file: string): Promise<Blob> {
+  try {
+    await access(file, constants.R_OK);
+    if ((await stat(file)).isFile()) return await openAsBlob(file);
+  } catch (error) {
+    throw new UserError(`${file} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
+  }
+  throw new UserError(`${file} is not a regular file`);
+}
+
 /** @throws {UserError} why the file was rejected */
 async function store(url: string, token: string, file: string): Promise<string> {
-  const body = await openAsBlob(file).catch(() => {
-    throw new UserError(`${file} cannot be read`);
-  });
+  const body = await contentOf(file);
   const query = new URLSearchParams({ filename: basename(file) }).toString();
   const headers = { authorization: `Bearer ${token}` };
   const response = await fetch(`${url}?${query}`, { method: "POST", headers, body });

@@ -40,6 +40,7 @@ test("upload stores a file once, and says why it rejects another", async () => {
   await writeFile(path, "not an archive");
   await expect(archive("upload", "library", path)).rejects.toThrow(/\n.*two pages\.warc\.gz: .*WARC/);
   await expect(archive("upload", "library", join(folder.path, "absent"))).rejects.toThrow("absent cannot be read");
+  await expect(archive("upload", "library", folder.path)).rejects.toThrow("is not a regular file");
 });
 
 test("logs shows the lines of an archive's pods only", async () => {

@@ -60,7 +60,14 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
       documents: context.issued(node.metadata.uid),
     });
   };
-  const departure = { client, now, recordEvent, depart: departBy(admin.client, podsOf) };
+  const departure = {
+    client,
+    archiveNodes,
+    clock: context.clock,
+    now,
+    recordEvent,
+    depart: departBy(admin.client, podsOf),
+  };
   const reconcile = createArchiveNodeReconciler({
     client,
     caches,

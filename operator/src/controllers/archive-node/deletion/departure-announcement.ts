@@ -5,6 +5,7 @@
  */
 import { type ArchiveNode, FINALIZERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
+import { pause } from "@archivestream/kube-runtime/client/clock.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import { DONE, type ReconcileResult, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
@@ -19,6 +20,8 @@ export interface DepartureAnnouncementDeps extends Pick<ControllerContext, "clie
   readonly depart: (node: ObjectKey, signal: AbortSignal) => Promise<AdminDeparture | "no-pod" | undefined>;
 }
 
+type ReleaseDeps = DepartureAnnouncementDeps & Pick<ControllerContext, "archiveNodes" | "clock">;
+
 interface AnnouncementOutcome {
   readonly type: "Normal" | "Warning";
   readonly reason: "DepartureAnnounced" | "DepartureNotAnnounced";
@@ -28,6 +31,7 @@ interface AnnouncementOutcome {
 /** Retry interval for peers that have not been notified yet. */
 const RETRY_MS = 2_000;
 const RELEASES_AT_ONCE = 32;
+const CACHE_LAG_MS = 100;
 const FINALIZER = FINALIZERS.announceDeparture;
 /** Set by the API server for a foreground deletion, which terminates the node's pods immediately. */
 const CHILDREN_FIRST = "foregroundDeletion";
@@ -74,7 +78,7 @@ export async function announceDeparture(
  * leader sets them again.
  */
 export async function releaseDepartureFinalizers(
-  deps: DepartureAnnouncementDeps,
+  deps: ReleaseDeps,
   nodes: readonly ArchiveNode[],
   signal: AbortSignal,
 ): Promise<void> {
@@ -88,22 +92,24 @@ export async function releaseDepartureFinalizers(
   await awaitAll(Array.from({ length: RELEASES_AT_ONCE }, work));
 }
 
-async function release(deps: DepartureAnnouncementDeps, key: ObjectKey, signal: AbortSignal): Promise<void> {
-  const node = await deps.client.get<ArchiveNode & KubeObject>(RESOURCES.ArchiveNode, key, signal);
-  const { finalizers = [], deletionTimestamp } = node?.metadata ?? {};
-  if (node === undefined || !finalizers.includes(FINALIZER)) return;
+/** Also patches a node whose cached copy has no finalizer: a conflict shows that the copy is stale. */
+async function release(deps: ReleaseDeps, key: ObjectKey, signal: AbortSignal): Promise<void> {
+  const node = deps.archiveNodes.get(key);
+  if (node === undefined) return;
+  const { finalizers = [], deletionTimestamp } = node.metadata;
   const others = finalizers.filter((one) => one !== FINALIZER);
   try {
-    await setFinalizers(deps, node, others, signal);
+    if (!(await setFinalizers(deps, node, others, signal))) return;
   } catch (error) {
-    if (error instanceof KubeError && error.code === "CONFLICT") return release(deps, key, signal);
-    throw error;
+    if (!(error instanceof KubeError) || error.code !== "CONFLICT") throw error;
+    await pause(deps.clock, CACHE_LAG_MS, signal);
+    return release(deps, key, signal);
   }
-  if (deletionTimestamp === undefined) return;
+  if (deletionTimestamp === undefined || !finalizers.includes(FINALIZER)) return;
   const outcome = notAnnounced(
     "the operator stopped before all peers were notified; they will detect the departure themselves",
   );
-  await deps.recordEvent(node, { ...outcome, action: "AnnounceDeparture" }, signal);
+  await deps.recordEvent(node as ArchiveNode & KubeObject, { ...outcome, action: "AnnounceDeparture" }, signal);
 }
 
 /**
