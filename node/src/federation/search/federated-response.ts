@@ -168,7 +168,6 @@ function isCovered({ status }: ArchiveReport): boolean {
 
 export const NOTICES = {
   queryTooLong: "only this archive was searched: the query is too long for its peers",
-  localTags: "only this archive was searched: its peers do not know its tags",
   rateLimited:
     "only this archive was searched: too many anonymous searches of the federation; try again in a second or send the token",
   primaryUnavailable:

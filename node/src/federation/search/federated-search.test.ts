@@ -1,5 +1,5 @@
 /** Deadlines of a federated search, with a fake clock: whatever peers do, the response is ready on time. */
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { createFakeClock, type FakeClock } from "../../../../test/testkit/fake-clock.ts";
 import {
   type FederationOptions,
@@ -261,14 +261,4 @@ test("an invalid query is rejected before any archive is queried", async () => {
   const signal = new AbortController().signal;
   await expect(federation.search(federatedRequest('""'), signal)).rejects.toMatchObject({ code: "BAD_QUERY" });
   await expect(federation.search(federatedRequest("word", { offset: 95 }), signal)).rejects.toThrow("scope=local");
-});
-
-test.each(["word tag:shade", "word -tag:shade"])("%s goes to the local search, which knows the tags", async (q) => {
-  const peer = vi.fn(fastPeer);
-  const search = vi.fn(localServices.search.search.bind(localServices.search));
-  const federation = federationOf({ ...localServices, search: { search } }, { peers: { peer } });
-  const { notice } = await federation.search(federatedRequest(q), new AbortController().signal);
-  expect(notice).toContain("do not know its tags");
-  expect(search).toHaveBeenCalledOnce();
-  expect(peer).not.toHaveBeenCalled();
 });

@@ -116,9 +116,6 @@ async function search(
   // Peers' documents count in the ranking even if no peer has a hit.
   const needsPeerStatistics = !isDeepPage && skipped.some(({ status }) => status === "not_needed");
   if (!hasPeers && !needsPeerStatistics) return searchLocalOnly(deps, request, { query, skipped, signal });
-  if ([...query.filters, ...query.excludedFilters].some(({ field }) => field === "tag")) {
-    return searchLocalOnly(deps, request, { query, notice: NOTICES.localTags, signal });
-  }
   if (isDeepPage) {
     throw badQuery(`a federated search returns only the first ${SEARCH_LIMITS.size} hits: add scope=local`);
   }

@@ -56,7 +56,12 @@ export const SearchQuery = Type.Object(
   { additionalProperties: false },
 );
 
-const HAS_TAG = /(?:^|\s)-?tag:/i;
+/** The start of a `tag:` filter, a phrase or a word, as the query parser splits them. */
+const QUERY_PART = /(-?tag:\S)|"[^"]*"?|[^\s"]+/giu;
+
+function hasTagFilter(query: string): boolean {
+  return [...query.matchAll(QUERY_PART)].some(([, tag]) => tag !== undefined);
+}
 
 /**
  * Peers may have collections that this archive does not have, so only a local query is refused for them.
@@ -69,7 +74,7 @@ export function searchRequestOf(
   access: AccessPolicy,
 ): FederatedRequest {
   // Tags exist only in this archive.
-  const params = { ...query, scope: HAS_TAG.test(query.q) ? ("local" as const) : query.scope };
+  const params = { ...query, scope: hasTagFilter(query.q) ? ("local" as const) : query.scope };
   const held = params.scope === "local" ? named : named?.filter((name) => access.has(name));
   const readable = held === undefined ? access.allReadable(caller) : held.map((name) => access.readable(caller, name));
   return {

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import type { AccessPolicy } from "../../archive/access.ts";
+import { ANONYMOUS } from "../../archive/caller.ts";
+import { searchRequestOf } from "./search-request.ts";
+
+const access = { allReadable: () => [] } as unknown as AccessPolicy;
+
+test.each([
+  ["fern tag:shade", "local"],
+  ['fern -TAG:"deep shade"', "local"],
+  ['"a fern"tag:shade', "local"],
+  ["price tag: 5", "federation"],
+  ['"price tag:5"', "federation"],
+  ['title:"price tag:5" hashtag:fern', "federation"],
+])("only a tag filter keeps a query from the peers: %s", (q, scope) => {
+  const query = { q, scope: "federation" } as Parameters<typeof searchRequestOf>[0];
+  expect(searchRequestOf(query, ANONYMOUS, access).scope).toBe(scope);
+});
