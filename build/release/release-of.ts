@@ -54,6 +54,9 @@ export async function releaseOf(args: readonly string[]): Promise<Release> {
   if (key?.endsWith(".key") === false) throw new PlainError(`--key ${key}: the name must end in .key`);
   const folder = resolve(out);
   checkReplaceable(folder);
+  if (key !== undefined && resolve(key).startsWith(`${folder}/`)) {
+    throw new PlainError(`--key ${key}: keep the key outside ${folder}, which is emptied and published`);
+  }
   const git = (...command: readonly string[]) => output("git", [...command], { cwd: ROOT });
   if ((await git("status", "--porcelain")) !== "") {
     throw new PlainError(

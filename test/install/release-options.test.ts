@@ -17,6 +17,7 @@ test("a folder with anything but an earlier release is not emptied", async () =>
   await expect(release()).rejects.toThrow("holds install.yaml");
 });
 
-test("a key needs the ending that cosign gives it", async () => {
+test("a key needs the ending that cosign gives it, and a place outside the release", async () => {
   await expect(releaseOf([...REGISTRY, "--key", "archives"])).rejects.toThrow("must end in .key");
+  await expect(releaseOf([...REGISTRY, "--key", "out/a.key", "--out", "out"])).rejects.toThrow("keep the key outside");
 });

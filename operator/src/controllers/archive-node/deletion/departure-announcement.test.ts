@@ -1,11 +1,13 @@
 import { type ArchiveNode, FINALIZERS } from "@archivestream/crds";
 import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
+import { systemClock } from "@archivestream/kube-runtime/client/clock.ts";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../../../test/testkit/archive-node-builder.ts";
 import {
   announceDeparture,
   type DepartureAnnouncementDeps,
+  releaseDepartureFinalizers,
   updateDepartureFinalizer,
 } from "./departure-announcement.ts";
 
@@ -84,4 +86,23 @@ test("after a foreground deletion the Event explains why no peer was notified", 
   const finalizers = ["foregroundDeletion", HOLD];
   await announceDeparture(deps, node("1m", { deletionTimestamp: DELETED_AT, finalizers }), SIGNAL);
   expect(notes[0]).toContain("--cascade=background");
+});
+
+test("an operator that stops tries every node despite refusals, and retries after a conflict", async () => {
+  const nodes = Array.from({ length: 100 }, (_, index) => node("1m", { name: String(index), finalizers: [HOLD] }));
+  const patched: string[] = [];
+  const patch = async ({ key: { name } }: { readonly key: { readonly name: string } }) => {
+    const isFirst = !patched.includes(name);
+    patched.push(name);
+    if (name !== "99") throw new KubeError("FORBIDDEN", { method: "PATCH", path: name });
+    if (isFirst) throw new KubeError("CONFLICT", { method: "PATCH", path: name });
+  };
+  const deps = {
+    ...setUp(undefined).deps,
+    client: { patch } as unknown as KubeClient,
+    clock: systemClock,
+    archiveNodes: { get: ({ name }: { readonly name: string }) => nodes[Number(name)] },
+  };
+  await expect(releaseDepartureFinalizers(deps, nodes, SIGNAL)).rejects.toMatchObject({ code: "FORBIDDEN" });
+  expect(patched).toEqual([...nodes.map(({ metadata }) => metadata.name), "99"]);
 });

@@ -86,10 +86,15 @@ export async function releaseDepartureFinalizers(
   const mayHaveOne = ({ spec, metadata }: ArchiveNode) =>
     spec.deletion?.announce !== undefined || metadata.finalizers?.includes(FINALIZER) === true;
   const keys = nodes.filter(mayHaveOne).map(keyOf).values();
+  const errors: unknown[] = [];
   const work = async () => {
-    for (const key of keys) await release(deps, key, signal);
+    for (const key of keys) {
+      signal.throwIfAborted();
+      await release(deps, key, signal).catch((error: unknown) => errors.push(error));
+    }
   };
   await awaitAll(Array.from({ length: RELEASES_AT_ONCE }, work));
+  if (errors.length > 0) throw errors[0];
 }
 
 /** Also patches a node whose cached copy has no finalizer: a conflict shows that the copy is stale. */
