@@ -1,7 +1,7 @@
 /** The installed Chromium, headless. It makes no background requests and resolves no host except this machine. */
 import { execFileSync } from "node:child_process";
 import { type Browser, chromium } from "playwright-core";
-import { FEWER_FEATURES } from "../../node/src/collect/browser/playwright-switches.ts";
+import { DISABLE_FEATURES_SWITCH } from "../../node/src/collect/browser/playwright-switches.ts";
 import { runsWithoutError } from "./no-hard-links.ts";
 
 const QUIET = [
@@ -15,7 +15,7 @@ const QUIET = [
  * Playwright disables storage partitioning. Users' browsers enable it, and need it to start a service worker in a
  * cross-site frame.
  */
-const PARTITIONED_STORAGE = FEWER_FEATURES.replace("ThirdPartyStoragePartitioning,", "");
+const PARTITIONED_STORAGE = DISABLE_FEATURES_SWITCH.replace("ThirdPartyStoragePartitioning,", "");
 const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE *.localhost";
 const START_MS = 60_000;
 

@@ -57,6 +57,7 @@ export class HotLoopBreaker {
     const window = this.#windowOf(key, about, now);
     window.count += 1;
     window.lastRunMs = now;
+    this.#sweep(now);
     if (cause !== "unknown") window.own = cause === "own-writes" ? window.own + 1 : 0;
     const over = Math.max(window.own - OWN_LIMIT, window.count - LIMIT - 1);
     const hotLoop = window.own === OWN_LIMIT;
@@ -66,7 +67,6 @@ export class HotLoopBreaker {
 
   #windowOf(key: string, about: string, now: number): Window {
     const known = this.#windows.get(key);
-    this.#sweep(now, key);
     if (known?.about === about) {
       if (now - known.startedMs >= WINDOW_MS) {
         known.startedMs = now;
@@ -80,11 +80,11 @@ export class HotLoopBreaker {
   }
 
   /** Forgets the keys that have not run for a while, unless they may be in a throttled loop. */
-  #sweep(now: number, running: string): void {
+  #sweep(now: number): void {
     if (this.#windows.size < 1_000 || now - this.#sweptMs < WINDOW_MS) return;
     this.#sweptMs = now;
     for (const [key, { lastRunMs, own }] of this.#windows) {
-      if (key !== running && own < OWN_LIMIT && now - lastRunMs >= WINDOW_MS) this.#windows.delete(key);
+      if (own < OWN_LIMIT && now - lastRunMs >= WINDOW_MS) this.#windows.delete(key);
     }
   }
 }

@@ -186,9 +186,9 @@ test("a lease is released only when the renewal under way is over", async () => 
 });
 
 test.each([
-  ["stops", ["handed over", "released"]],
+  ["stops", ["hook ran", "released"]],
   ["loses its lease", ["released"]],
-])("a controller hands over only while its leader holds the lease: the leader %s", async (end, expected) => {
+])("a shutdown hook runs only while its leader holds the lease: the leader %s", async (end, expected) => {
   const steps: string[] = [];
   const held = Promise.withResolvers<void>();
   let leads = false;
@@ -204,11 +204,11 @@ test.each([
   } as unknown as LeaderElector;
   const deps = { clock: createFakeClock(), log: SILENT, metrics: NO_CONTROLLER_METRICS, random: () => 0 };
   const manager = createManager({ ...deps, elector });
-  const handOver = async () => {
-    steps.push("handed over");
+  const onShutdown = async () => {
+    steps.push("hook ran");
     throw new Error("a failure does not keep the lease");
   };
-  manager.addController({ name: "test", reconcile: async () => DONE, sources: [], handOver });
+  manager.addController({ name: "test", reconcile: async () => DONE, sources: [], onShutdown });
   const stop = new AbortController();
   const running = Promise.allSettled([manager.run(stop.signal)]);
   await waitUntil("it to lead", () => leads, DEADLINE);

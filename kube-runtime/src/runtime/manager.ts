@@ -2,7 +2,7 @@
  * Starts the parts of an operator in order and stops them in reverse.
  *
  * Start: reflectors, caches synced, queues fill, lease, workers. Stop: no new keys, running reconciles finish,
- * controllers hand over, reflectors end, the lease is released. Followers keep warm caches and full queues.
+ * shutdown hooks run, reflectors end, the lease is released. Followers keep warm caches and full queues.
  */
 import { addAbortListener } from "node:events";
 import { aborted } from "../client/aborted.ts";
@@ -17,8 +17,8 @@ import type { BoundSource } from "./sources.ts";
 
 export interface ManagedController extends ControllerOptions {
   readonly sources: readonly BoundSource[];
-  /** Runs when the leader stops in order: after its last reconcile, while it still holds the lease. */
-  readonly handOver?: (signal: AbortSignal) => Promise<void>;
+  /** Runs at a graceful shutdown of the leader: after its last reconcile, while it still holds the lease. */
+  readonly onShutdown?: (signal: AbortSignal) => Promise<void>;
 }
 
 /** Runs alongside the controllers, on the leader only, until `signal` aborts. */
@@ -45,7 +45,7 @@ export interface ManagerDeps extends ControllerDeps {
 const SYNC_TIMEOUT_MS = 120_000;
 /** These three add up to less than the 40 s that the pod has to stop. */
 const DRAIN_TIMEOUT_MS = 25_000;
-const HAND_OVER_TIMEOUT_MS = 8_000;
+const SHUTDOWN_HOOKS_TIMEOUT_MS = 8_000;
 const RELEASE_TIMEOUT_MS = 5_000;
 const SYNC_POLL_MS = 50;
 /** How long to wait for the first response for an optional kind, which would otherwise be reported as missing. */
@@ -80,7 +80,7 @@ class OrderedManager implements Manager {
   readonly #controllers: Controller[] = [];
   readonly #sources: { start(signal: AbortSignal): Promise<void> }[] = [];
   readonly #backgrounds: Background[] = [];
-  readonly #handOvers: NonNullable<ManagedController["handOver"]>[] = [];
+  readonly #shutdownHooks: NonNullable<ManagedController["onShutdown"]>[] = [];
   #stopping = false;
 
   constructor(deps: ManagerDeps) {
@@ -95,7 +95,7 @@ class OrderedManager implements Manager {
   addController(options: ManagedController): Controller {
     const controller = new Controller(options, this.#deps);
     this.#controllers.push(controller);
-    if (options.handOver !== undefined) this.#handOvers.push(options.handOver);
+    if (options.onShutdown !== undefined) this.#shutdownHooks.push(options.onShutdown);
     for (const bind of options.sources) this.#sources.push(bind(controller, this.#deps.clock));
     return controller;
   }
@@ -158,16 +158,16 @@ class OrderedManager implements Manager {
     // Returns immediately when leadership is lost: another process might lead while slow reconciles are awaited.
     await Promise.race([work, held.lost]);
     cancel();
-    if (!lost.signal.aborted) await this.#handOver(lost.signal);
+    if (!lost.signal.aborted) await this.#runShutdownHooks(lost.signal);
     holding.abort();
     await held.ended;
   }
 
-  async #handOver(lost: AbortSignal): Promise<void> {
-    const signal = AbortSignal.any([lost, AbortSignal.timeout(HAND_OVER_TIMEOUT_MS)]);
+  async #runShutdownHooks(lost: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([lost, AbortSignal.timeout(SHUTDOWN_HOOKS_TIMEOUT_MS)]);
     const failed = (error: unknown) =>
       this.#deps.log.warn({ err: error }, "a controller could not finish its shutdown");
-    await Promise.all(this.#handOvers.map((handOver) => handOver(signal).catch(failed)));
+    await Promise.all(this.#shutdownHooks.map((onShutdown) => onShutdown(signal).catch(failed)));
   }
 
   /** Resolves when draining starts. After the drain timeout, running work is aborted. */

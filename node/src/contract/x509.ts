@@ -67,6 +67,13 @@ export const EXTENSIONS = {
   serverAndClient: extension(OIDS.extendedKeyUsage, sequence(oid(OIDS.serverAuth), oid(OIDS.clientAuth))),
 } as const;
 
+export interface KeyAndCertificate {
+  /** PKCS#8 PEM. */
+  readonly key: string;
+  /** PEM. */
+  readonly certificate: string;
+}
+
 export interface CertificateKeys {
   /** PKCS#8 PEM. */
   readonly key: string;
@@ -84,12 +91,12 @@ export function generateKeys(): CertificateKeys {
   };
 }
 
-/** A new key with its self-signed certificate, both as PEM. */
+/** A new key with its self-signed certificate. */
 export function selfSigned(
   commonName: string,
   { notBefore, notAfter }: Pick<CertificateContent, "notBefore" | "notAfter">,
   extensions: readonly Extension[],
-): { readonly key: string; readonly certificate: string } {
+): KeyAndCertificate {
   const { key, privateKey, spki } = generateKeys();
   const subject = nameOf(commonName);
   const content = { subject, spki, notBefore, notAfter, extensions: [...extensions, subjectKeyExtension(spki)] };

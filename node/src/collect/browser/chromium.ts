@@ -3,7 +3,7 @@ import { createHash, X509Certificate } from "node:crypto";
 import type { Browser } from "playwright-core";
 import { CrawlError } from "../crawl/errors.ts";
 import { findChromium } from "./find-chromium.ts";
-import { FEWER_FEATURES } from "./playwright-switches.ts";
+import { DISABLE_FEATURES_SWITCH } from "./playwright-switches.ts";
 
 export interface BrowserProxy {
   readonly server: string;
@@ -28,7 +28,7 @@ const SWITCHES: readonly string[] = [
   "--disable-sync",
   "--autoplay-policy=no-user-gesture-required",
   "--mute-audio",
-  FEWER_FEATURES,
+  DISABLE_FEATURES_SWITCH,
 ];
 
 /** @param certificate - of the proxy, which no other browser accepts */

@@ -27,7 +27,7 @@ const DISABLED_FEATURES: readonly string[] = [
  * Replaces Playwright's switch of this name, since only the last one counts. Chromium loads two pages for the address bar of every
  * window, even of a headless one, which takes 0.7 CPU seconds.
  */
-export const FEWER_FEATURES = `--disable-features=${[...DISABLED_FEATURES, "WebUIOmniboxPopup", "WebUIOmniboxAimPopup"].join(",")}`;
+export const DISABLE_FEATURES_SWITCH = `--disable-features=${[...DISABLED_FEATURES, "WebUIOmniboxPopup", "WebUIOmniboxAimPopup"].join(",")}`;
 
 export const PLAYWRIGHT_SWITCHES: readonly string[] = [
   "--disable-field-trial-config",

@@ -1,4 +1,5 @@
 /** Creates the self-signed certificate of the `federation` port (ECDSA P-256) for a node without a configured one. */
+import type { KeyAndCertificate } from "../../contract/x509.ts";
 
 export interface CertificateRequest {
   readonly commonName: string;
@@ -8,12 +9,7 @@ export interface CertificateRequest {
   readonly notAfter: Date;
 }
 
-export interface KeyAndCertificate {
-  /** PKCS#8 PEM. */
-  readonly key: string;
-  /** PEM. */
-  readonly certificate: string;
-}
+export type { KeyAndCertificate };
 
 /** Generates a key and its self-signed certificate. */
 export async function selfSigned(request: CertificateRequest): Promise<KeyAndCertificate> {

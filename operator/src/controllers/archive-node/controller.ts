@@ -95,7 +95,7 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     // Every change of pods, documents or identity triggers a reconcile, so the poller needs no event sources of its own.
     // Documents are pushed even if the reconcile fails.
     reconcile: (key, signal) => reconcile(key, signal).finally(() => admin.poller.setPods(keyText(key), podsOf(key))),
-    handOver: (signal) =>
+    onShutdown: (signal) =>
       releaseDepartureFinalizers(departure, caches.archiveNodes.list().filter(context.isOurs), signal),
     heldBack: heldBackFacts(facts, NAME),
     sources: [

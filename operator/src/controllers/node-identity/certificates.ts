@@ -7,6 +7,7 @@ import {
   type Extension,
   generateKeys,
   hostsExtension,
+  type KeyAndCertificate,
   nameOf,
   nodeExtensions,
   type Signer,
@@ -15,12 +16,7 @@ import {
   subjectOf,
 } from "@archivestream/node/x509";
 
-export interface KeyAndCertificate {
-  /** PKCS#8 PEM. */
-  readonly key: string;
-  /** PEM. */
-  readonly certificate: string;
-}
+export type { KeyAndCertificate };
 
 export interface Period {
   readonly notBefore: Date;

@@ -46,8 +46,8 @@ const DEADLINE_MS = 5_000;
 /** Pods are polled about once a minute, so keeping sockets open in between would waste resources on both sides. */
 const KEEP_ALIVE_MS = 8_000;
 /**
- * A resumed TLS session authenticates the pod with two thirds of the CPU time of a full handshake (2.3 ms vs. 3.5 ms
- * per call), and polls are most of an idle operator's work. Each keeps 10 kB of memory. Pods accept a session
+ * A resumed TLS session authenticates the pod with less CPU time than a full handshake,
+ * and polls are most of an idle operator's work. Each keeps 10 kB of memory. Pods accept a session
  * for five minutes, so sessions are of no use in large clusters, where each pod is polled less often.
  */
 const SESSIONS = 300;

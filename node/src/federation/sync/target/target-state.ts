@@ -2,11 +2,8 @@
 import type { MissingReason, SyncTarget } from "../../../contract/federation-reports.ts";
 import { Tally } from "./target-files.ts";
 
-/**
- * Reasons why a target is incomplete, most severe first: those that need user action precede those that resolve
- * themselves. `placed-elsewhere` is not listed, because such a file is where the policy wants it.
- */
-const BY_SEVERITY: readonly MissingReason[] = [
+/** Reasons that remain until somebody removes their cause, most severe first. */
+const FAILURES: ReadonlySet<MissingReason> = new Set([
   "bad-schedule",
   "corrupt",
   "disputed",
@@ -19,6 +16,14 @@ const BY_SEVERITY: readonly MissingReason[] = [
   "banned",
   "no-holder",
   "too-large",
+]);
+
+/**
+ * Reasons why a target is incomplete, most severe first: those that need user action precede those that resolve
+ * themselves. `placed-elsewhere` is not listed, because such a file is where the policy wants it.
+ */
+const BY_SEVERITY: readonly MissingReason[] = [
+  ...FAILURES,
   "deadline",
   "quota",
   "holder-offline",
@@ -63,22 +68,6 @@ export function reportedCounts({ counts, active, blocked }: Pick<TargetView, "co
   for (const { phase } of active) shown.change(phase, 1);
   return shown;
 }
-
-/** Reasons that remain until somebody removes their cause. */
-const FAILURES: ReadonlySet<MissingReason> = new Set([
-  "bad-schedule",
-  "corrupt",
-  "disputed",
-  "failed",
-  "not-an-archive",
-  "unsound",
-  "disk-reserve",
-  "access-wider",
-  "refused",
-  "banned",
-  "no-holder",
-  "too-large",
-]);
 
 /** Whether all files are blocked, or none was copied and each one failed. */
 function isStuck({ blocked, held, counts }: TargetView): boolean {

@@ -9,7 +9,7 @@ import { isRouted } from "../resources/routes.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { unconfirmedOpenSearch } from "./backend-conditions.ts";
 import type { Blocked } from "./blocked.ts";
-import { immutableSettingsMessage } from "./storage-condition.ts";
+import { immutableSettingsMessage } from "./storage-conditions.ts";
 import { verdict } from "./verdict.ts";
 
 interface AcceptedInput {

@@ -23,7 +23,7 @@ import { backupCondition } from "./backup-condition.ts";
 import type { Blocked } from "./blocked.ts";
 import type { Peering } from "./peering.ts";
 import { replicasCondition } from "./replicas-condition.ts";
-import { damageCondition, shrinkMessage, storageCondition } from "./storage-condition.ts";
+import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 export interface ConditionInput {

@@ -21,7 +21,7 @@ import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
 import { backupStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
-import { smallestCapacity } from "./storage-condition.ts";
+import { smallestCapacity } from "./storage-conditions.ts";
 import { type Decision, verdict } from "./verdict.ts";
 
 type Stored = ArchiveNodeStatus;

@@ -104,9 +104,6 @@ export function withGrownVolumes(node: EffectiveNode, observed: ObservedState): 
     ...fullClaims(observed).map(({ bytes }) => `${Math.ceil((GROWTH_FACTOR * bytes) / GIB)}Gi`),
   ].map((size) => (quantityBytes(size) > quantityBytes(limit) ? String(limit) : size));
   // Volumes never shrink, even if the limit is lowered.
-  const size = [...bound.map(provisionedSize), ...wanted].reduce(
-    (largest, other) => (quantityBytes(other) > quantityBytes(largest) ? other : largest),
-    node.storage.size,
-  );
+  const size = largest([node.storage.size, ...bound.map(provisionedSize), ...wanted]) ?? node.storage.size;
   return { ...node, storage: { ...node.storage, size } };
 }
