@@ -37,3 +37,12 @@ test("a planted bug that only coverage guidance can reach is found, and its inpu
   const planted = await TARGETS.planted.load();
   expect(() => planted.exercise(input, "")).toThrow("the planted fault");
 });
+
+test("an input that is slow every time is a finding, and one that was slow once is not", async () => {
+  const finding = await fuzz({ target: "slow", seed: 1, durationMs: 0 }).catch((error: unknown) => error);
+  const { message, path } = finding as FuzzFinding;
+  const input = await readFile(path, "utf8");
+  await rm(path);
+  expect(message).toContain("ms of processor time in 3 runs");
+  expect(input).toBe("slow");
+});

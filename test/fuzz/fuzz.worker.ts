@@ -12,24 +12,35 @@ import { TARGETS } from "./targets.ts";
 
 /** However busy the machine is. */
 const MIN_MUTANTS = 300;
+/** An input is slow only if it is slow every time: a virtual machine that is paused charges the pause to the running thread. */
+const MEASUREMENTS = 3;
 
 const share = workerData as FuzzShare;
 const state = new Int32Array(share.state);
 const current = new Uint8Array(share.input);
 const target = await TARGETS[share.target].load();
 
-/** Measures this thread's CPU time: wall time depends on machine load. */
 async function run(bytes: Buffer): Promise<void> {
   current.set(bytes);
   state[1] = bytes.length;
   Atomics.add(state, 0, 1);
+  const timesMs = [];
+  while (timesMs.length < MEASUREMENTS) {
+    const cpuMs = await cpuMsOf(bytes);
+    if (cpuMs <= target.maxCpuMs) return;
+    timesMs.push(cpuMs);
+  }
+  throw new Error(`took ${timesMs.join(", ")} ms of processor time in ${MEASUREMENTS} runs`);
+}
+
+/** Measures this thread's CPU time: wall time depends on machine load. */
+async function cpuMsOf(bytes: Buffer): Promise<number> {
   const before = process.threadCpuUsage();
   await target.exercise(bytes, share.folder);
   // An unhandled error ends the thread only after that, while the input that caused it is still the current one.
   await setImmediate();
   const { user, system } = process.threadCpuUsage(before);
-  const cpuMs = Math.round((user + system) / 1_000);
-  if (cpuMs > target.maxCpuMs) throw new Error(`took ${cpuMs} ms of processor time`);
+  return Math.round((user + system) / 1_000);
 }
 
 /** Inputs kept last have been mutated least: half of the picks are among them. */

@@ -25,6 +25,8 @@ export const TARGETS = {
   pdf: { seconds: SMALL_SECONDS, load: async () => (await import("./targets/pdf.ts")).pdf },
   /** Not a real parser: proves that coverage guidance works. */
   planted: { seconds: 0, load: async () => (await import("./targets/planted.ts")).planted },
+  /** Not a real parser: proves that slow inputs are found. */
+  slow: { seconds: 0, load: async () => (await import("./targets/planted-slow.ts")).plantedSlow },
 } as const satisfies Readonly<Record<string, TargetPlace>>;
 
 export type TargetName = keyof typeof TARGETS;
@@ -33,5 +35,5 @@ export function isTargetName(name: string): name is TargetName {
   return Object.hasOwn(TARGETS, name);
 }
 
-/** All but the planted one. */
+/** All but the planted ones. */
 export const PARSERS = (Object.keys(TARGETS) as TargetName[]).filter((name) => TARGETS[name].seconds > 0);

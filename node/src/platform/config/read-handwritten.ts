@@ -14,11 +14,21 @@ export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
   try {
     return JSON.parse(text) as unknown;
   } catch {
-    // Loaded lazily: only hand-written files need this parser.
-    const { parse } = await import("yaml");
     const isJson = /^\s*(?:\/[/*]|[{[])/.test(text);
-    return parse(isJson ? text.replace(STRING_OR_COMMENT, withoutComment).replaceAll("\t", " ") : text) as unknown;
+    return await parseYaml(isJson ? text.replace(STRING_OR_COMMENT, withoutComment).replaceAll("\t", " ") : text);
   }
+}
+
+async function parseYaml(text: string): Promise<unknown> {
+  // Loaded lazily: only hand-written files need this parser.
+  const { LineCounter, parseDocument } = await import("yaml");
+  const lineCounter = new LineCounter();
+  // The parser's own messages quote the line of every error, which takes quadratic time in a long line.
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, logLevel: "error" });
+  const [error] = document.errors;
+  if (error === undefined) return document.toJS() as unknown;
+  const { line, col } = lineCounter.linePos(error.pos[0]);
+  throw new SyntaxError(`${error.message} at line ${line}, column ${col}`, { cause: error });
 }
 
 /** Preserves line breaks, so that errors report the right line. */
