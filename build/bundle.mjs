@@ -9,10 +9,19 @@ import { ROOT } from "./build-once.mjs";
 import { loadBuiltinsQuickly } from "./builtin-imports.mjs";
 import { followFileUrls } from "./file-urls.mjs";
 import { NOTICES, noticesOf } from "./licences.mjs";
+import { loadOnDemand } from "./on-demand.mjs";
+import { separateThreads } from "./threads.mjs";
 
 /** Code of an earlier bundle stays so long, because a program that still runs may load it. */
 const KEPT_MS = 24 * 60 * 60_000;
+const CHUNK_NAMES = "[name]-[hash].js";
 const CHUNK = /-[\w-]{8}\.js(?:\.map)?$/;
+const EXPECTED_WARNINGS = [
+  // Lines stay where they are, and columns tell nothing that a reader of a stack trace needs.
+  "SOURCEMAP_BROKEN",
+  // The module is in a part with its importer. From the sources, it is still loaded on demand.
+  "INEFFECTIVE_DYNAMIC_IMPORT",
+];
 
 /**
  * @typedef {object} Program
@@ -20,6 +29,9 @@ const CHUNK = /-[\w-]{8}\.js(?:\.map)?$/;
  * @property {string} sources the folder whose files other than modules belong to the program
  * @property {string} out
  * @property {Readonly<Record<string, readonly string[]>>} [packageFiles] see `followFileUrls`
+ * @property {readonly string[]} [onDemand] see `loadOnDemand`
+ * @property {Readonly<Record<string, RegExp>>} [parts] modules that become one file with all that they import, except for what an
+ *   earlier part has. Node loads a few large files much faster than many small ones
  */
 
 /**
@@ -30,32 +42,22 @@ const CHUNK = /-[\w-]{8}\.js(?:\.map)?$/;
  * @returns {Promise<{readonly inputs: readonly string[], readonly files: readonly string[]}>} paths of all that went into it, and what
  *   there is now in `out`, files and folders
  */
-export async function bundle({ entries, sources, out, packageFiles = {} }) {
+export async function bundle({ entries, sources, out, packageFiles = {}, onDemand = [], parts = {} }) {
   const urls = followFileUrls({ sources, packageFiles, entries: Object.values(entries) });
-  const build = await rolldown({
-    cwd: ROOT,
-    input: entries,
-    platform: "node",
-    // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
-    treeshake: false,
-    plugins: [urls.plugin, loadBuiltinsQuickly()],
-    onLog: (level, log, show) => {
-      // Lines stay where they are, and columns tell nothing that a reader of a stack trace needs.
-      if (log.code !== "SOURCEMAP_BROKEN") show(level, log);
-    },
-  });
-  const { output } = await build.write({
+  const threads = separateThreads((modules) =>
+    write(modules, [urls.plugin(), loadOnDemand(onDemand)], { dir: out, entryFileNames: CHUNK_NAMES }),
+  );
+  const groups = Object.entries(parts).map(([name, test], index, all) => ({
+    name,
+    test,
+    priority: all.length - index,
+  }));
+  const program = await write(entries, [urls.plugin(threads.fileOf), threads.plugin, loadOnDemand(onDemand)], {
     dir: out,
     entryFileNames: "[name].js",
-    chunkFileNames: "[name]-[hash].js",
-    sourcemap: "hidden",
-    sourcemapExcludeSources: true,
-    comments: false,
-    // Names stay, for stack traces and for `error.name`. Node decodes a file faster if it is all ASCII, and keeps it
-    // with one byte per character.
-    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } },
+    codeSplitting: { groups },
   });
-  await build.close();
+  const output = [...program, ...(await threads.output())];
   const files = new Set(output.map(({ fileName }) => fileName));
   for (const [from, to] of urls.files()) {
     files.add(to.split("/")[0]);
@@ -70,4 +72,30 @@ export async function bundle({ entries, sources, out, packageFiles = {} }) {
     if (isOld) rmSync(join(out, name));
   }
   return { inputs, files: [...files, NOTICES] };
+}
+
+async function write(input, plugins, options) {
+  const build = await rolldown({
+    cwd: ROOT,
+    input,
+    platform: "node",
+    // It takes calls such as `decodeURIComponent(url)` for useless when only their exception counts, and removes them.
+    treeshake: false,
+    plugins: [...plugins, loadBuiltinsQuickly()],
+    onLog: (level, log, show) => {
+      if (!EXPECTED_WARNINGS.includes(log.code)) show(level, log);
+    },
+  });
+  const { output } = await build.write({
+    ...options,
+    chunkFileNames: CHUNK_NAMES,
+    sourcemap: "hidden",
+    sourcemapExcludeSources: true,
+    comments: false,
+    // Names stay, for stack traces and for `error.name`. Node decodes a file faster if it is all ASCII, and keeps it
+    // with one byte per character.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: true, asciiOnly: true } },
+  });
+  await build.close();
+  return output;
 }

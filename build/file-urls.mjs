@@ -37,7 +37,8 @@ export function followFileUrls({ sources, entries, packageFiles }) {
     const place = relative(folder, fileURLToPath(import.meta.resolve(name + path)));
     return `new URL("./packages/${name}/${place}", ${HERE})`;
   };
-  const plugin = {
+  /** @param {(module: string) => string} [fileOf] an expression for the file of a started module; default: one of this build */
+  const plugin = (fileOf) => ({
     name: "files-by-url",
     transform: {
       filter: { id: /\.ts$/ },
@@ -46,6 +47,7 @@ export function followFileUrls({ sources, entries, packageFiles }) {
           .replaceAll(SOURCE.module, (_, file) => {
             const module = join(dirname(id), file);
             started.add(module);
+            if (fileOf !== undefined) return `new URL(${fileOf(module)}, ${HERE})`;
             return `new URL(import.meta.ROLLUP_FILE_URL_${this.emitFile({ type: "chunk", id: module })})`;
           })
           .replaceAll(SOURCE.file, (_, file) => {
@@ -66,7 +68,7 @@ export function followFileUrls({ sources, entries, packageFiles }) {
         return { code: first + code.replaceAll(HERE, "import.meta.url"), map: null };
       },
     },
-  };
+  });
   return { plugin, files: () => copied };
 }
 

@@ -12,6 +12,13 @@ const PROGRAMS = {
     entries: { main: "node/src/main.ts" },
     sources: "node/src",
     out: "node/dist",
+    parts: {
+      commands: /src\/start\/cli\/(?:command-line|free|peer|policy|session|token|withdraw)\.ts$/,
+      warc: /src\/start\/cli\/warc-\w+\.ts$/,
+      archive: /src\/start\/cli\/(?:backup|crawl|identity|stopped-node)\.ts$/,
+      serve: /src\/start\/cli\/serve\.ts$/,
+    },
+    onDemand: ["undici", "re2js", "light-my-request", "@fastify/ajv-compiler", "@fastify/fast-json-stringify-compiler"],
     packageFiles: {
       eld: [
         "src/entries/static.small.js",

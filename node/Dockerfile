@@ -7,7 +7,7 @@ ENV NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_OPTIONS=--max-semi-space-size=8
 WORKDIR /app
 # A number, so that the kubelet can check `runAsNonRoot`. Nothing is written outside the volumes.
 USER 65532:65532
-ENTRYPOINT ["node", "--heap-growing-percent=50", "--no-maglev-inlining", "/app/node/dist/main.js"]
+ENTRYPOINT ["node", "/app/node/dist/main.js"]
 CMD ["serve", "--config", "/etc/archive-node/config/config.json"]
 
 # Node keeps compiled code for later starts, which pods cannot do: they write nothing here. So a node is started and stopped once
@@ -18,4 +18,4 @@ USER 0
 RUN ["node", "-e", "fs.mkdirSync('/app/compiled'); fs.chownSync('/app/compiled', 65532, 65532)"]
 ENV NODE_COMPILE_CACHE=/app/compiled
 USER 65532:65532
-RUN ["node", "-e", "const first = child_process.spawn('node', ['--heap-growing-percent=50', '--no-maglev-inlining', '/app/node/dist/main.js', 'serve', '--data', '/tmp/first']); first.stdout.once('data', () => first.kill()); first.once('exit', () => fs.rmSync('/tmp/first', { recursive: true }))"]
+RUN ["node", "-e", "const first = child_process.spawn('node', ['/app/node/dist/main.js', 'serve', '--data', '/tmp/first']); first.stdout.once('data', () => first.kill()); first.once('exit', () => fs.rmSync('/tmp/first', { recursive: true }))"]

@@ -20,6 +20,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "small-files": () => import("./federation/small-files.ts"),
   holdings: () => import("./federation/holdings.ts"),
   node: () => import("./node.ts"),
+  start: async () => ({ run: (await import("./node.ts")).runStarts }),
   reconcile: () => import("./reconcile.ts"),
   "worst-queries": () => import("./worst-queries.ts"),
   // Its name in earlier releases.

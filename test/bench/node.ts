@@ -1,6 +1,7 @@
 /**
  * Bench `node`: what an idle archive costs. Memory and processor time of a process without requests, a minute after its
  * start, compared with an idle pywb (its own server, one empty collection) and a bare Fastify server on the same Node.
+ * Bench `start`: the processor time of the same programs until they are ready.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -12,10 +13,11 @@ import { pythonEnv } from "../interop/python-env.ts";
 import { startArchiveNode } from "../testkit/archive-node-process.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { processorMs, residentBytes } from "./processes.ts";
-import { table } from "./table.ts";
+import { percentile, table } from "./table.ts";
 
 const SETTLE_MS = Number(process.env["BENCH_NODE_SETTLE_MS"] ?? 60_000);
 const WATCHED_MS = 60_000;
+const STARTS = 9;
 const PYWB = ["pywb==2.10.0", "setuptools<81"];
 const ROOT = resolve(import.meta.dirname, "../..");
 const runProgram = promisify(execFile);
@@ -41,6 +43,23 @@ export async function run(): Promise<void> {
     }
   }
   console.log(table(["idle", "resident MB", "thousandths of a core"], rows));
+}
+
+export async function runStarts(): Promise<void> {
+  const rows: (string | number)[][] = [];
+  for (const start of [archiveNode, pywb, bareFastify]) {
+    // Fills the compile cache.
+    const first = await start();
+    await first.stop();
+    const seconds: number[] = [];
+    while (seconds.length < STARTS) {
+      const ready = await start();
+      seconds.push((await processorMs(ready.pid)) / 1_000);
+      await ready.stop();
+    }
+    rows.push([first.name, ...[0, 0.5, 1].map((share) => percentile(seconds, share))]);
+  }
+  console.log(table(["processor seconds until ready", "least", "median", "most"], rows));
 }
 
 async function archiveNode(): Promise<Idle> {

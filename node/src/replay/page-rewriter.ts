@@ -16,7 +16,7 @@ import { ThreadPool } from "../platform/threads/thread-pool.ts";
 import { beginsAsHtml } from "../search/text/sniff-html.ts";
 import { LargeBodySlots } from "./large-body-slots.ts";
 import type { RawCapture } from "./raw-capture.ts";
-import { type BodyKind, type BodyToRewrite, type RewrittenBody, rewriteBody } from "./rewriting/rewrite.ts";
+import type { BodyKind, BodyToRewrite, RewrittenBody } from "./rewriting/rewrite.ts";
 
 /** Maximum decoded bytes of a body that are rewritten. Real pages are much smaller. */
 const MAX_REWRITTEN_BYTES = 16 * 1024 ** 2;
@@ -134,10 +134,18 @@ export class PageRewriter {
     const body: BodyToRewrite = { kind, bytes, contentType, purpose, site, cookies, place };
     const rewritten =
       bytes.length <= SHORT_BYTES
-        ? rewriteBody(body)
+        ? (await loadRewriter()).rewriteBody(body)
         : await this.#threads.run("rewrite", body, { signal, limitMs: LIMIT_MS });
     return { bytes: rewritten.bytes, headers: [...kept, ["Content-Type", rewritten.contentType]] };
   }
+}
+
+let rewriter: Promise<typeof import("./rewriting/rewrite.ts")> | undefined;
+
+/** The parsers and their tables are loaded for the first page. */
+function loadRewriter(): NonNullable<typeof rewriter> {
+  rewriter ??= import("./rewriting/rewrite.ts");
+  return rewriter;
 }
 
 /** The cookies that the page's scripts could read. HttpOnly cookies have no effect in an archive. */

@@ -9,8 +9,9 @@ import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { toEntry } from "./index/index-batch.ts";
 import { queryForms } from "./text/analyzer.ts";
 import { decodeText } from "./text/charset.ts";
+import { DEFAULT_CAPS } from "./text/extraction-caps.ts";
 import { beginsAsHtml } from "./text/sniff-html.ts";
-import { DEFAULT_CAPS, extractText } from "./text/text-extractor.ts";
+import { extractText } from "./text/text-extractor.ts";
 
 test("a byte order mark wins over the header's charset", () => {
   const bytes = Buffer.from("\ufeffPříliš", "utf8");

@@ -6,13 +6,15 @@ const run = promisify(execFile);
 
 test("libraries that an idle node does not need are not loaded at the start", async () => {
   const composed = new URL("./node.ts", import.meta.url).href;
-  const script = `import { Module } from "node:module";
-    await import(${JSON.stringify(composed)});
-    process.stdout.write(Object.keys(Module._cache).join(" "));`;
+  const script = `import { registerHooks } from "node:module";
+    registerHooks({ load: (url, context, next) => (console.log(url), next(url, context)) });
+    await import(${JSON.stringify(composed)});`;
   const { stdout } = await run(process.execPath, ["--input-type=module", "-e", script]);
-  // All are CommonJS, which this list names.
-  const isLoaded = (name: string): boolean => stdout.includes(`/node_modules/${name}/`);
-  expect(["prom-client", "ioredis", "@aws-sdk/client-s3", "@smithy/core", "undici", "re2js"].filter(isLoaded)).toEqual([
-    "prom-client",
+  const isLoaded = (name: string): boolean => stdout.includes(`/node_modules/${name}`);
+  const clients = ["ioredis/", "@aws-sdk/client-s3/", "@smithy/core/", "undici/", "openid-client/"];
+  const parsers = ["re2js/", "htmlparser2/", "entities/dist/decode", "iconv-lite/"];
+  expect(["prom-client/", "entities/dist/escape", ...clients, ...parsers].filter(isLoaded)).toEqual([
+    "prom-client/",
+    "entities/dist/escape",
   ]);
 });

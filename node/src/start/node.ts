@@ -36,7 +36,6 @@ import { NodeState } from "../platform/lifecycle/node-state.ts";
 import { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { createRegistry } from "../platform/observability/registry.ts";
-import { OpenIdLogin } from "../web/login/openid-login.ts";
 import { createHttpMetrics } from "../web/metrics.ts";
 import type { PublicAppOptions } from "../web/public-app.ts";
 import { openReplaySource } from "../web/replay-source.ts";
@@ -52,7 +51,14 @@ import { createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
 import { createPrimaryRecovery } from "./primary-recovery.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
-import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
+import {
+  createLogins,
+  createOpenIdLogin,
+  displayAddress,
+  lockComponent,
+  type Node,
+  tokenReporter,
+} from "./running-node.ts";
 import { sessionSealing } from "./session-sealing.ts";
 import { createWithdrawalRequests } from "./withdrawal-requests.ts";
 
@@ -214,7 +220,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
   const metrics = createHttpMetrics(registry);
   const recognised: RecognisedCallers = new WeakMap();
   const logins = createLogins(identity, services.edits);
-  const openId = config.login && new OpenIdLogin(config.login);
+  const openId = await createOpenIdLogin(config.login);
   const routes: Omit<PublicAppOptions, "listener"> = {
     logger,
     metrics,

@@ -33,7 +33,6 @@ import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
 import { Listener } from "../web/listener.ts";
 import type { Logins } from "../web/login/logins.ts";
-import { OpenIdLogin } from "../web/login/openid-login.ts";
 import { createHttpMetrics } from "../web/metrics.ts";
 import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
 import { createAuthentication } from "../web/requests/authenticate.ts";
@@ -43,7 +42,7 @@ import { adminListener, admission, probeListener, readerListeners } from "./list
 import { nodeStatus } from "./node-status.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
-import { createLogins, lockComponent, type Node, tokenReporter } from "./running-node.ts";
+import { createLogins, createOpenIdLogin, lockComponent, type Node, tokenReporter } from "./running-node.ts";
 
 /** Allowance for the round trip to the primary. */
 const ROUND_TRIP_MS = 500;
@@ -106,7 +105,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     send: (...sent: Parameters<PrimaryForwarding["send"]>) => connection.request(...sent),
   };
   const logins = createLogins(identity, services.edits);
-  const openId = config.login && new OpenIdLogin(config.login);
+  const openId = await createOpenIdLogin(config.login);
   const base = { loaded, logger, metrics, state, work, identity, logins, openId };
   const { federation, listeners } = await publicListeners({
     ...base,

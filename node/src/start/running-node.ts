@@ -7,6 +7,7 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { Logins } from "../web/login/logins.ts";
+import type { OpenIdConfig, OpenIdLogin } from "../web/login/openid-login.ts";
 
 export interface Node {
   /** In startup order. */
@@ -49,6 +50,11 @@ export function createLogins({ token, keys }: NodeIdentity, edits: EditService):
     edits,
     now: () => Date.now(),
   });
+}
+
+/** Loads the client library only if a provider is configured. */
+export async function createOpenIdLogin(config: OpenIdConfig | undefined): Promise<OpenIdLogin | undefined> {
+  return config && new (await import("../web/login/openid-login.ts")).OpenIdLogin(config);
 }
 
 function serviceKeyBytes({ serviceKey }: ReturnType<NodeIdentity["keys"]>): Buffer {

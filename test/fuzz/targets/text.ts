@@ -5,7 +5,8 @@
 import { makeDocument } from "../../../node/src/search/index/document.ts";
 import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";
-import { DEFAULT_CAPS, extractText } from "../../../node/src/search/text/text-extractor.ts";
+import { DEFAULT_CAPS } from "../../../node/src/search/text/extraction-caps.ts";
+import { extractText } from "../../../node/src/search/text/text-extractor.ts";
 import { type FuzzTarget, mustHold, plainSeeds } from "../target.ts";
 
 const HEAD = "http://example.com/a%20b/page.html?x=1\n";

@@ -5,6 +5,7 @@ export interface ComparedPage {
   readonly shownAt: string;
   /** PNG. */
   readonly picture: Uint8Array;
+  /** The record of the rendered text, as stored. */
   readonly text: string;
 }
 

@@ -4,6 +4,7 @@ import { constants, setPriority } from "node:os";
 import { pipeline } from "node:stream/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import { decodeHTML } from "entities";
 import { useTemporaryFolder } from "../../platform/config/env.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
@@ -36,6 +37,12 @@ const handler: ProxyHandler = async ({ method, url, headers, body }, response) =
   await finished.promise;
 };
 
+/** The text of a record that `renderedTextPage` built. */
+function plainText(page: string): string {
+  const start = page.indexOf("<pre>");
+  return start < 0 ? page : decodeHTML(page.slice(start + "<pre>".length, page.lastIndexOf("</pre>")));
+}
+
 // On Linux this affects only this thread. The browser that it starts inherits the priority.
 setPriority(constants.priority.PRIORITY_LOW);
 useTemporaryFolder(folder);
@@ -56,7 +63,7 @@ const calls: CompareCalls = {
       const replayed = await Promise.race([browser.show(shownAt), tooLate]);
       return {
         picture: screenshotDifference(picture, replayed.picture),
-        text: textDifference(text, replayed.text),
+        text: textDifference(plainText(text), replayed.text),
         preview: replayed.preview,
       };
     } catch (error) {

@@ -6,7 +6,6 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { decodeHTML } from "entities";
 import type {
   CaptureListService,
   FileCaptureService,
@@ -244,7 +243,7 @@ export class Comparisons implements ComparisonService, Component {
       }
       const shownAt = addressOf(page, port);
       if (shownAt === undefined) throw new Error("the host name of the archived site is too long");
-      const text = plainText((await this.#recorded(page, "text", signal))?.toString() ?? "");
+      const text = (await this.#recorded(page, "text", signal))?.toString() ?? "";
       const { preview, ...difference } = await thread.call("compare", { shownAt, picture, text }, signal);
       await this.#store.add({ ...about, difference }, preview);
     } catch (error) {
@@ -290,12 +289,6 @@ function addressOf({ collection, timestamp, url }: PageRef, port: number): strin
   const space = { scheme: "http:", domain, archive: `http://${domain}` } as const;
   const shown = siteOrigin(space, { collection, timestamp, origin });
   return shown && shown + pathname + search;
-}
-
-/** The text of a record that `renderedTextPage` built. */
-function plainText(page: string): string {
-  const start = page.indexOf("<pre>");
-  return start < 0 ? page : decodeHTML(page.slice(start + "<pre>".length, page.lastIndexOf("</pre>")));
 }
 
 const viewOf = (collection: string): View => ({ name: collection, collections: [collection], audience: undefined });

@@ -27,7 +27,6 @@ import { FreeSpace } from "../crawl/free-space.ts";
 import { crawlInfo, recordsOf } from "../crawl/records.ts";
 import { type NewRecord, WarcWriter } from "../crawl/warc-writer.ts";
 import { copyCapture } from "./copied-capture.ts";
-import { LiveSites } from "./live-sites.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
 export type FetchOutcome =
@@ -257,6 +256,8 @@ class Fetching {
   async #fetchLive(urls: readonly string[], signal: AbortSignal): Promise<void> {
     const { config, nowMs } = this.#parts;
     const { page, networks } = this.#task;
+    // Loaded on demand, with the parsers that it needs.
+    const { LiveSites } = await import("./live-sites.ts");
     const sites = new LiveSites({
       page: page.url,
       folder: this.#folder,

@@ -2,7 +2,7 @@
 import type { FeaturesMessage } from "../../protocol/search-messages.ts";
 import type { ScoredPage } from "../../search/query/score-page.ts";
 import { queryForms } from "../../search/text/analyzer.ts";
-import { fileName } from "../../search/text/text-extractor.ts";
+import { fileName } from "../../search/text/file-name.ts";
 import { visitWords } from "../../search/text/tokens.ts";
 import { titleOf } from "./leaf-response.ts";
 

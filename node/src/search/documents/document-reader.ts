@@ -4,7 +4,7 @@
  */
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
-import { DEFAULT_CAPS } from "../text/text-extractor.ts";
+import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import type { DocumentText } from "./document-text.ts";
 import { DocumentError } from "./errors.ts";
 

@@ -5,8 +5,9 @@
 
 import type { DocumentText } from "../documents/document-text.ts";
 import { documentTypeOf, isDocument, isPdf, isZip } from "../documents/document-types.ts";
+import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import { beginsAsHtml } from "../text/sniff-html.ts";
-import { DEFAULT_CAPS, extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
+import { extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
 import type { BatchEntry, KnownText } from "./index-writer.ts";
 import type { LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";

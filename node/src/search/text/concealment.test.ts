@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { makeDocument } from "../index/document.ts";
-import { DEFAULT_CAPS, extractText } from "./text-extractor.ts";
+import { DEFAULT_CAPS } from "./extraction-caps.ts";
+import { extractText } from "./text-extractor.ts";
 
 const URL_OF_PAGE = "https://www.example.org/shop";
 

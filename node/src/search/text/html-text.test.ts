@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { DEFAULT_CAPS } from "./extraction-caps.ts";
 import { extractHtml } from "./html-text.ts";
-import { DEFAULT_CAPS, extractText } from "./text-extractor.ts";
+import { extractText } from "./text-extractor.ts";
 
 const still = (): number => 0;
 const extract = (html: string, caps = DEFAULT_CAPS) => extractHtml(html, caps, still);

@@ -4,18 +4,8 @@
  */
 import { Parser } from "htmlparser2";
 import { isConcealed } from "./concealment.ts";
+import type { ExtractionCaps } from "./extraction-caps.ts";
 import { visitMarkup } from "./html-tokenizer.ts";
-
-export interface ExtractionCaps {
-  /** Characters of body text kept. */
-  readonly bodyChars: number;
-  readonly headingChars: number;
-  readonly titleChars: number;
-  /** Parsing time limit in milliseconds, by the given clock; text found until then is kept. */
-  readonly timeMs: number;
-  /** Maximum nesting depth; deeper markup is a parser bomb and ends the extraction. */
-  readonly depth: number;
-}
 
 export interface HtmlText {
   readonly title: string;

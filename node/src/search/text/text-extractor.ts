@@ -5,7 +5,9 @@
  */
 import type { DocumentText } from "../documents/document-text.ts";
 import { decodeText } from "./charset.ts";
-import { type ExtractionCaps, extractHtml, type Markup } from "./html-text.ts";
+import type { ExtractionCaps } from "./extraction-caps.ts";
+import { fileName } from "./file-name.ts";
+import { extractHtml, type Markup } from "./html-text.ts";
 import { withoutInvisible } from "./tokens.ts";
 
 export interface PageText {
@@ -26,15 +28,6 @@ export interface ExtractionInput {
   /** Payload with transfer and content encoding removed; may be cut at the reader's cap. */
   readonly body: Uint8Array;
 }
-
-/** A million characters are 300 pages of a book; longer bodies are data, not prose. */
-export const DEFAULT_CAPS: ExtractionCaps = {
-  bodyChars: 1_000_000,
-  headingChars: 20_000,
-  titleChars: 1_000,
-  timeMs: 2_000,
-  depth: 2_000,
-};
 
 const XHTML_TYPES = new Set(["application/xhtml+xml", "application/vnd.wap.xhtml+xml"]);
 /** Feeds, vector graphics and other XML documents with words between their tags. */
@@ -60,17 +53,6 @@ function plainText(text: string, mime: string): string {
   return text
     .replace(/\\u([0-9a-f]{4})/gi, (_escape, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
     .replace(/\\[nrtbf]/g, " ");
-}
-
-/** Last segment of the path, for pages without a title. */
-export function fileName(url: string): string {
-  const path = url.replace(/[?#].*$/s, "").replace(/^[a-z]+:\/\/[^/]*\/?/i, "");
-  const last = path.split("/").findLast((segment) => segment !== "") ?? "";
-  try {
-    return decodeURIComponent(last);
-  } catch {
-    return last;
-  }
 }
 
 /** Characters normalised once (NFC), so that offsets into the stored text stay true for snippets. */

@@ -16,7 +16,7 @@ import type { View } from "../../archive/services/view.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { findMissingResources, type ShownCaptures } from "../../collect/missing-resources.ts";
+import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
 import { joinCaptures, openScope } from "../../replay/cdx/joined-captures.ts";
 import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
@@ -54,7 +54,13 @@ export function captureServices(
       },
     },
     cdx: cdxService(reading),
-    missingResources: { of: (view, page, signal) => findMissingResources(shown, view, page, signal) },
+    missingResources: {
+      of: async (view, page, signal) => {
+        // Loaded on demand, with the parsers that it needs.
+        const { findMissingResources } = await import("../../collect/missing-resources.ts");
+        return findMissingResources(shown, view, page, signal);
+      },
+    },
   };
 }
 

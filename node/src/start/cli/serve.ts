@@ -6,6 +6,7 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
+import { tuneEngineForServing } from "../../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../../platform/lifecycle/supervisor.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -84,6 +85,7 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
     return;
   }
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
+  tuneEngineForServing();
   announce(loaded, node, logger);
   await aborted(ending);
   if (node.outdated.aborted) {

@@ -9,7 +9,7 @@ import { type Grants, ROLES, type Role } from "../../archive/caller.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
-import type { PendingLogin, Person } from "./person.ts";
+import { CALLBACK_PATH, type PendingLogin, type Person } from "./person.ts";
 
 export type OpenIdConfig = NonNullable<NodeConfig["login"]>;
 
@@ -158,8 +158,6 @@ export class OpenIdLogin implements Component {
     });
   }
 }
-
-export const CALLBACK_PATH = "/login/callback";
 
 /** Providers send a single group as a string. */
 function groupsIn(value: unknown): readonly string[] {

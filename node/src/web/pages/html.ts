@@ -1,5 +1,5 @@
 /** Builds HTML from templates. Every value is escaped unless it is the result of another template. Pure. */
-import { escapeUTF8 } from "entities";
+import { escapeUTF8 } from "entities/escape";
 
 export class Html {
   readonly text: string;
