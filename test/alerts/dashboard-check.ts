@@ -45,7 +45,8 @@ export async function emptyQueries({ cluster, place, newBucket }: Omit<ScenarioC
     const file = sampleFile({ name: `round${round}`, pages: 1 });
     await place.upload("alpha", file);
     await place.eventually("the copy", () => beta.state(file.sha256));
-    await beta.search(file.word);
+    // With a prefix, the peer is asked even if its last summary lacks the word.
+    await beta.search(`${file.word}*`);
     await place.nudge("alpha");
     periods.push({ samples: samplesFor(expressions, await place.scrape()), minutes: 1 });
   }

@@ -58,6 +58,7 @@ async function newcomersTake(nodes: number, seed: number): Promise<readonly numb
   const knows = (node: number, peer: number) => (isNew(node) ? peer === 0 : !isNew(peer));
   const federation = new Federation({ nodes, seed, loss: LOSS, knows });
   const [first] = federation.nodes;
+  await federation.meet();
   federation.start(federation.nodes.slice(0, -newcomers));
   await federation.clock.pass(30_000);
   const fresh = federation.nodes.slice(-newcomers);

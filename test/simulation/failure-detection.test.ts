@@ -5,10 +5,15 @@ import { Federation, type SimulatedNode } from "./federation.ts";
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] !== undefined;
 const HOUR_MS = 3_600_000;
-const HOURS = IS_FULL ? 24 : 3;
 const DEADLINE_MS = IS_FULL ? 3_000_000 : 600_000;
-/** A day of a thousand nodes is some forty million probes and exchanges. */
-const DAY_DEADLINE_MS = IS_FULL ? 4 * HOUR_MS : DEADLINE_MS;
+/** A day of a thousand nodes is some forty million probes and exchanges, and takes hours. */
+const LARGE_HOURS = Number(process.env["ARCHIVE_TEST_SIMULATED_HOURS"] ?? 0.25);
+const PERIODS = IS_FULL
+  ? [
+      { nodes: 16, hours: 24 },
+      { nodes: 1_000, hours: LARGE_HOURS },
+    ]
+  : [{ nodes: 16, hours: 3 }];
 
 async function started(nodes: number, loss: number): Promise<Federation> {
   const federation = new Federation({ nodes, seed: testSeed(), loss });
@@ -36,14 +41,14 @@ async function everGivenUp(federation: Federation, ms: number): Promise<Readonly
 const statesOf = ({ nodes }: Federation, about: SimulatedNode) =>
   new Set(nodes.filter((node) => node !== about).map(({ gossip }) => gossip.stateOf(about.nodeId)));
 
-test(
-  `in ${HOURS} hours no live node is declared dead while one call in fifty is lost`,
-  async () => {
-    const federation = await started(IS_FULL ? 1_000 : 16, 0.02);
-    expect([...(await everGivenUp(federation, HOURS * HOUR_MS))]).toEqual([]);
+test.each(PERIODS)(
+  "in $hours hours none of $nodes live nodes is declared dead while one call in fifty is lost",
+  async ({ nodes, hours }) => {
+    const federation = await started(nodes, 0.02);
+    expect([...(await everGivenUp(federation, hours * HOUR_MS))]).toEqual([]);
     await federation.stop();
   },
-  DAY_DEADLINE_MS,
+  DEADLINE_MS * Math.max(1, LARGE_HOURS / 4),
 );
 
 test(

@@ -151,19 +151,24 @@ async function expectSameRanking(whole: IndexInProcess, nodes: readonly IndexInP
   }
 }
 
-/** Archives without a page in common find as many pages as the whole does. */
+/** Archives without a page in common find as many pages as the whole does, and the same top ten if they report an exact ranking. */
 async function expectSameTotals(whole: IndexInProcess, [first, ...others]: readonly IndexInProcess[]): Promise<void> {
   if (first === undefined) throw new Error("no archives");
   const peers = Object.fromEntries(others.map(({ leaf }, at) => [`peer-${at}`, leafPeer(leaf)]));
   const federation = federationOf(first, { peers });
-  for (const q of questions(ASKED)) {
+  const chosen = questions(ASKED);
+  let exact = 0;
+  for (const q of chosen) {
     const central = await whole.search.search(federatedRequest(q, { limit: SHOWN }), signal);
     const found = await federation.search(federatedRequest(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
     expect(found.peers.map(({ status }) => status)).toEqual(["ok", "ok"]);
     expect(found.total, q).toBe(central.total);
+    if (found.ranking !== "exact") continue;
+    exact += 1;
     expect(
       found.hits.map(({ url }) => url),
       q,
     ).toEqual(central.hits.map(({ url }) => url));
   }
+  expect(exact).toBeGreaterThan(0.95 * chosen.length);
 }

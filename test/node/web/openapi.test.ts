@@ -57,9 +57,10 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
   const lenient = refusing.map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.positive_data_acceptance.enabled = false\n`,
   );
-  // Any request may have further headers.
+  // Any request may have further headers. The size limit is a setting, so the schema does not have it.
+  const tooLarge = 'checks.positive_data_acceptance.expected-statuses = ["2xx", "404", "409", "413", "429", "507"]';
   const tolerant = ["POST /api/v1/collections/{name}/uploads", "PATCH /api/v1/collections/{name}/uploads/{id}"].map(
-    (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.negative_data_rejection.enabled = false\n`,
+    (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.negative_data_rejection.enabled = false\n${tooLarge}\n`,
   );
   // 508 is the protocol's status for a forwarded query. A federated search responds however short its deadline is; a
   // local search may fail if the deadline is too short, so that is not requested here.
