@@ -159,8 +159,9 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
     const problem = toProblem(error);
     const { status } = PROBLEMS[problem.code];
     // 501 means that the feature is disabled in the configuration, which is not a failure. Neither is an enforced
-    // limit.
-    const isIntended = status === 501 || (problem.code === "overloaded" && problem.cause === undefined);
+    // limit, or a forwarded query that is refused with 508.
+    const isIntended =
+      status === 501 || status === 508 || (problem.code === "overloaded" && problem.cause === undefined);
     if (status >= 500 && !isIntended) {
       logger.error(
         { err: problem.cause ?? problem, requestId: request.id, route: request.routeOptions.url },
