@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { CACHE } from "./test/cluster/cache-folder.mjs";
+import { LongFilesFirst } from "./test/run/long-files-first.ts";
 
 // biome-ignore lint/style/noProcessEnv: the environment chooses the size of a test run
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
@@ -19,13 +20,15 @@ const ALERTS = IS_FULL
 const INTEGRATION_TESTS = ["test/{integration,install}/**/*.test.ts", "charts/tests/**/*.test.ts", ...ALERTS.tests];
 
 /** For tests that wait for servers more than they compute. Vitest requires an order where the numbers of workers differ. */
-const waitingTests = (groupOrder: number) => ({ maxWorkers: 3, sequence: { groupOrder } });
+const waitingTests = (groupOrder: number, maxWorkers: number) => ({ maxWorkers, sequence: { groupOrder } });
 
 const project = (name: string, include: string[], timeoutMs: number, options = {}) => ({
   test: {
     name,
     include,
     environment: "node" as const,
+    // Hundreds of files load the same modules: sharing a process halves the CPU time of a unit test.
+    isolate: false,
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     expect: POLL,
@@ -37,6 +40,7 @@ const project = (name: string, include: string[], timeoutMs: number, options = {
 export default defineConfig({
   test: {
     maxWorkers: 2,
+    sequence: { sequencer: LongFilesFirst },
     // Two runs share the terminal in `npm test`, and would overwrite each other's live summary.
     reporters: [["default", { summary: false }]],
     // For the threads that tests start: without it each one strips the types of every module it loads.
@@ -50,18 +54,16 @@ export default defineConfig({
         ],
         // A test takes a second or less, but shared machines can be slow for minutes.
         120_000,
-        // Hundreds of files load the same modules: sharing a process halves the CPU time.
-        { isolate: false },
       ),
       project("node", ["test/node/**/*.test.ts", "test/interop/**/*.test.ts", "test/fuzz/**/*.test.ts"], 300_000, {
         globalSetup: [BUNDLED_NODE.setup, "test/testkit/closed-network.ts", "test/testkit/s3-service.ts"],
         env: BUNDLED_NODE.env,
-        ...waitingTests(1),
+        ...waitingTests(1, 4),
       }),
       project("integration", INTEGRATION_TESTS, 180_000, {
         globalSetup: [BUNDLED_NODE.setup, "test/testkit/shared-api-server.setup.ts", ...ALERTS.setup],
         env: BUNDLED_NODE.env,
-        ...waitingTests(2),
+        ...waitingTests(2, 3),
       }),
       project("e2e", ["test/e2e/**/*.test.ts"], 600_000, {
         // The other files are long scenarios.

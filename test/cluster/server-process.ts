@@ -87,6 +87,8 @@ async function spawned(command: ServerCommand): Promise<ChildProcess> {
   // setpriv (util-linux): the kernel kills the server when we die, however we die. Nothing is left behind.
   const child = spawn("setpriv", ["--pdeathsig", "KILL", command.program, ...command.args], {
     stdio: ["ignore", log.fd, log.fd],
+    // Go servers live for minutes here, so they may use more memory to collect garbage less often.
+    env: { GOGC: "300", ...process.env },
   });
   try {
     await once(child, "spawn");

@@ -15,7 +15,7 @@ export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
     return JSON.parse(text) as unknown;
   } catch {
     const isJson = /^\s*(?:\/[/*]|[{[])/.test(text);
-    return await parseYaml(isJson ? text.replace(STRING_OR_COMMENT, withoutComment).replaceAll("\t", " ") : text);
+    return parseYaml(isJson ? text.replace(STRING_OR_COMMENT, withoutComment).replaceAll("\t", " ") : text);
   }
 }
 

@@ -1,0 +1,17 @@
+/**
+ * The order of test files. Without durations from an earlier run, Vitest starts the largest files first, and a short file with long
+ * tests would keep one worker busy while the others have nothing left.
+ */
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+
+/** Short files among those that `npm test` lists as the slowest. */
+const LONG =
+  /\/(?:opensearch|fuzz|swarm|copies|readers|kills|learnt-addresses|packages|rollback|simulation\/[\w-]+)\.test\.ts$/;
+
+export class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const byProject = Map.groupBy(await super.sort(files), ({ project }) => project.name);
+    const rank = ({ moduleId }: TestSpecification): number => (LONG.test(moduleId) ? 0 : 1);
+    return [...byProject.values()].flatMap((ofProject) => ofProject.toSorted((a, b) => rank(a) - rank(b)));
+  }
+}
