@@ -19,13 +19,15 @@ export function separateThreads(write) {
     /** An expression for the file name of a module's bundle. */
     fileOf(module) {
       if (!modules.includes(module)) modules.push(module);
-      return `"thread:${modules.indexOf(module)}"`;
+      // The width shows in the source map, which must not depend on the order in which modules are found.
+      return `"thread:${String(modules.indexOf(module)).padStart(4, "0")}"`;
     },
     plugin: {
       name: "threads",
       async renderChunk(code) {
         const chunks = await output();
-        const nameOf = (index) => chunks.find(({ facadeModuleId }) => facadeModuleId === modules[index]).fileName;
+        const nameOf = (index) =>
+          chunks.find(({ facadeModuleId }) => facadeModuleId === modules[Number(index)]).fileName;
         return { code: code.replaceAll(PLACEHOLDER, (_, index) => `"./${nameOf(index)}"`), map: null };
       },
     },

@@ -6,7 +6,7 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
-import { tuneEngineForServing } from "../../platform/lifecycle/engine-flags.ts";
+import { tuneEngineAfter } from "../../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../../platform/lifecycle/supervisor.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -78,14 +78,13 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
   });
   const ending = AbortSignal.any([stop, node.outdated, roleChanged(loaded, node.identity)]);
   try {
-    await supervisor.start(ending, STOP_MS);
+    await tuneEngineAfter(supervisor.start(ending, STOP_MS));
   } catch (error) {
     if (!ending.aborted) throw error;
     logger.info("stopped while starting");
     return;
   }
   if (node.state.phase === "Starting") node.state.setPhase("Serving");
-  tuneEngineForServing();
   announce(loaded, node, logger);
   await aborted(ending);
   if (node.outdated.aborted) {
