@@ -20,6 +20,10 @@ const TEST = /\.test\.ts$/;
 const QUOTED_PATH = /["'`]([\w@.-]*\/[\w@./-]*\w\/?)["'`]/g;
 /** Imports between our packages. */
 const OUR_PACKAGE = /^@archivestream\/([\w-]+)(.*)/;
+const OF_EVERY_TEST = ["vitest.config.ts", "package-lock.json"];
+/** Tests start the node as a bundle, so a change of the bundler is a change of the program. */
+const BUNDLER = /^build\/[^/]+$/;
+const NODE_PROGRAM = "node/bin/archive-node";
 
 /** The ancestor folders of a file, except those that hold nearly everything. */
 function foldersOf(path) {
@@ -65,12 +69,15 @@ function dependents(changed, namedBy) {
  * Nearly all code of the node is part of each test in `test/node`, since they run whole nodes, most of them as
  * processes. After a change in `node/src/NAME` those in `test/node/NAME` run.
  *
- * @param {string[]} changed
+ * @param {string[]} edited
  * @param {string[]} paths of all files, the changed ones too
  * @param {Map<string, string>} texts of all code by path
  * @returns {string[]}
  */
-export function affectedTests(changed, paths, texts) {
+export function affectedTests(edited, paths, texts) {
+  const tests = [...texts.keys()].filter((path) => TEST.test(path) && !path.startsWith("test/e2e/"));
+  if (edited.some((path) => OF_EVERY_TEST.includes(path))) return tests;
+  const changed = edited.some((path) => BUNDLER.test(path)) ? [...edited, NODE_PROGRAM] : edited;
   const namedBy = whoNames(texts, new Set(paths.flatMap((path) => [path, ...foldersOf(path)])));
   const ofNode = /^node\/src\/([\w-]+)\//;
   const folders = changed.map((path) => ofNode.exec(path)?.[1]).filter((name) => name !== undefined);
@@ -83,7 +90,7 @@ export function affectedTests(changed, paths, texts) {
     if (!path.startsWith("test/node/")) return reached.has(path);
     return reachedOutside.has(path) || folders.some((name) => path.startsWith(`test/node/${name}/`));
   };
-  return [...texts.keys()].filter((path) => TEST.test(path) && !path.startsWith("test/e2e/") && isAffected(path));
+  return tests.filter(isAffected);
 }
 
 /** The same for the files below `root`. */

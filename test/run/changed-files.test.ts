@@ -33,6 +33,7 @@ test.each([
     "node/bin/archive-node",
     ["test/node/search/words", "test/node/web/answer"],
   ],
+  ["the same for the bundler", "build/bundle.mjs", ["test/node/search/words", "test/node/web/answer"]],
   ["imports between packages", "crds/src/kinds.ts", ["operator/src/plan"]],
   ["files of a folder that a test names", "charts/archive-operator/values.yaml", ["charts/tests/values"]],
   ["a test itself", "test/node/web/answer.test.ts", ["test/node/web/answer"]],
@@ -40,6 +41,11 @@ test.each([
 ])("a change affects %s", (_name, changed, expected) => {
   const affected = affectedTests([changed], [...Object.keys(CODE), ...OTHERS], new Map(Object.entries(CODE)));
   expect(affected.toSorted()).toEqual(expected.map((path) => `${path}.test.ts`));
+});
+
+test("a change of the dependencies affects every test except those in a cluster", () => {
+  const affected = affectedTests(["package-lock.json"], Object.keys(CODE), new Map(Object.entries(CODE)));
+  expect(affected).toEqual(Object.keys(CODE).filter((path) => /^(?!test\/e2e).*\.test\.ts$/.test(path)));
 });
 
 test("changed files include the branch's commits, uncommitted changes and new files", async () => {

@@ -18,8 +18,9 @@ const WORKERS = 8;
 const OWN = Number(process.env["VITEST_POOL_ID"] ?? 0) % WORKERS;
 const DRAWS = Math.floor((PORTS.end - PORTS.first) / WORKERS);
 
-/** Ports that this process has returned: their servers may not have bound them yet. */
+/** The last ports that this process has returned, oldest first: their servers may not have bound them yet. */
 const given = new Set<number>();
+const REMEMBERED = DRAWS / 2;
 
 type HeldPort = { readonly port: number; readonly close: () => Promise<void> };
 
@@ -42,6 +43,7 @@ async function holdAny(): Promise<HeldPort> {
     const port = PORTS.first + OWN + WORKERS * randomInt(DRAWS);
     if (given.has(port)) continue;
     given.add(port);
+    for (const oldest of given) if (given.size > REMEMBERED) given.delete(oldest);
     const held = await hold(port);
     if (held !== undefined) return held;
   }
@@ -49,7 +51,7 @@ async function holdAny(): Promise<HeldPort> {
 }
 
 /**
- * Distinct ports of 127.0.0.1 that nothing listens on now. A process gets no port twice, and processes of different workers
+ * Distinct ports of 127.0.0.1 that nothing listens on now. A process gets none of its last thousand ports again, and processes of different workers
  * never get the same; others draw at random.
  *
  * @param count - how many; integer >= 1

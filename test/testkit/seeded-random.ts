@@ -11,16 +11,21 @@ export function randomFrom(seed: number): () => number {
   };
 }
 
+/** @returns an integer from 0 to below `end` with each call */
+export function integersFrom(seed: number): (end: number) => number {
+  const random = randomFrom(seed);
+  return (end) => Math.floor(random() * end);
+}
+
 let seed: number | undefined;
 
 /**
- * `ARCHIVE_TEST_SEED`, or a new seed for each run; it is printed so that it can be set. There is one per test file: a
+ * `ARCHIVE_TEST_SEED`, or a new seed for each run; it is printed at each use so that it can be set. There is one per worker: a
  * retried test gets the same numbers, so that the retry cannot hide a failure that they cause.
  */
 export function testSeed(): number {
-  if (seed === undefined) {
-    seed = Number(process.env["ARCHIVE_TEST_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
-    process.stdout.write(`ARCHIVE_TEST_SEED=${seed}\n`);
-  }
+  seed ??= Number(process.env["ARCHIVE_TEST_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
+  // Vitest prints this below the name of the test.
+  console.log(`ARCHIVE_TEST_SEED=${seed}`);
   return seed;
 }

@@ -1,8 +1,9 @@
 /** Sync between real nodes over real connections, while either of them is killed. */
-import { randomBytes, randomInt } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import { integersFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { partSize, startNodePair, stopNodes, untilCopied, untilReceived, upload } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
@@ -53,11 +54,12 @@ test("a transfer resumes without loss when either node is killed in the middle o
   await upload(a, file, "large.warc.gz");
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
   // The receiver, then the sender, each at a random time.
-  const first = await untilReceived(b, file.sha256, randomInt(1, file.bytes.length >> 2));
+  const below = integersFrom(testSeed());
+  const first = await untilReceived(b, file.sha256, 1 + below(file.bytes.length >> 2));
   await b.kill();
   const kept = await partSize(b, file.sha256);
   await b.start();
-  const second = await untilReceived(b, file.sha256, kept + randomInt(1, file.bytes.length >> 2));
+  const second = await untilReceived(b, file.sha256, kept + 1 + below(file.bytes.length >> 2));
   await a.kill();
   await a.start();
   await untilCopied(b, 1);

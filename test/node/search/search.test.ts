@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import type { Occurrence } from "../../../node/src/search/query/features.ts";
 import { makeSnippet } from "../../../node/src/search/query/snippet.ts";
 import { openFullTextArchive } from "../../testkit/full-text-archive.ts";
+import { testSeed } from "../../testkit/seeded-random.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
@@ -141,7 +142,7 @@ test("no query causes a syntax error or an unexpected failure", async () => {
       );
       expect(["ok", "BAD_QUERY"]).toContain(outcome);
     }),
-    { numRuns: 150 },
+    { numRuns: 150, seed: testSeed() },
   );
 });
 
@@ -153,6 +154,7 @@ test("archived markup never reaches a snippet", () => {
       expect(snippet.replace(/<\/?mark>/g, "")).not.toMatch(/[<>"']/);
       expect(snippet.replace(/<mark>[^<]*<\/mark>/g, "")).not.toContain("<");
     }),
+    { seed: testSeed() },
   );
 });
 
