@@ -3,6 +3,7 @@
  * node's main thread.
  */
 import { workerData } from "node:worker_threads";
+import { tuneEngineForSearch } from "../../platform/lifecycle/engine-flags.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ReaderCalls } from "../query/reader-pool.ts";
 import { OpenSearchClient } from "./client.ts";
@@ -24,4 +25,5 @@ const calls = {
   [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => Promise<ReturnType<ReaderCalls[Name]>>;
 };
 
+tuneEngineForSearch();
 handleCalls(() => calls, { name: "OpenSearch reader", close: () => void client[Symbol.asyncDispose]() });

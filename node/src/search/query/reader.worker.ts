@@ -6,6 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { setTimeout as delay } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { prepared } from "../../archive/storage/database.ts";
+import { tuneEngineForSearch } from "../../platform/lifecycle/engine-flags.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
 import { inodeOf, isDamage, openReader } from "../index/schema.ts";
@@ -91,6 +92,7 @@ const calls = {
   titles: ({ collection, urlkeys }) => pageTitles(current().database, collection, urlkeys),
 } satisfies { [Name in keyof ReaderCalls]: (...input: Parameters<ReaderCalls[Name]>) => unknown };
 
+tuneEngineForSearch();
 handleCalls(() => calls, {
   name: "full-text reader",
   errorOf: (error) =>

@@ -6,7 +6,7 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
-import { tuneEngineAfter } from "../../platform/lifecycle/engine-flags.ts";
+import { tuneEngineForFiles } from "../../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../../platform/lifecycle/supervisor.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -63,6 +63,7 @@ export async function serve(args: readonly string[]): Promise<number> {
   }
   const stop = stopSignal();
   releaseMemoryWhenIdle();
+  tuneEngineForFiles();
   while (!stop.aborted) await run(await assumeRole(loaded), logger, stop);
   return EXIT_CODES.ok;
 }
@@ -78,7 +79,7 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
   });
   const ending = AbortSignal.any([stop, node.outdated, roleChanged(loaded, node.identity)]);
   try {
-    await tuneEngineAfter(supervisor.start(ending, STOP_MS));
+    await supervisor.start(ending, STOP_MS);
   } catch (error) {
     if (!ending.aborted) throw error;
     logger.info("stopped while starting");
