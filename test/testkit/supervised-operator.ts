@@ -57,7 +57,8 @@ export async function superviseOperator(world: OperatorEnv, pods: RunningPodSimu
       await untilIdle({ admin, namespace, looks, metrics: async () => (await get("/metrics")).text });
     },
     skip: (skipMs) => {
-      if (child?.connected === true) child.send({ skipMs });
+      // The process may be exiting, and then the write fails.
+      if (child?.connected === true) child.send({ skipMs }, () => {});
     },
     kill: () => void child?.kill("SIGKILL"),
     [Symbol.asyncDispose]: async () => {
