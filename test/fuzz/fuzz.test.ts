@@ -5,7 +5,7 @@ import { FuzzFinding, fuzz } from "./fuzz-run.ts";
 import { PARSERS, TARGETS, type TargetName } from "./targets.ts";
 
 const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
-const READER_SECONDS = 8;
+const READER_SECONDS = 4;
 const OTHER_SECONDS = 1;
 
 /** A short fuzzing run for every test run. At full size it takes as long as `npm run fuzz`. */

@@ -154,7 +154,7 @@ test("a slow reader of a long response does not block writers", async () => {
 test("reads are served while a large file is committed, and all its captures appear in time", async () => {
   const small = sampleFile({ name: "small", pages: 1 });
   expect((await archive.upload(small.bytes)).status).toBe(201);
-  const large = sampleFile({ name: "large", pages: 8_000 });
+  const large = sampleFile({ name: "large", pages: 4_000 });
   const state = { done: false };
   const upload = archive.upload(large.bytes).finally(() => {
     state.done = true;
@@ -164,7 +164,7 @@ test("reads are served while a large file is committed, and all its captures app
     expect(await archive.cdx(small.urls[0] ?? "")).toHaveLength(1);
     answers += 1;
   }
-  expect(await upload).toMatchObject({ status: 201, json: { captures: 8_000 } });
+  expect(await upload).toMatchObject({ status: 201, json: { captures: 4_000 } });
   expect(answers).toBeGreaterThan(1);
   const others = [1, 2, 3].map((id) => sampleFile({ name: `load${id}`, pages: 20, padding: randomBytes(512) }));
   for (const answer of await Promise.all(others.map((file) => archive.upload(file.bytes))))

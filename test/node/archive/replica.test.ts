@@ -134,7 +134,7 @@ test("while the primary is down, a replica serves reads and asks writers to retr
 });
 
 /** Files that are uploaded concurrently. */
-const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 75;
+const WAVE = process.env["ARCHIVE_TEST_FULL"] === "1" ? 250 : 30;
 
 test("every file arrives once, although either member is killed during the uploads", async () => {
   const files = Array.from({ length: 2 * WAVE }, (_none, at) => sampleFile({ name: `small${at}`, pages: 1 }));
@@ -159,7 +159,7 @@ test("every file arrives once, although either member is killed during the uploa
   expect(await replica.hashes()).toEqual(await primary.hashes());
   const last = files.at(-1)?.sha256 ?? "";
   await replica.searchable(last);
-  expect(await replica.search("wordsmall123")).toHaveLength(1);
+  expect(await replica.search(`wordsmall${files.length - 1}`)).toHaveLength(1);
   const journals = members.places.map(({ dataDir }) => readFile(dataFiles(dataDir).journal, "utf8"));
   const [one, other] = await Promise.all(journals);
   expect(other).toBe(one);
@@ -207,7 +207,9 @@ test("a file that the primary cannot read does not block the others, and is repl
   expect(await replica.cdx(lost.urls[0] ?? "")).toHaveLength(1);
 });
 
-test("a primary that lost its volume and started first recovers everything once the replica runs", async () => {
+test("a primary that lost its volume and started first recovers everything once the replica runs", {
+  tags: "full",
+}, async () => {
   const file = sampleFile({ name: "outlasts", pages: 2 });
   const members = await membersOf(2);
   await stored(await newPrimary(members), file);

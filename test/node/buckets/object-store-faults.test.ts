@@ -28,48 +28,52 @@ test.skipIf(S3_PROGRAM === undefined)("an unavailable bucket is detected without
   );
 });
 
-test.skipIf(S3_PROGRAM === undefined)("neither an unavailable bucket nor a kill loses a file", async () => {
-  await using place = await bucketSetup();
-  await using world = await archiveWithBucket(place);
-  const kept = sample("kept");
-  const gone = sample("gone");
-  const late = sample("late");
-  {
+test.skipIf(S3_PROGRAM === undefined)(
+  "neither an unavailable bucket nor a kill loses a file",
+  { tags: "full" },
+  async () => {
+    await using place = await bucketSetup();
+    await using world = await archiveWithBucket(place);
+    const kept = sample("kept");
+    const gone = sample("gone");
+    const late = sample("late");
+    {
+      await using node = await world.start();
+      for (const { bytes } of [kept, gone]) expect((await node.archive.upload(bytes)).status).toBe(201);
+      for (const file of [kept, gone]) await world.offloaded(file);
+      place.away(true);
+    }
     await using node = await world.start();
-    for (const { bytes } of [kept, gone]) expect((await node.archive.upload(bytes)).status).toBe(201);
-    for (const file of [kept, gone]) await world.offloaded(file);
-    place.away(true);
-  }
-  await using node = await world.start();
-  const refused = await node.archive.content(kept.sha256);
-  expect(refused).toMatchObject({ status: 503, json: { code: "bucket-unavailable", retryable: true } });
-  expect(refused.headers["retry-after"]).toBe("30");
-  expect((await node.archive.get(`/default/2026id_/${kept.urls[0]}`)).status).toBe(503);
-  expect(await node.archive.search(kept.word)).toEqual(kept.urls);
-  expect((await node.archive.upload(late.bytes)).status).toBe(201);
-  expect((await node.archive.withdraw(gone.sha256)).status).toBe(204);
-  await waitUntil(
-    "the complaint",
-    async () => (await world.configured.status()).objectStore?.isWell === false,
-    BUCKET_WAIT,
-  );
-  expect((await world.configured.status()).objectStore?.message).toMatch(/cannot be reached/);
-  await expectServedIntact(node, late);
-  expect(await place.s3.get(node.object(gone))).toEqual(gone.bytes);
-  const rebuilding = ["rebuild", "--data", world.dataDir, "--config", world.configured.configFile];
-  await node.kill();
-  // Without the bucket, an index would lack the files stored there.
-  const refusedToRebuild = await runNodeCommand(...rebuilding);
-  expect(refusedToRebuild.exitCode).toBe(3);
-  expect(refusedToRebuild.stderr).toContain("bucket");
-  place.away(false);
-  expect(await runNodeCommand(...rebuilding)).toMatchObject({ exitCode: 0 });
-  await using again = await world.start();
-  await world.offloaded(late);
-  for (const file of [kept, late]) await expectServedIntact(again, file);
-  await expect(place.s3.get(node.object(gone))).rejects.toThrow("404");
-  expect((await again.archive.content(gone.sha256)).status).toBe(410);
-});
+    const refused = await node.archive.content(kept.sha256);
+    expect(refused).toMatchObject({ status: 503, json: { code: "bucket-unavailable", retryable: true } });
+    expect(refused.headers["retry-after"]).toBe("30");
+    expect((await node.archive.get(`/default/2026id_/${kept.urls[0]}`)).status).toBe(503);
+    expect(await node.archive.search(kept.word)).toEqual(kept.urls);
+    expect((await node.archive.upload(late.bytes)).status).toBe(201);
+    expect((await node.archive.withdraw(gone.sha256)).status).toBe(204);
+    await waitUntil(
+      "the complaint",
+      async () => (await world.configured.status()).objectStore?.isWell === false,
+      BUCKET_WAIT,
+    );
+    expect((await world.configured.status()).objectStore?.message).toMatch(/cannot be reached/);
+    await expectServedIntact(node, late);
+    expect(await place.s3.get(node.object(gone))).toEqual(gone.bytes);
+    const rebuilding = ["rebuild", "--data", world.dataDir, "--config", world.configured.configFile];
+    await node.kill();
+    // Without the bucket, an index would lack the files stored there.
+    const refusedToRebuild = await runNodeCommand(...rebuilding);
+    expect(refusedToRebuild.exitCode).toBe(3);
+    expect(refusedToRebuild.stderr).toContain("bucket");
+    place.away(false);
+    expect(await runNodeCommand(...rebuilding)).toMatchObject({ exitCode: 0 });
+    await using again = await world.start();
+    await world.offloaded(late);
+    for (const file of [kept, late]) await expectServedIntact(again, file);
+    await expect(place.s3.get(node.object(gone))).rejects.toThrow("404");
+    expect((await again.archive.content(gone.sha256)).status).toBe(410);
+  },
+);
 
 test.skipIf(S3_PROGRAM === undefined)("a node killed during an upload to the bucket resumes it", async () => {
   await using place = await bucketSetup();

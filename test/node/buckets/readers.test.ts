@@ -95,7 +95,9 @@ describe.skipIf(S3_PROGRAM === undefined)("an archive with a bucket", () => {
     expect(second.proxy.requests.filter((request) => !request.startsWith("GET "))).toEqual([]);
   });
 
-  test("a replica with all files evicts them when a bucket is added, and gives the primary its journal back", async () => {
+  test("a replica with all files evicts them when a bucket is added, and gives the primary its journal back", {
+    tags: "full",
+  }, async () => {
     await using archive = await membersWithBucket(2);
     const first = await archive.member(0);
     const second = await archive.member(1);

@@ -20,7 +20,9 @@ afterEach(stopNodes);
 
 const sentBy = (at: SyncNode) => at.metric('archivestream_sync_bytes_total{direction="sent"}');
 
-test("two senders serve one file; after the receiver and then a sender are killed, no stored piece is fetched again", async () => {
+test("two senders serve one file; after the receiver and then a sender are killed, no stored piece is fetched again", {
+  tags: "full",
+}, async () => {
   const a = await startSyncNode();
   const b = await startSyncNode();
   const c = await startSyncNode();

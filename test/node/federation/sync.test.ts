@@ -48,7 +48,7 @@ test("two private nodes that added each other sync files with their names and in
   }
 });
 
-test("a transfer resumes without loss when either node is killed in the middle of it", async () => {
+test("a transfer resumes without loss when either node is killed in the middle of it", { tags: "full" }, async () => {
   const { a, b } = await startNodePair();
   const file = large("killed");
   await upload(a, file, "large.warc.gz");

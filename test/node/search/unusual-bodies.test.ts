@@ -30,7 +30,7 @@ async function store(records: readonly Uint8Array[]): Promise<void> {
   await archive.searchable(sha256Of(bytes));
 }
 
-test("documents of more than 32 MiB have their text", async () => {
+test("documents of more than 32 MiB have their text", { tags: "full" }, async () => {
   const site = "https://prints.example.org";
   const picture = randomBytes(33 * MIB);
   const pages = [["The wreck of the barquentine"], ["lies off the headland"]];

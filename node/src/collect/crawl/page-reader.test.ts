@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { HEAP_MB } from "./crawls.ts";
 
-test("the heaviest pages fit into the memory of the thread together", { timeout: 120_000 }, async () => {
+test("the heaviest pages fit into the memory of the thread together", { tags: "full", timeout: 120_000 }, async () => {
   await using folder = await tempDir("heavy-pages");
   const worker = new Worker(new URL("../../../../test/testkit/heavy-pages.worker.ts", import.meta.url), {
     workerData: { folder: folder.path },

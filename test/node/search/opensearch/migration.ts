@@ -19,7 +19,9 @@ import {
 const STEPS = IS_FULL ? [/\.[0-9a-f]+\?timeout/, /_bulk/, /_refresh/, /_aliases/] : [/_bulk/, /_aliases/];
 
 export function migrationCases({ server, newIndex }: OpenSearchUnderTest): void {
-  test("a migration survives kill -9 at each step, serves all the time, and can be rolled back", async () => {
+  test("a migration survives kill -9 at each step, serves all the time, and can be rolled back", {
+    tags: "full",
+  }, async () => {
     await using place = await searchingNode();
     const { index } = newIndex();
     await using gate = await openSearchGate(server().url, { [index]: "secret" });
