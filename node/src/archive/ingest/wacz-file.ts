@@ -6,10 +6,11 @@
 import { createHash } from "node:crypto";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { type Entry, openPromise, type ZipFile } from "yauzl";
+import type { Entry, ZipFile } from "yauzl";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
 import { IngestError } from "./errors.ts";
+import { openZip } from "./zip-file.ts";
 
 export interface PackedFile {
   /** Without folders. */
@@ -54,7 +55,7 @@ const MAX_DESCRIPTION_BYTES = 16 * 1_024 * 1_024;
  * volume
  */
 export async function openWacz(path: string): Promise<WaczFile> {
-  const zip = await orNoWacz(() => openPromise(path, { autoClose: false }));
+  const zip = await orNoWacz(() => openZip(path));
   try {
     const entries = await orNoWacz(() => relevantEntries(zip));
     const { digests, signature } = await statedIn(zip, entries);
