@@ -11,12 +11,6 @@ export function randomFrom(seed: number): () => number {
   };
 }
 
-/** @returns an integer from 0 to below `end` with each call */
-export function integersFrom(seed: number): (end: number) => number {
-  const random = randomFrom(seed);
-  return (end) => Math.floor(random() * end);
-}
-
 let seed: number | undefined;
 
 /**

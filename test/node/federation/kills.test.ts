@@ -7,7 +7,8 @@ import { open, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
-import { integersFrom, testSeed } from "../../testkit/seeded-random.ts";
+import { type Random, seededRandom } from "../../fuzz/random.ts";
+import { testSeed } from "../../testkit/seeded-random.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
@@ -31,19 +32,19 @@ const TEST_MS = KILLS * 60_000 + 2 * SYNC_TIMEOUT_MS;
 afterEach(stopNodes);
 
 /** Zeroes a block of each partial file, as a power failure may do with unflushed data. */
-async function tear({ dataDir }: SyncNode, below: (end: number) => number): Promise<void> {
+async function tear({ dataDir }: SyncNode, random: Random): Promise<void> {
   const folder = join(dataDir, "transfers");
   for (const name of await readdir(folder).catch(() => [])) {
     await using file = await open(join(folder, name), "r+");
     const blocks = Math.floor((await file.stat()).size / BLOCK_BYTES);
-    if (blocks > 0) await file.write(Buffer.alloc(BLOCK_BYTES), 0, BLOCK_BYTES, below(blocks) * BLOCK_BYTES);
+    if (blocks > 0) await file.write(Buffer.alloc(BLOCK_BYTES), 0, BLOCK_BYTES, random.below(blocks) * BLOCK_BYTES);
   }
 }
 
 test(`${KILLS} times kill -9 at a random time`, { timeout: TEST_MS }, async () => {
   const { a, b } = await startNodePair();
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
-  const below = integersFrom(testSeed());
+  const random = seededRandom(testSeed());
   const hashes: string[] = [];
   for (let life = 0; life < KILLS; life += 1) {
     const files = Array.from({ length: SMALL }, (_, at) => sampleFile({ name: `life ${life} ${at}`, pages: 1 }));
@@ -51,10 +52,10 @@ test(`${KILLS} times kill -9 at a random time`, { timeout: TEST_MS }, async () =
     for (const [at, file] of files.entries()) await upload(a, file, `${life}-${at}.warc.gz`);
     hashes.push(...files.map(({ sha256 }) => sha256));
     // This does not wait for a condition: the random timing is the point.
-    await delay(below(KILL_WITHIN_MS));
+    await delay(random.below(KILL_WITHIN_MS));
     const killed = [[b], [a], [b, a]][life % 3] ?? [];
     await Promise.all(killed.map((one) => one.kill()));
-    if (killed.includes(b)) await tear(b, below);
+    if (killed.includes(b)) await tear(b, random);
     // The list of wanted files can be lost entirely. It is rebuilt from the peer's list.
     if (life === 2) await writeFile(join(b.dataDir, "sync.db"), randomBytes(2 * BLOCK_BYTES));
     await Promise.all(killed.map((one) => one.start()));

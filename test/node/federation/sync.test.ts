@@ -3,7 +3,8 @@ import { randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { integersFrom, testSeed } from "../../testkit/seeded-random.ts";
+import { seededRandom } from "../../fuzz/random.ts";
+import { testSeed } from "../../testkit/seeded-random.ts";
 import { partSize, startNodePair, stopNodes, untilCopied, untilReceived, upload } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
@@ -54,12 +55,12 @@ test("a transfer resumes without loss when either node is killed in the middle o
   await upload(a, file, "large.warc.gz");
   await b.command("policy", "add", "copies", "--peer", a.node.nodeId, "--interval", "1s");
   // The receiver, then the sender, each at a random time.
-  const below = integersFrom(testSeed());
-  const first = await untilReceived(b, file.sha256, 1 + below(file.bytes.length >> 2));
+  const random = seededRandom(testSeed());
+  const first = await untilReceived(b, file.sha256, 1 + random.below(file.bytes.length >> 2));
   await b.kill();
   const kept = await partSize(b, file.sha256);
   await b.start();
-  const second = await untilReceived(b, file.sha256, kept + 1 + below(file.bytes.length >> 2));
+  const second = await untilReceived(b, file.sha256, kept + 1 + random.below(file.bytes.length >> 2));
   await a.kill();
   await a.start();
   await untilCopied(b, 1);

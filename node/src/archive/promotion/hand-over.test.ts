@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
-import { type HandOverParts, onShutdown } from "./hand-over.ts";
+import { type HandOverParts, handOver } from "./hand-over.ts";
 
 test("a copy that was only freed is not withdrawn at the promoted primary", async () => {
   const freed = "a".repeat(64);
@@ -25,6 +25,6 @@ test("a copy that was only freed is not withdrawn at the promoted primary", asyn
     },
   };
   const stored = {} as HandOverParts["stored"];
-  await onShutdown({ journal, connection, stored, token: async () => "" }, 0, AbortSignal.timeout(20_000));
+  await handOver({ journal, connection, stored, token: async () => "" }, 0, AbortSignal.timeout(20_000));
   expect(sent).toEqual([`DELETE /api/v1/collections/web/warcs/${withdrawn}`]);
 });

@@ -70,7 +70,7 @@ async function lineStart(journal: string, position: number): Promise<number> {
  * @param start - position in the journal
  * @throws {PeerError} the primary cannot be reached, or refuses something
  */
-export async function onShutdown(parts: HandOverParts, start: number, signal: AbortSignal): Promise<HandedOver> {
+export async function handOver(parts: HandOverParts, start: number, signal: AbortSignal): Promise<HandedOver> {
   const tail = await finalState(createReadStream(parts.journal, { start }));
   const { files, withdrawals, edits } = withoutFreeing(tail);
   // First: they create collections for the files, and hide pages in them.

@@ -14,7 +14,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { ArchiveServices } from "../archive.ts";
 import type { Primary } from "../replica/primary.ts";
 import { ReplicaProgress } from "../replica/progress.ts";
-import { commonLength, type HandOverParts, onShutdown } from "./hand-over.ts";
+import { commonLength, type HandOverParts, handOver } from "./hand-over.ts";
 import { isJoined } from "./roles.ts";
 import { readTerm, saveDivergedLines, writeTerm } from "./term-file.ts";
 
@@ -88,7 +88,7 @@ async function reconcile(parts: RejoinParts, note: ReturnType<NodeState["note"]>
     return;
   }
   note(`this replica is sending missing changes to the promoted primary ${assignment.name}`);
-  const sent = await onShutdown({ ...parts, journal, stored: services.stored }, common, signal);
+  const sent = await handOver({ ...parts, journal, stored: services.stored }, common, signal);
   const copy = await saveDivergedLines(dataDir, common, new Date());
   logger.warn({ ...sent, copy }, "changes that the promoted primary lacked were sent to it; rebuilding the indexes");
   await writeTerm(dataDir, { joined: assignment.term, rewindTo: common });
