@@ -21,3 +21,9 @@ export async function waczFile(
   zip.end();
   return buffer(zip.outputStream);
 }
+
+/** A ZIP64 locator with the largest possible offset, and an empty end record. */
+export const ZIP_WITH_DISTANT_DIRECTORY = Buffer.from(
+  `504b060700000000${"ff".repeat(8)}01000000504b0506${"00".repeat(18)}`,
+  "hex",
+);

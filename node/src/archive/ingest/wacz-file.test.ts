@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/wacz-builder.ts";
 import { openWacz, toReadError } from "./wacz-file.ts";
 
 test("a volume error is not reported as an invalid package", () => {
@@ -13,9 +14,7 @@ test("a volume error is not reported as an invalid package", () => {
 
 test("a ZIP64 file whose directory is far beyond its end is not a WACZ file", async () => {
   await using folder = await tempDir("wacz");
-  const locator = Buffer.from(`504b060700000000${"ff".repeat(8)}01000000`, "hex");
-  const end = Buffer.from(`504b0506${"00".repeat(18)}`, "hex");
   const path = join(folder.path, "far.wacz");
-  await writeFile(path, Buffer.concat([locator, end]));
+  await writeFile(path, ZIP_WITH_DISTANT_DIRECTORY);
   await expect(openWacz(path)).rejects.toMatchObject({ code: "NOT_A_WACZ" });
 });

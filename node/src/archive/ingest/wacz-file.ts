@@ -7,10 +7,10 @@ import { createHash } from "node:crypto";
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { Entry, ZipFile } from "yauzl";
+import { openZip } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
 import { IngestError } from "./errors.ts";
-import { openZip } from "./zip-file.ts";
 
 export interface PackedFile {
   /** Without folders. */

@@ -1,8 +1,11 @@
 /** Text extraction from documents as office programs and PDF printers write them. */
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { officeFile, pdfFile } from "../../../../test/testkit/document-builder.ts";
 import { fixturePath } from "../../../../test/testkit/fixtures.ts";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { ZIP_WITH_DISTANT_DIRECTORY } from "../../../../test/testkit/wacz-builder.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import { readArchive } from "../../archive/warc/record-reader.ts";
@@ -23,6 +26,14 @@ test("extracts the text, title, chapters and language of a PDF", async () => {
   expect(text).toMatchObject({ title: "Harbour report", headings: "Boats\nTides", language: "en-GB" });
   expect(text.body).toContain("Few boats came in January.");
   expect(text.body).toContain("An appendix (tides)");
+});
+
+test("a ZIP64 file whose directory is far beyond its end is unreadable, in memory and on disk", async () => {
+  await using folder = await tempDir("document");
+  const path = join(folder.path, "far.docx");
+  await writeFile(path, ZIP_WITH_DISTANT_DIRECTORY);
+  await expect(read(ZIP_WITH_DISTANT_DIRECTORY)).rejects.toMatchObject({ code: "UNREADABLE" });
+  await expect(readDocument(path, LIMITS)).rejects.toMatchObject({ code: "UNREADABLE" });
 });
 
 test.each(["Microsoft Word - final_v3.doc", "untitled", "report.indd", "  "])(

@@ -9,7 +9,7 @@ import { epubText } from "./epub-text.ts";
 import { DocumentError } from "./errors.ts";
 import { officeText } from "./office-text.ts";
 import { pdfText } from "./pdf-text.ts";
-import { openZip } from "./zip-parts.ts";
+import { openZipParts } from "./zip-parts.ts";
 
 /**
  * @param document - its bytes, not to be used afterwards; or a file path
@@ -26,7 +26,7 @@ export async function readDocument(document: Uint8Array | string, limits: Readin
 
 async function textOf(document: Uint8Array | string, limits: ReadingLimits): Promise<DocumentText> {
   if (isPdf(typeof document === "string" ? await startOf(document) : document)) return pdfText(document, limits);
-  using zip = await openZip(document);
+  using zip = await openZipParts(document);
   const text = (await officeText(zip, limits)) ?? (await epubText(zip, limits));
   if (text === undefined) throw new DocumentError("UNREADABLE", { reason: "it is a ZIP file of an unknown format" });
   return text;

@@ -1,5 +1,6 @@
 /** Reads ZIP entries in memory. The unpacked size is bounded, because a small file can expand to terabytes. */
-import { fromBufferPromise, openPromise } from "yauzl";
+import { fromBufferPromise, type ZipFile } from "yauzl";
+import { openZip } from "../../platform/files/zip-file.ts";
 import { decodeText } from "../text/charset.ts";
 
 /** Total for all parts read from one file. Text with markup rarely reaches a tenth of this. */
@@ -20,11 +21,20 @@ export interface ZipParts extends Disposable {
  * @param file - its bytes or its path
  * @throws when it is not a ZIP file
  */
-export async function openZip(file: Uint8Array | string): Promise<ZipParts> {
+export async function openZipParts(file: Uint8Array | string): Promise<ZipParts> {
   const zip =
     typeof file === "string"
-      ? await openPromise(file, { autoClose: false })
+      ? await openZip(file)
       : await fromBufferPromise(Buffer.from(file.buffer, file.byteOffset, file.length));
+  try {
+    return await partsOf(zip);
+  } catch (error) {
+    zip.close();
+    throw error;
+  }
+}
+
+async function partsOf(zip: ZipFile): Promise<ZipParts> {
   if (zip.entryCount > MAX_PARTS) throw new Error(`it has ${zip.entryCount} parts`);
   const entries = new Map<string, Parameters<typeof zip.openReadStreamPromise>[0]>();
   for await (const entry of zip.eachEntry()) entries.set(entry.fileName, entry);
