@@ -9,7 +9,7 @@ import { type Grants, ROLES, type Role } from "../../archive/caller.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
-import { CALLBACK_PATH, type PendingLogin, type Person } from "./person.ts";
+import type { PendingLogin, Person } from "./person.ts";
 
 export type OpenIdConfig = NonNullable<NodeConfig["login"]>;
 
@@ -42,11 +42,11 @@ export class OpenIdLogin implements Component {
   }
 
   /**
-   * @param origin - the archive's origin, as the browser sees it
+   * @param callbackUrl - where the provider sends the browser back to
    * @returns the URL to redirect the browser to
    * @throws {Error} the provider is unreachable, or is not an OpenID provider
    */
-  async begin(origin: string, next: string): Promise<{ readonly url: string; readonly pending: PendingLogin }> {
+  async begin(callbackUrl: string, next: string): Promise<{ readonly url: string; readonly pending: PendingLogin }> {
     const provider = await this.#configuration();
     const pending = {
       state: client.randomState(),
@@ -55,7 +55,7 @@ export class OpenIdLogin implements Component {
       next,
     };
     const url = client.buildAuthorizationUrl(provider, {
-      redirect_uri: `${origin}${CALLBACK_PATH}`,
+      redirect_uri: callbackUrl,
       scope: this.#config.scope ?? DEFAULT_SCOPE,
       state: pending.state,
       nonce: pending.nonce,

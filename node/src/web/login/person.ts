@@ -1,9 +1,6 @@
 /** The user who logs in, and the state of a login that continues at another site. */
 import type { Grants } from "../../archive/caller.ts";
 
-/** Where the other site sends the browser back to. */
-export const CALLBACK_PATH = "/login/callback";
-
 export interface Person {
   /** As entered at the login, or as reported by the OpenID provider. */
   readonly name: string;

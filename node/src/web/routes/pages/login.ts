@@ -8,7 +8,7 @@ import Type from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { OpenIdLogin } from "../../login/openid-login.ts";
-import { CALLBACK_PATH, type Person } from "../../login/person.ts";
+import type { Person } from "../../login/person.ts";
 import { deletionCookies, isConfidential } from "../../login/session-cookie.ts";
 import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "../../pages/login-page.ts";
 import { SHARED_PATH } from "../../pages/tokens-page.ts";
@@ -16,6 +16,7 @@ import { checkFormOrigin } from "../../requests/forms.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 
+const CALLBACK_PATH = "/login/callback";
 /** Attempts from one address. */
 const ATTEMPTS_PER_MINUTE = 20;
 const Query = Type.Object({ code: Type.Optional(Type.String()), next: Type.String({ default: "" }) });
@@ -145,7 +146,7 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
       if (!isConfidential(request))
         return sendPage(reply, (language) => loginPage({ next, isExposed: true }, language));
       return orShowError(request, reply, next, async () => {
-        const { url, pending } = await openId.begin(originOf(request), next);
+        const { url, pending } = await openId.begin(`${originOf(request)}${CALLBACK_PATH}`, next);
         const cookie = logins.savePending(request, pending);
         if (cookie === undefined) return refuse(request, reply, next, "tokens-disabled");
         return reply.header("set-cookie", cookie).header("cache-control", "no-store").redirect(url, 303);
