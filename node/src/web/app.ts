@@ -16,7 +16,14 @@ import { trackClient } from "./requests/request-signal.ts";
 import { routableUrl } from "./requests/undecodable-url.ts";
 import { routableMethod } from "./requests/wrong-methods.ts";
 import { toProblem } from "./responses/error-mapping.ts";
-import { HttpProblem, PROBLEM_TYPE, PROBLEMS, type ProblemCode, problemDocument } from "./responses/problem.ts";
+import {
+  HttpProblem,
+  isFailure,
+  PROBLEM_TYPE,
+  PROBLEMS,
+  type ProblemCode,
+  problemDocument,
+} from "./responses/problem.ts";
 import { sendPage, wantsPage } from "./responses/send-page.ts";
 import { SCHEMA_COMPILERS } from "./schema-compilers.ts";
 
@@ -157,12 +164,7 @@ function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: App
   });
   app.setErrorHandler((error, request, reply) => {
     const problem = toProblem(error);
-    const { status } = PROBLEMS[problem.code];
-    // 501 means that the feature is disabled in the configuration, which is not a failure. Neither is an enforced
-    // limit, or a forwarded query that is refused with 508.
-    const isIntended =
-      status === 501 || status === 508 || (problem.code === "overloaded" && problem.cause === undefined);
-    if (status >= 500 && !isIntended) {
+    if (isFailure(problem)) {
       logger.error(
         { err: problem.cause ?? problem, requestId: request.id, route: request.routeOptions.url },
         "request failed",

@@ -9,6 +9,8 @@ interface ProblemKind {
   readonly retryable: boolean;
   /** Default of `Retry-After`. */
   readonly retryAfterMs?: number;
+  /** When a status of 500 or higher is not a failure of the node. A cause is another error that led to the problem. */
+  readonly intended?: "always" | "without-cause";
 }
 
 /** Codes are part of the API: add, never rename. `docs/reference/errors.md` is generated from this table. */
@@ -289,6 +291,7 @@ export const PROBLEMS = {
     title: "This node does not offer this feature",
     advice: "Use another node: this one lacks the capability that `detail` names.",
     retryable: false,
+    intended: "always",
   },
   overloaded: {
     status: 503,
@@ -296,6 +299,7 @@ export const PROBLEMS = {
     advice: "Retry after the time in `Retry-After`, or send fewer requests at a time.",
     retryable: true,
     retryAfterMs: 2_000,
+    intended: "without-cause",
   },
   draining: {
     status: 503,
@@ -351,6 +355,7 @@ export const PROBLEMS = {
     title: "The query was forwarded by another node",
     advice: "Send `hops` 0, and only searches of your own users: a node never forwards a search of a peer.",
     retryable: false,
+    intended: "always",
   },
 } as const satisfies Record<string, ProblemKind>;
 
@@ -395,6 +400,13 @@ export class HttpProblem extends Error {
     this.retryAfterMs = options?.retryAfterMs ?? retryAfterMs;
     this.members = options?.members ?? {};
   }
+}
+
+/** Whether the node has failed, which belongs in its log. */
+export function isFailure({ code, cause }: HttpProblem): boolean {
+  const { status, intended }: ProblemKind = PROBLEMS[code];
+  if (status < 500 || intended === "always") return false;
+  return intended === undefined || cause !== undefined;
 }
 
 export function problemDocument(problem: HttpProblem, requestId: string): ProblemDocument {
