@@ -41,6 +41,8 @@ interface Lookahead {
 const CR = 0x0d;
 const LF = 0x0a;
 const END_MARK = Buffer.from("\r\n\r\n");
+/** Line ends that are examined after a stated length. The wrong lengths of many records could point into one long run of them. */
+const MAX_BLANK_BYTES = 4_096;
 
 /**
  * Decides how long the block after a header is.
@@ -76,7 +78,7 @@ function isFollowed(ahead: Uint8Array, stated: number): boolean {
 
 function afterBlank(ahead: Uint8Array, from: number): number {
   let at = from;
-  while (ahead[at] === CR || ahead[at] === LF) at++;
+  while (at < from + MAX_BLANK_BYTES && (ahead[at] === CR || ahead[at] === LF)) at++;
   return at;
 }
 

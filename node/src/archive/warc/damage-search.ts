@@ -3,14 +3,13 @@
  * the file and by a number of attempts, so that a file full of false record starts costs no more than a damaged one.
  */
 import { READ_BYTES, type SourceWindow } from "./byte-source.ts";
+import type { InvalidHead } from "./headers.ts";
 import { type MemberCodec, PROBE_BYTES } from "./members.ts";
 import { recordStartIn, START_BYTES } from "./record-head.ts";
 
 /** At most this many false member starts are probed in one file, in about 5 s. Damaged real files need a handful. */
 const MAX_PROBES = 200_000;
-/**
- * The search may read failed members again until they add up to this many times the file's size. Then it skips them.
- */
+/** A search may read failed members or headers again until they add up to this many times the data. Then it skips them. */
 const MAX_REREADS = 4;
 
 /** First position at or after `from` where a record of a plain file starts; the file's size if none. */
@@ -21,6 +20,28 @@ export async function nextPlainRecord(window: SourceWindow, from: number): Promi
     if (found !== undefined) return Math.max(0, at - 1) + found;
   }
   return window.size;
+}
+
+/**
+ * Decides where the search continues after an invalid header. A record may start within it, so it is searched again. But
+ * if each of its lines starts another invalid header, that takes quadratic time.
+ */
+export class InvalidHeads {
+  readonly #start: number;
+  #scannedBytes = 0;
+
+  /** @param start - the position where reading began */
+  constructor(start: number) {
+    this.#start = start;
+  }
+
+  /** @returns how many bytes of the header at `position` to skip; at least one */
+  skipAt(position: number, { scannedBytes = 0 }: InvalidHead): number {
+    this.#scannedBytes += scannedBytes;
+    const isSpent = this.#scannedBytes > MAX_REREADS * (position + scannedBytes - this.#start);
+    // The last line feed stays, because it marks the start of the next line.
+    return isSpent ? Math.max(1, scannedBytes - 1) : 1;
+  }
 }
 
 /** Finds the members after damage in one file, within the budget of that file. */

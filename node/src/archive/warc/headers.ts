@@ -142,7 +142,13 @@ export function lostRecord(head: RecordHead | undefined): { readonly uri?: strin
   return uri === undefined ? {} : { uri };
 }
 
-export type HeadOutcome = { readonly head: RecordHead } | { readonly reason: string };
+export interface InvalidHead {
+  readonly reason: string;
+  /** Bytes that were read in vain, if the header has several lines. */
+  readonly scannedBytes?: number;
+}
+
+export type HeadOutcome = { readonly head: RecordHead } | InvalidHead;
 
 const WARC_LINE = /^WARC\/(\d[\d.]{0,8})$/i;
 /** The version of a record that states none. */

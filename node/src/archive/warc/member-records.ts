@@ -3,7 +3,7 @@
  * member that holds a record. A member may hold one record (as it should), several, or the whole file.
  */
 import type { SourceWindow } from "./byte-source.ts";
-import { MemberSearch } from "./damage-search.ts";
+import { InvalidHeads, MemberSearch } from "./damage-search.ts";
 import { DecodedStream, fillFor, type Steps, withoutWaiting } from "./decoded-stream.ts";
 import { lostRecord, type RecordHead } from "./headers.ts";
 import { MemberChain } from "./member-chain.ts";
@@ -200,6 +200,7 @@ class MemberPass {
   readonly #placeOf: (position: number) => PendingPlace;
   /** True when no other member can complete these bytes. A record that is cut off is then read as far as it goes. */
   readonly #isBlockComplete: boolean;
+  readonly #invalidHeads = new InvalidHeads(0);
   /** Places of the first two records, which is enough to know whether there is only one. */
   readonly places: PendingPlace[] = [];
   /** The first problem found, if any. */
@@ -230,6 +231,7 @@ class MemberPass {
         return undefined;
       }
       this.problem ??= this.places.length === 0 ? outcome.reason : "stray bytes after record";
+      this.stream.skip(this.#invalidHeads.skipAt(start, outcome));
     } while (yield* seekRecord(this.stream));
     return undefined;
   }
@@ -258,7 +260,6 @@ const WARC_MAGIC = "warc/1";
 
 /** Moves to the next WARC header that starts a line. */
 function* seekRecord(stream: DecodedStream): Steps<boolean> {
-  stream.skip(1);
   for (let searched = 0; searched < MAX_SEARCH_BYTES; ) {
     if (stream.lacks(START_BYTES)) yield START_BYTES;
     const line = stream.ahead.indexOf(LF);

@@ -11,7 +11,7 @@ import {
   trueLength,
 } from "./block-length.ts";
 import { chunksFrom, type SourceWindow } from "./byte-source.ts";
-import { nextPlainRecord } from "./damage-search.ts";
+import { InvalidHeads, nextPlainRecord } from "./damage-search.ts";
 import { DecodedStream, fillFor } from "./decoded-stream.ts";
 import { gzipCodec } from "./gzip-members.ts";
 import { type HeadOutcome, lostRecord, type RecordHead } from "./headers.ts";
@@ -40,6 +40,7 @@ export async function* readPlainRecords(
   window: SourceWindow,
   from: number,
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
+  const invalidHeads = new InvalidHeads(from);
   let stream = streamFrom(window, from);
   try {
     for (;;) {
@@ -48,7 +49,7 @@ export async function* readPlainRecords(
       if (offset >= window.size || (offset > from && startsMember(stream.ahead))) return offset;
       const outcome = await fillFor(stream, readHead(stream));
       const head = "head" in outcome ? outcome.head : undefined;
-      const extent = await extentAt(window, stream, outcome, offset);
+      const extent = await extentAt(window, stream, outcome, invalidHeads);
       const damagedFrom = damageStart(extent, stream.position, offset);
       if (head !== undefined) yield* deliver(stream, head, extent, offset);
       if (extent.reason === undefined) continue;
@@ -64,10 +65,11 @@ async function extentAt(
   window: SourceWindow,
   stream: DecodedStream,
   outcome: HeadOutcome,
-  offset: number,
+  invalidHeads: InvalidHeads,
 ): Promise<Extent> {
   if ("head" in outcome) return extentOf(window, stream, outcome.head);
-  return { next: await nextPlainRecord(window, offset + 1), block: undefined, reason: outcome.reason };
+  const from = stream.position + invalidHeads.skipAt(stream.position, outcome);
+  return { next: await nextPlainRecord(window, from), block: undefined, reason: outcome.reason };
 }
 
 /**

@@ -39,12 +39,15 @@ export function* readHead(stream: DecodedStream): Steps<HeadOutcome> {
 function* readWarcHead(stream: DecodedStream): Steps<HeadOutcome> {
   let scanned = 0;
   for (;;) {
-    const ahead = stream.ahead;
+    const ahead = stream.aheadBytes > MAX_HEADER_BYTES ? stream.ahead.subarray(0, MAX_HEADER_BYTES) : stream.ahead;
     const length = headerLength(ahead, scanned);
-    if (length !== undefined && length <= MAX_HEADER_BYTES) return parseWarcHead(ahead.subarray(0, length));
-    if (ahead.length >= MAX_HEADER_BYTES) return { reason: "header too long" };
-    if (stream.ended) return { reason: HEADER_TRUNCATED };
+    if (length !== undefined) {
+      const outcome = parseWarcHead(ahead.subarray(0, length));
+      return "head" in outcome ? outcome : { ...outcome, scannedBytes: length };
+    }
     scanned = ahead.length;
+    if (scanned === MAX_HEADER_BYTES) return { reason: "header too long", scannedBytes: scanned };
+    if (stream.ended) return { reason: HEADER_TRUNCATED, scannedBytes: scanned };
     yield ahead.length * 2 + START_BYTES;
   }
 }
@@ -103,6 +106,7 @@ function startsWithArc(bytes: Uint8Array): boolean {
 const WARC_START = /^WARC\/\d[\d.]*[ \t]*\r*\n[\w-]+[ \t]*:/;
 const WARC_MAGIC = Buffer.from("WARC/");
 const WARC_START_BYTES = 64;
+const FIRST_STEP_BYTES = 64;
 
 /**
  * The first record that starts in `bytes`, before `last`.
@@ -111,21 +115,32 @@ const WARC_START_BYTES = 64;
  */
 export function recordStartIn(bytes: Uint8Array, isLine: boolean, last = bytes.length): number | undefined {
   if (isLine && startsRecord(bytes.subarray(0, START_BYTES))) return 0;
-  const elsewhere = warcStartIn(bytes, last);
-  for (let at = bytes.indexOf(LF); at !== -1 && at + 1 < elsewhere; at = bytes.indexOf(LF, at + 1)) {
-    const line = bytes.subarray(at + 1, at + 1 + START_BYTES);
-    // There may be millions of lines, and most do not begin with a letter.
-    const letter = (line[0] ?? 0) | 0x20;
-    if (letter >= 0x61 && letter <= 0x7a && startsRecord(line)) return at + 1;
+  // In growing steps, so that a start nearby is found without searching all bytes for the other kind of start.
+  for (let from = 1, step = FIRST_STEP_BYTES; from < last; from += step, step *= 2) {
+    const to = Math.min(from + step, last);
+    const elsewhere = warcStartIn(bytes, from, to);
+    const found = lineStartIn(bytes, from, elsewhere ?? to) ?? elsewhere;
+    if (found !== undefined) return found;
   }
-  return elsewhere < last ? elsewhere : undefined;
+  return undefined;
 }
 
-/** @returns `last` when there is none */
-function warcStartIn(bytes: Uint8Array, last: number): number {
+/** The first line that starts a record, at `from` or later and before `to`. */
+function lineStartIn(bytes: Uint8Array, from: number, to: number): number | undefined {
+  const searched = bytes.subarray(0, to - 1);
+  for (let at = searched.indexOf(LF, from - 1); at !== -1; at = searched.indexOf(LF, at + 1)) {
+    // There may be millions of lines, and most do not begin with a letter.
+    const letter = (bytes[at + 1] ?? 0) | 0x20;
+    if (letter >= 0x61 && letter <= 0x7a && startsRecord(bytes.subarray(at + 1, at + 1 + START_BYTES))) return at + 1;
+  }
+  return undefined;
+}
+
+function warcStartIn(bytes: Uint8Array, from: number, to: number): number | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = buffer.indexOf(WARC_MAGIC, 1); at !== -1 && at < last; at = buffer.indexOf(WARC_MAGIC, at + 1)) {
+  const searched = buffer.subarray(0, to + WARC_MAGIC.length - 1);
+  for (let at = searched.indexOf(WARC_MAGIC, from); at !== -1; at = searched.indexOf(WARC_MAGIC, at + 1)) {
     if (WARC_START.test(buffer.toString("latin1", at, at + WARC_START_BYTES))) return at;
   }
-  return last;
+  return undefined;
 }

@@ -1,0 +1,45 @@
+/** Hostile files whose reading would take hours if each false record start caused a search of the bytes after it. */
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
+import { memorySource } from "./byte-source.ts";
+import { readArchive } from "./record-reader.ts";
+
+const FIRST = "http://example.com/first";
+const LAST = "http://example.com/last";
+const MIB = 1 << 20;
+const repeated = (text: string, bytes: number) => Buffer.from(text.repeat(bytes / text.length));
+const between = (junk: Buffer) => Buffer.concat([pageRecord(FIRST), junk, Buffer.from("\r\n\r\n"), pageRecord(LAST)]);
+
+async function read(file: Buffer) {
+  const uris: string[] = [];
+  let damaged = 0;
+  for await (const entry of readArchive(memorySource(file), AbortSignal.timeout(60_000))) {
+    if (entry.kind === "damage") damaged += 1;
+    else if (entry.record.targetUri !== undefined) uris.push(entry.record.targetUri);
+  }
+  return { uris, isDamaged: damaged > 0 };
+}
+
+test.each([
+  ["version lines, longer than any header", "WARC/1.0\r\n", 3 * MIB],
+  ["version lines with a field each", "WARC/1.0\r\na: b\r\n", MIB / 2],
+  ["version lines that do not start a line", "xWARC/1.0\na: b\n", MIB / 2],
+  ["headers without fields", "WARC/1.0\r\n\r\n", MIB / 2],
+])("the records around %s are read, plain and compressed", async (_, line, bytes) => {
+  const file = between(repeated(line, bytes));
+  expect(await read(file)).toEqual({ uris: [FIRST, LAST], isDamaged: true });
+  expect(await read(gzipSync(file))).toEqual({ uris: [FIRST, LAST], isDamaged: true });
+});
+
+test("the records around many wrong lengths that point into one run of line ends are read", async () => {
+  const records = repeated("WARC/1.0\nWARC-Type: x\nContent-Length: 500000\n\nab\n", 400_000);
+  const file = between(Buffer.concat([records, repeated("\n", MIB), Buffer.from("junk")]));
+  expect(await read(file)).toEqual({ uris: [FIRST, LAST], isDamaged: true });
+});
+
+test("a record that starts within a header that was cut off is read", async () => {
+  const cut = Buffer.from("WARC/1.0\r\nContent-Length: none\r\n");
+  const file = Buffer.concat([pageRecord(FIRST), cut, pageRecord(LAST)]);
+  expect(await read(file)).toEqual({ uris: [FIRST, LAST], isDamaged: true });
+});
