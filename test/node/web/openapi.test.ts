@@ -16,6 +16,8 @@ const EXAMPLES = FULL ? 500 : 5;
 /** `coverage` tries the boundaries of every parameter, in thousands of requests. */
 const PHASES = FULL ? "examples,coverage,fuzzing" : "examples,fuzzing";
 const RUN_MS = FULL ? 1_800_000 : 280_000;
+/** The default of schemathesis, and 413: an invalid body can also be too large, which is noticed first. */
+const REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "413", "415", "422", "428", "429", "5xx"];
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
 
 /**
@@ -65,12 +67,13 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
   // 508 is the protocol's status for a forwarded query. A federated search responds however short its deadline is; a
   // local search may fail if the deadline is too short, so that is not requested here.
   const statuses = [
-    `[[operations]]\ninclude-name = "POST /api/v1/federation/search"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "508"]\nchecks.negative_data_rejection.expected-statuses = ["400", "401", "403", "404", "406", "413", "422", "428", "429", "508"]\n`,
+    `[[operations]]\ninclude-name = "POST /api/v1/federation/search"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "508"]\n`,
     '[[operations]]\ninclude-name = "GET /api/v1/search"\nparameters = { "query.scope" = "federation" }\n',
     // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
   ];
-  return `[parameters]\nname = "default"\ncollection = "default"\nhash = "${hash}"\n\n${[...lenient, ...tolerant, ...statuses].join("\n")}`;
+  const rejections = `[checks.negative_data_rejection]\nexpected-statuses = ${JSON.stringify(REJECTIONS)}\n\n`;
+  return `${rejections}[parameters]\nname = "default"\ncollection = "default"\nhash = "${hash}"\n\n${[...lenient, ...tolerant, ...statuses].join("\n")}`;
 }
 
 interface Operation {
@@ -158,7 +161,8 @@ test(
     await using cwd = await tempDir("schemathesis");
     await writeFile(join(cwd.path, "schemathesis.toml"), await settings(node));
     const args = ["run", `${node.url}/api/v1/openapi.json`, "--tls-verify", node.caFile, "--no-color"];
-    const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", PHASES];
+    // Shrinking a large body takes longer than the whole test may, and then the failure is never printed.
+    const limits = ["--max-examples", String(EXAMPLES), "--seed", SEED, "--phases", PHASES, "--no-shrink"];
     // A slow machine is not a failure.
     const patience = ["--request-timeout", "60", "--suppress-health-check", "too_slow"];
     // With the token, so that the rate limit for anonymous clients does not interfere.
