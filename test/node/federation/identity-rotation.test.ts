@@ -22,39 +22,47 @@ const MEET_MS = 120_000;
 /** Long enough that a busy machine does not cause a timeout. */
 const PATIENT_MS = 10_000;
 
-test("a running node moves to a new identity, and no query to it fails", async () => {
-  await using peer = await startArchiveNode();
-  await using node = await startArchiveNode();
-  await Promise.all([addPeer(peer, node), addPeer(node, peer)]);
-  // A peer that has none of the query's terms is not queried.
-  const file = sampleFile({ name: "held", pages: 1 });
-  await using archive = new NodeArchive(node);
-  await archive.upload(file.bytes);
-  await archive.searchable(file.sha256);
-  await using client = nodeClient(peer.url, { ca: peer.caPem });
-  const ask = async () => {
-    const headers = { authorization: `Bearer ${peer.token}` };
-    const { json } = await client.call(`/api/v1/search?q=${file.word}&timeout_ms=${PATIENT_MS}`, { headers });
-    return (json as FederatedResponse).peers.map(({ node_id, status }) => [node_id, status]);
-  };
-  const isAnsweredBy = (nodeId: string) => async () => {
-    const [[id, status] = []] = await ask();
-    return id === nodeId && status === "ok";
-  };
-  await waitUntil("an answer of both", isAnsweredBy(node.nodeId), { deadlineMs: MEET_MS });
-  // What the operator does to the Secret that the pods have mounted.
-  const { keys, token: accessTokenFile } = localFiles(node.dataDir);
-  const moved = await rotateIdentityKey(keys, new Date());
-  await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
-  const answered: unknown[] = [];
-  const hasFollowed = async () => {
-    const peers = await ask();
-    answered.push(...peers.map(([, status]) => status));
-    return peers[0]?.[0] === moved.new;
-  };
-  await waitUntil("an answer of the new identity", hasFollowed, { deadlineMs: MEET_MS });
-  expect(new Set(answered)).toEqual(new Set(["ok"]));
-}, 600_000);
+// A node that cannot call its peer cannot announce the move: the peer notices it when a signed request is refused.
+test.concurrent.each([
+  { calls: "calls its peer", args: [] },
+  { calls: "cannot call its peer", args: ["--trust", "Public"] },
+])(
+  "a running node that $calls moves to a new identity, and no query to it fails",
+  async ({ args }) => {
+    await using peer = await startArchiveNode();
+    await using node = await startArchiveNode({ args });
+    await Promise.all([addPeer(peer, node), args.length === 0 ? addPeer(node, peer) : undefined]);
+    // A peer that has none of the query's terms is not queried.
+    const file = sampleFile({ name: "held", pages: 1 });
+    await using archive = new NodeArchive(node);
+    await archive.upload(file.bytes);
+    await archive.searchable(file.sha256);
+    await using client = nodeClient(peer.url, { ca: peer.caPem });
+    const ask = async () => {
+      const headers = { authorization: `Bearer ${peer.token}` };
+      const { json } = await client.call(`/api/v1/search?q=${file.word}&timeout_ms=${PATIENT_MS}`, { headers });
+      return (json as FederatedResponse).peers.map(({ node_id, status }) => [node_id, status]);
+    };
+    const isAnsweredBy = (nodeId: string) => async () => {
+      const [[id, status] = []] = await ask();
+      return id === nodeId && status === "ok";
+    };
+    await waitUntil("an answer of both", isAnsweredBy(node.nodeId), { deadlineMs: MEET_MS });
+    // What the operator does to the Secret that the pods have mounted.
+    const { keys, token: accessTokenFile } = localFiles(node.dataDir);
+    const moved = await rotateIdentityKey(keys, new Date());
+    await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
+    const answered: unknown[] = [];
+    const hasFollowed = async () => {
+      const peers = await ask();
+      answered.push(...peers.map(([, status]) => status));
+      return peers[0]?.[0] === moved.new;
+    };
+    await waitUntil("an answer of the new identity", hasFollowed, { deadlineMs: MEET_MS });
+    expect(new Set(answered)).toEqual(new Set(["ok"]));
+  },
+  600_000,
+);
 
 /** The only peer that a node lists. */
 async function peerOf(dataDir: string): Promise<PeerRow | undefined> {

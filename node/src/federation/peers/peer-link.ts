@@ -211,7 +211,7 @@ export class PeerLink {
     const errors: unknown[] = [];
     for (const endpoint of this.#endpoints()) {
       try {
-        return await this.#handshakeAt(endpoint);
+        return await this.#handshakeAcrossMove(endpoint);
       } catch (error) {
         if (this.#closed.signal.aborted) throw this.#closed.signal.reason;
         errors.push(error);
@@ -222,6 +222,17 @@ export class PeerLink {
     const tried = errors.findLast((error) => !isPeerError(error, ["UNPROVEN"]));
     const failure: unknown = tried ?? errors.at(-1) ?? new PeerError("NO_ENDPOINT", { nodeId: this.#nodeId });
     throw failure;
+  }
+
+  /** A peer that has moved fails the handshake for its former id. If the link has followed it by then, it tries once more. */
+  async #handshakeAcrossMove(endpoint: string): Promise<OutgoingSession> {
+    const called = this.#nodeId;
+    try {
+      return await this.#handshakeAt(endpoint);
+    } catch (error) {
+      if (this.#nodeId === called || !isPeerError(error, ["IDENTITY_MISMATCH"])) throw error;
+      return this.#handshakeAt(endpoint);
+    }
   }
 
   /** Endpoints to try: the configured ones, the one that worked last, and the advertised one. */
