@@ -4,9 +4,9 @@
  */
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** Short files among those that `npm test` lists as the slowest. */
+/** Short files among those that `npm test` and `npm run test:full` list as the slowest. */
 const LONG =
-  /\/(?:opensearch|fuzz|swarm|copies|readers|kills|learnt-addresses|packages|rollback|simulation\/[\w-]+)\.test\.ts$/;
+  /\/(?:opensearch|fuzz|openapi|reader-size|reader-damage|swarm|copies|readers|kills|learnt-addresses|packages|rollback|simulation\/[\w-]+)\.test\.ts$/;
 
 export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

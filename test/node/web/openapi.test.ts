@@ -15,9 +15,11 @@ const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const EXAMPLES = FULL ? 500 : 5;
 /** `coverage` tries the boundaries of every parameter, in thousands of requests. */
 const PHASES = FULL ? "examples,coverage,fuzzing" : "examples,fuzzing";
-const RUN_MS = FULL ? 1_800_000 : 280_000;
-/** The default of schemathesis, and 413: an invalid body can also be too large, which is noticed first. */
-const REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "413", "415", "422", "428", "429", "5xx"];
+/** Schemathesis needs minutes of CPU time to generate the nested bodies of a single path. */
+const RUN_MS = FULL ? 5_400_000 : 280_000;
+const USUAL_REJECTIONS = ["400", "401", "403", "404", "405", "406", "409", "415", "422", "428", "429", "5xx"];
+/** An invalid request can also be too large, which is noticed first. */
+const REJECTIONS = [...USUAL_REJECTIONS, "413", "414", "431"];
 const SEED = process.env["ARCHIVE_TEST_SEED"] ?? "20261124";
 
 /**
