@@ -20,6 +20,7 @@ const FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 const IDLE_NODES = FULL ? 50 : 10;
 const NODES = FULL ? 500 : 20;
 const RESYNC_MS = 2_000;
+const DEFAULT_RESYNC_MS = 1_800_000;
 const RESYNCS = 10;
 /** A ready pod is polled once a minute. */
 const IDLE_MS = 120_000;
@@ -116,6 +117,8 @@ test(`no write for ${IDLE_NODES} ready nodes in ${IDLE_MS / 1_000} s, in which e
 });
 
 test(`${NODES} nodes become ready`, { timeout: 2 * WAIT.deadlineMs }, async () => {
+  // The short period would refill the queue with hundreds of nodes before it is empty, and the operator would never be idle.
+  await operator.restart({ resyncMs: DEFAULT_RESYNC_MS });
   await readyNodes(NODES);
 });
 
