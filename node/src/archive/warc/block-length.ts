@@ -1,13 +1,13 @@
 /**
  * Finds where a record's block ends when the `Content-Length` in its header is missing or wrong. Some writers count
  * characters instead of bytes, some include the end mark (the empty lines after every record), and some write no
- * length. A record that is complete is kept and gets its real length. Pure.
+ * length. A record that is complete is kept and gets its real length.
  */
-import type { Steps } from "./decoded-stream.ts";
+import type { DecodedStream, Steps } from "./decoded-stream.ts";
 import { digestOf, parseDigest } from "./digest.ts";
 import { fieldOf, headerLength, parseLength, type RecordHead } from "./headers.ts";
 import { httpHeadLength, parseHttpHead } from "./http-head.ts";
-import { recordStartIn, START_BYTES, startsRecord } from "./record-head.ts";
+import { recordStartAhead, START_BYTES, startsRecord } from "./record-head.ts";
 
 /**
  * Blocks up to this many bytes are held in memory as one piece, and their stated length is checked against the data.
@@ -23,25 +23,16 @@ export interface BlockLength {
 }
 
 /** The data after a record's header, as far as they were read. */
-export interface BufferedData {
+interface BufferedData {
   readonly ahead: Uint8Array;
-  /** True when no data follow `ahead`. */
-  readonly ended: boolean;
   /** True when the data may end early because the file is unfinished. A compressed member's checksum rules that out. */
   readonly mayBeCut: boolean;
-}
-
-interface Lookahead {
-  readonly ahead: Uint8Array;
-  readonly aheadBytes: number;
-  readonly ended: boolean;
-  lacks(bytes: number): boolean;
 }
 
 const CR = 0x0d;
 const LF = 0x0a;
 const END_MARK = Buffer.from("\r\n\r\n");
-/** Line ends that are examined after a stated length. The wrong lengths of many records could point into one long run of them. */
+/** So many line ends confirm a stated length. More are not examined: many wrong lengths could point into one run. */
 const MAX_BLANK_BYTES = 4_096;
 
 /**
@@ -49,7 +40,11 @@ const MAX_BLANK_BYTES = 4_096;
  *
  * @returns `undefined` when part of the block is missing
  */
-export function* blockLength(stream: Lookahead, head: RecordHead, mayBeCut: boolean): Steps<BlockLength | undefined> {
+export function* blockLength(
+  stream: DecodedStream,
+  head: RecordHead,
+  mayBeCut: boolean,
+): Steps<BlockLength | undefined> {
   const { contentLength: stated, lengthProblem } = head;
   const isHeld = lengthProblem === undefined && stated <= MAX_MEMORY_BLOCK;
   if (isHeld && stream.lacks(stated + END_MARK.length)) yield stated + START_BYTES;
@@ -57,10 +52,10 @@ export function* blockLength(stream: Lookahead, head: RecordHead, mayBeCut: bool
   if (!(isHeld && isFollowed(stream.ahead, stated))) yield* lookFurther(stream, isHeld ? stated : 0);
   const isLarge = lengthProblem === undefined && !isHeld;
   if (isLarge && !stream.ended) return { bytes: stated };
-  return trueLength(head, { ahead: stream.ahead, ended: stream.ended, mayBeCut });
+  return trueLength(head, stream, mayBeCut);
 }
 
-function* lookFurther(stream: Lookahead, from: number): Steps<void> {
+function* lookFurther(stream: DecodedStream, from: number): Steps<void> {
   const wanted = from + MAX_MEMORY_BLOCK;
   if (stream.lacks(wanted)) yield wanted;
 }
@@ -87,16 +82,17 @@ function afterBlank(ahead: Uint8Array, from: number): number {
  *
  * @returns `undefined` when part of the block is missing
  */
-export function trueLength(head: RecordHead, view: BufferedData): BlockLength | undefined {
-  const { ahead } = view;
+export function trueLength(head: RecordHead, stream: DecodedStream, mayBeCut: boolean): BlockLength | undefined {
+  const { ahead } = stream;
   const stated = head.lengthProblem === undefined ? head.contentLength : undefined;
-  const next = nextStart(view, stated);
+  if (stated !== undefined && afterBlank(ahead, stated) - stated === MAX_BLANK_BYTES) return { bytes: stated };
+  const next = nextStart(stream, stated);
   if (next === undefined) {
     return stated !== undefined && stated <= ahead.length ? { bytes: stated } : undefined;
   }
   const end = next - markBefore(ahead, next, head);
   if (stated === undefined) return { bytes: end, problem: head.lengthProblem };
-  if (stated > next) return tooLong(head, view, { next, end });
+  if (stated > next) return tooLong(head, { ahead, mayBeCut }, { next, end });
   const isRight =
     stated >= end ? !countsMark(head, ahead, { next, end }) : !continuesAfterStatedLength(head, ahead, { next, end });
   if (isRight) return { bytes: stated };
@@ -112,12 +108,13 @@ interface Borders {
   readonly end: number;
 }
 
-function nextStart({ ahead, ended }: BufferedData, stated: number | undefined): number | undefined {
+function nextStart(stream: DecodedStream, stated: number | undefined): number | undefined {
+  const { ahead, ended } = stream;
   if (stated !== undefined && stated <= ahead.length) {
     const afterEndMark = afterBlank(ahead, stated);
     if ((afterEndMark === ahead.length && ended) || isFollowed(ahead, stated)) return afterEndMark;
   }
-  return recordStartIn(ahead, true) ?? (ended ? ahead.length : undefined);
+  return recordStartAhead(stream) ?? (ended ? ahead.length : undefined);
 }
 
 function markBefore(ahead: Uint8Array, next: number, { format }: RecordHead): number {

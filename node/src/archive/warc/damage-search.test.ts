@@ -14,7 +14,10 @@ const between = (junk: Buffer) => Buffer.concat([pageRecord(FIRST), junk, Buffer
 async function read(file: Buffer) {
   const uris: string[] = [];
   let damaged = 0;
-  for await (const entry of readArchive(memorySource(file), AbortSignal.timeout(60_000))) {
+  // A file in memory is read without a turn of the event loop, so a timer would never fire.
+  const deadlineMs = performance.now() + 60_000;
+  for await (const entry of readArchive(memorySource(file))) {
+    if (performance.now() > deadlineMs) throw new Error("the file was not read in time");
     if (entry.kind === "damage") damaged += 1;
     else if (entry.record.targetUri !== undefined) uris.push(entry.record.targetUri);
   }
@@ -38,8 +41,28 @@ test("the records around many wrong lengths that point into one run of line ends
   expect(await read(file)).toEqual({ uris: [FIRST, LAST], isDamaged: true });
 });
 
-test("a record that starts within a header that was cut off is read", async () => {
-  const cut = Buffer.from("WARC/1.0\r\nContent-Length: none\r\n");
-  const file = Buffer.concat([pageRecord(FIRST), cut, pageRecord(LAST)]);
-  expect(await read(file)).toEqual({ uris: [FIRST, LAST], isDamaged: true });
+test("the records around many short ones without a version line and an end mark are read", async () => {
+  const file = between(repeated("WARC-Type: x\nContent-Length: 2\n\nab\n", 2 * MIB));
+  expect((await read(file)).uris).toEqual([FIRST, LAST]);
+  expect((await read(gzipSync(file))).uris).toEqual([FIRST, LAST]);
+});
+
+test("a file that alternates between invalid headers and members is read", async () => {
+  const plain = Buffer.from(`WARC/1x\nab:c 1.1.1.1 20200101 t 200\n${"a:b\n".repeat(49)}a:bc\n`);
+  const member = gzipSync("WARC/1.0\r\nWARC-Type: x\r\nContent-Length: 1\r\n\r\na\r\n\r\n");
+  const file = between(Buffer.concat(Array<Buffer>(10_000).fill(Buffer.concat([plain, member]))));
+  expect((await read(file)).uris).toContain(LAST);
+});
+
+test("a record after ten headers that were cut off is read", async () => {
+  const file = Buffer.concat([Buffer.from("WARC/1.0\r\nContent-Length: none\r\n".repeat(10)), pageRecord(LAST)]);
+  expect(await read(file)).toEqual({ uris: [LAST], isDamaged: true });
+  expect(await read(gzipSync(file))).toEqual({ uris: [LAST], isDamaged: true });
+});
+
+test("a record that quotes a version line and is followed by thousands of line feeds is read", async () => {
+  const quoting = pageRecord(FIRST, "a quote:\nWARC/1.0\n").subarray(0, -4);
+  const file = Buffer.concat([quoting, repeated("\n", 5_000), pageRecord(LAST)]);
+  expect((await read(file)).uris).toEqual([FIRST, LAST]);
+  expect((await read(gzipSync(file))).uris).toEqual([FIRST, LAST]);
 });

@@ -9,8 +9,10 @@ import { recordStartIn, START_BYTES } from "./record-head.ts";
 
 /** At most this many false member starts are probed in one file, in about 5 s. Damaged real files need a handful. */
 const MAX_PROBES = 200_000;
-/** A search may read failed members or headers again until they add up to this many times the data. Then it skips them. */
+/** Failed members or headers are read again until they add up to this many times the data. Then they are skipped. */
 const MAX_REREADS = 4;
+/** Enough for dozens of headers that were cut off, however early they come. Each member gets it, so it is small. */
+const FREE_HEADER_BYTES = 16 << 10;
 
 /** First position at or after `from` where a record of a plain file starts; the file's size if none. */
 export async function nextPlainRecord(window: SourceWindow, from: number): Promise<number> {
@@ -23,35 +25,36 @@ export async function nextPlainRecord(window: SourceWindow, from: number): Promi
 }
 
 /**
- * Decides where the search continues after an invalid header. A record may start within it, so it is searched again. But
- * if each of its lines starts another invalid header, that takes quadratic time.
+ * Decides where the search continues after an invalid header. A record may start within it, so it is searched again.
+ * But if each of its lines starts another invalid header, that takes quadratic time.
  */
 export class InvalidHeads {
-  readonly #start: number;
   #scannedBytes = 0;
-
-  /** @param start - the position where reading began */
-  constructor(start: number) {
-    this.#start = start;
-  }
 
   /** @returns how many bytes of the header at `position` to skip; at least one */
   skipAt(position: number, { scannedBytes = 0 }: InvalidHead): number {
     this.#scannedBytes += scannedBytes;
-    const isSpent = this.#scannedBytes > MAX_REREADS * (position + scannedBytes - this.#start);
-    // The last line feed stays, because it marks the start of the next line.
+    const isSpent = this.#scannedBytes > MAX_REREADS * (position + scannedBytes) + FREE_HEADER_BYTES;
+    // The last byte stays: if it is a line feed, it marks the start of a line.
     return isSpent ? Math.max(1, scannedBytes - 1) : 1;
   }
+}
+
+/** What the searches in one file have cost so far. A file may alternate between plain and compressed parts. */
+export class SearchCosts {
+  readonly invalidHeads = new InvalidHeads();
+  probes = 0;
+  rereadBytes = 0;
 }
 
 /** Finds the members after damage in one file, within the budget of that file. */
 export class MemberSearch {
   readonly #window: SourceWindow;
   readonly #codec: MemberCodec;
-  #probes = 0;
-  #rereadBytes = 0;
+  readonly #costs: SearchCosts;
 
-  constructor(window: SourceWindow, codec: MemberCodec) {
+  constructor(window: SourceWindow, codec: MemberCodec, costs = new SearchCosts()) {
+    this.#costs = costs;
     this.#window = window;
     this.#codec = codec;
   }
@@ -63,8 +66,8 @@ export class MemberSearch {
    * members. Once such searches have cost too much, it starts after everything that the failed member has read.
    */
   async after(offset: number, readBytes: number): Promise<number> {
-    this.#rereadBytes += readBytes;
-    const spent = this.#rereadBytes > MAX_REREADS * this.#window.size + READ_BYTES;
+    this.#costs.rereadBytes += readBytes;
+    const spent = this.#costs.rereadBytes > MAX_REREADS * this.#window.size + READ_BYTES;
     return this.from(spent ? offset + Math.max(1, readBytes) : offset + 1);
   }
 
@@ -74,7 +77,7 @@ export class MemberSearch {
       const last = Math.min(READ_BYTES, bytes.length);
       const found = this.#startIn(bytes, last);
       if (found !== undefined) return at + found;
-      if (this.#probes >= MAX_PROBES) break;
+      if (this.#costs.probes >= MAX_PROBES) break;
       at += last;
     }
     return this.#window.size;
@@ -86,8 +89,8 @@ export class MemberSearch {
       const candidate = bytes.subarray(at, at + PROBE_BYTES);
       if (!this.#codec.startsAt(candidate)) continue;
       if (this.#codec.probe(candidate)) return at;
-      this.#probes += 1;
-      if (this.#probes >= MAX_PROBES) return undefined;
+      this.#costs.probes += 1;
+      if (this.#costs.probes >= MAX_PROBES) return undefined;
     }
     return undefined;
   }

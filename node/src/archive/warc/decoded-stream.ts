@@ -33,6 +33,8 @@ export class DecodedStream {
   #at = 0;
   #base: number;
   #ended: boolean;
+  /** Position up to which `recordStartAhead` has searched in vain. */
+  searchedTo = 0;
 
   private constructor(first: Uint8Array, chunks: AsyncIterator<Uint8Array> | undefined, base: number) {
     this.#buffer = first;

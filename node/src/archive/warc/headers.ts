@@ -144,7 +144,7 @@ export function lostRecord(head: RecordHead | undefined): { readonly uri?: strin
 
 export interface InvalidHead {
   readonly reason: string;
-  /** Bytes that were read in vain, if the header has several lines. */
+  /** Bytes that were searched for the end of a WARC header. */
   readonly scannedBytes?: number;
 }
 

@@ -3,7 +3,7 @@
  * member that holds a record. A member may hold one record (as it should), several, or the whole file.
  */
 import type { SourceWindow } from "./byte-source.ts";
-import { InvalidHeads, MemberSearch } from "./damage-search.ts";
+import { InvalidHeads, MemberSearch, SearchCosts } from "./damage-search.ts";
 import { DecodedStream, fillFor, type Steps, withoutWaiting } from "./decoded-stream.ts";
 import { lostRecord, type RecordHead } from "./headers.ts";
 import { MemberChain } from "./member-chain.ts";
@@ -27,8 +27,9 @@ export async function* readMemberRecords(
   window: SourceWindow,
   codec: MemberCodec,
   from: number,
+  costs = new SearchCosts(),
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
-  const file: MemberFile = { window, codec, search: new MemberSearch(window, codec) };
+  const file: MemberFile = { window, codec, search: new MemberSearch(window, codec, costs) };
   const runs = new Runs(window, codec);
   for (let offset = from; offset < window.size; ) {
     const run = await runs.at(offset);
@@ -200,7 +201,7 @@ class MemberPass {
   readonly #placeOf: (position: number) => PendingPlace;
   /** True when no other member can complete these bytes. A record that is cut off is then read as far as it goes. */
   readonly #isBlockComplete: boolean;
-  readonly #invalidHeads = new InvalidHeads(0);
+  readonly #invalidHeads = new InvalidHeads();
   /** Places of the first two records, which is enough to know whether there is only one. */
   readonly places: PendingPlace[] = [];
   /** The first problem found, if any. */

@@ -11,7 +11,7 @@ import {
   trueLength,
 } from "./block-length.ts";
 import { chunksFrom, type SourceWindow } from "./byte-source.ts";
-import { InvalidHeads, nextPlainRecord } from "./damage-search.ts";
+import { type InvalidHeads, nextPlainRecord, type SearchCosts } from "./damage-search.ts";
 import { DecodedStream, fillFor } from "./decoded-stream.ts";
 import { gzipCodec } from "./gzip-members.ts";
 import { type HeadOutcome, lostRecord, type RecordHead } from "./headers.ts";
@@ -39,8 +39,8 @@ interface Extent {
 export async function* readPlainRecords(
   window: SourceWindow,
   from: number,
+  { invalidHeads }: SearchCosts,
 ): AsyncGenerator<Iterable<ArchiveEntry>, number> {
-  const invalidHeads = new InvalidHeads(from);
   let stream = streamFrom(window, from);
   try {
     for (;;) {
@@ -131,8 +131,7 @@ async function extentOf(window: SourceWindow, stream: DecodedStream, head: Recor
   if (blank !== undefined) return { next: end + blank, block, reason: block.problem };
   const next = await nextPlainRecord(window, isLarge ? start : end);
   if (next >= end) return { next, block, reason: "stray bytes after record" };
-  const { ahead, ended } = stream;
-  const found = trueLength(head, { ahead, ended, mayBeCut: true });
+  const found = trueLength(head, stream, true);
   return { next, block: found?.problem === undefined ? undefined : found, reason: "content-length beyond next record" };
 }
 

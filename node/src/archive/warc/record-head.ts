@@ -114,9 +114,22 @@ const FIRST_STEP_BYTES = 64;
  * @param isLine - whether the first byte starts a line; a record that starts with it counts only then
  */
 export function recordStartIn(bytes: Uint8Array, isLine: boolean, last = bytes.length): number | undefined {
-  if (isLine && startsRecord(bytes.subarray(0, START_BYTES))) return 0;
+  return isLine && startsRecord(bytes.subarray(0, START_BYTES)) ? 0 : recordStartBetween(bytes, 1, last);
+}
+
+/** The same in the bytes that a stream has buffered. Many short records may ask, so no byte is searched twice. */
+export function recordStartAhead(stream: DecodedStream): number | undefined {
+  const { ahead, position } = stream;
+  if (startsRecord(ahead.subarray(0, START_BYTES))) return 0;
+  const found = recordStartBetween(ahead, Math.max(1, stream.searchedTo - position), ahead.length);
+  // A record near the end may be recognised only when more bytes are buffered.
+  stream.searchedTo = position + (found ?? ahead.length - (stream.ended ? 0 : START_BYTES));
+  return found;
+}
+
+function recordStartBetween(bytes: Uint8Array, first: number, last: number): number | undefined {
   // In growing steps, so that a start nearby is found without searching all bytes for the other kind of start.
-  for (let from = 1, step = FIRST_STEP_BYTES; from < last; from += step, step *= 2) {
+  for (let from = first, step = FIRST_STEP_BYTES; from < last; from += step, step *= 2) {
     const to = Math.min(from + step, last);
     const elsewhere = warcStartIn(bytes, from, to);
     const found = lineStartIn(bytes, from, elsewhere ?? to) ?? elsewhere;

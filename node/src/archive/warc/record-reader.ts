@@ -6,7 +6,7 @@
  * Memory is limited by the window and one block of at most `MAX_MEMORY_BLOCK`, whatever the file holds.
  */
 import { chunksFrom, SourceWindow } from "./byte-source.ts";
-import { MemberSearch, nextPlainRecord } from "./damage-search.ts";
+import { MemberSearch, nextPlainRecord, SearchCosts } from "./damage-search.ts";
 import { DecodedStream, fillFor } from "./decoded-stream.ts";
 import { WarcError } from "./errors.ts";
 import { gzipCodec } from "./gzip-members.ts";
@@ -46,12 +46,13 @@ export async function* readEntryGroups(source: ByteSource): AsyncGenerator<Itera
   const window = new SourceWindow(source, WINDOW_BYTES);
   let compression = await compressionOf(window, 0);
   let codec: MemberCodec | undefined;
+  const costs = new SearchCosts();
   for (let offset = 0; ; ) {
     if (compression !== "none" && codec?.name !== compression) codec = codecOf(compression);
     offset =
       compression === "none" || codec === undefined
-        ? yield* readPlainRecords(window, offset)
-        : yield* readMemberRecords(window, codec, offset);
+        ? yield* readPlainRecords(window, offset, costs)
+        : yield* readMemberRecords(window, codec, offset, costs);
     if (offset >= window.size) return;
     compression = await compressionOf(window, offset);
   }
