@@ -29,7 +29,7 @@ test.concurrent.each([
 ])(
   "a running node that $calls moves to a new identity, and no query to it fails",
   async ({ args }) => {
-    await using peer = await startArchiveNode();
+    await using peer = await startArchiveNode({ metrics: true });
     await using node = await startArchiveNode({ args });
     await Promise.all([addPeer(peer, node), args.length === 0 ? addPeer(node, peer) : undefined]);
     // A peer that has none of the query's terms is not queried.
@@ -60,6 +60,8 @@ test.concurrent.each([
     };
     await waitUntil("an answer of the new identity", hasFollowed, { deadlineMs: MEET_MS });
     expect(new Set(answered)).toEqual(new Set(["ok"]));
+    const metrics = await (await fetch(`${peer.metricsUrl}/metrics`)).text();
+    expect(metrics).toContain('archivestream_handshakes_total{direction="out",result="identity_mismatch"} 0');
   },
   600_000,
 );

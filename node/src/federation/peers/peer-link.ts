@@ -224,15 +224,20 @@ export class PeerLink {
     throw failure;
   }
 
-  /** A peer that has moved fails the handshake for its former id. If the link has followed it by then, it tries once more. */
+  /** A peer that has moved fails the handshake for its former id. If the link has followed it, it tries once more. */
   async #handshakeAcrossMove(endpoint: string): Promise<OutgoingSession> {
-    const called = this.#nodeId;
     try {
       return await this.#handshakeAt(endpoint);
     } catch (error) {
-      if (this.#nodeId === called || !isPeerError(error, ["IDENTITY_MISMATCH"])) throw error;
+      if (!this.#isFollowedMove(error)) throw error;
       return this.#handshakeAt(endpoint);
     }
+  }
+
+  /** Whether a handshake found the node id to which this link has moved on in the meantime. */
+  #isFollowedMove(error: unknown): boolean {
+    if (!isPeerError(error, ["IDENTITY_MISMATCH"])) return false;
+    return (error.details as { readonly actual?: string }).actual === this.#nodeId;
   }
 
   /** Endpoints to try: the configured ones, the one that worked last, and the advertised one. */
@@ -266,13 +271,19 @@ export class PeerLink {
       handshakeEnded("accepted");
       return open;
     } catch (error) {
-      handshakeEnded(error instanceof PeerError ? error.code.toLowerCase() : "timeout");
+      handshakeEnded(this.#resultOf(error));
       if (timeout.aborted && !(error instanceof PeerError)) {
         const reason = `no handshake within ${HANDSHAKE_MS} ms`;
         throw new PeerError("UNREACHABLE", { endpoint, reason }, { cause: error });
       }
       throw error;
     }
+  }
+
+  /** The label of a failed handshake in the metrics. An alert watches mismatches, and a move is none. */
+  #resultOf(error: unknown): string {
+    if (this.#isFollowedMove(error)) return "moved";
+    return error instanceof PeerError ? error.code.toLowerCase() : "timeout";
   }
 
   /** Why a peer that proved its key is still refused: its certificate, its version or a pin. */
