@@ -117,7 +117,7 @@ test(`no write for ${IDLE_NODES} ready nodes in ${IDLE_MS / 1_000} s, in which e
 });
 
 test(`${NODES} nodes become ready`, { timeout: 2 * WAIT.deadlineMs }, async () => {
-  // The short period would refill the queue with hundreds of nodes before it is empty, and the operator would never be idle.
+  // With hundreds of nodes, the short period would refill the queue before it is empty.
   await operator.restart({ resyncMs: DEFAULT_RESYNC_MS });
   await readyNodes(NODES);
 });

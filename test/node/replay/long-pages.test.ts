@@ -29,13 +29,13 @@ test("40 long pages that are opened at once are all served within 800 MiB", asyn
   await using archive = new NodeArchive(node);
   await archive.upload(file);
   await archive.searchable(sha256Of(file));
-  const open = async (): Promise<object> => {
+  const open = async (reloads: number): Promise<object> => {
     const { status, text } = await archive.get(`/default/20260102030405mp_/${URL}`);
     // On a busy machine, the last readers wait beyond the deadline of a request, and reload the page.
-    if (status === 504) return open();
+    if (status === 504 && reloads > 0) return open(reloads - 1);
     return { status, isComplete: text.length > PAGE_BYTES, isRewritten: text.includes("mp_/https://example.org/next") };
   };
-  const pages = await Promise.all(Array.from({ length: READERS }, open));
+  const pages = await Promise.all(Array.from({ length: READERS }, () => open(2)));
   expect(pages).toEqual(Array(READERS).fill({ status: 200, isComplete: true, isRewritten: true }));
   expect(await peakBytes(node.pid)).toBeLessThan(MAX_BYTES);
 });
