@@ -61,8 +61,11 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
   const lenient = refusing.map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.positive_data_acceptance.enabled = false\n`,
   );
-  // Any request may have further headers. The size limit is a setting, so the schema does not have it.
-  const tooLarge = 'checks.positive_data_acceptance.expected-statuses = ["2xx", "404", "409", "413", "429", "507"]';
+  // Any request may have further headers. The schema knows neither the size limit nor the free space.
+  const tooLarge = [
+    'checks.positive_data_acceptance.expected-statuses = ["2xx", "404", "409", "413", "429", "507"]',
+    'checks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "507"]',
+  ].join("\n");
   const tolerant = ["POST /api/v1/collections/{name}/uploads", "PATCH /api/v1/collections/{name}/uploads/{id}"].map(
     (name) => `[[operations]]\ninclude-name = "${name}"\nchecks.negative_data_rejection.enabled = false\n${tooLarge}\n`,
   );
