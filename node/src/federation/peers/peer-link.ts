@@ -236,7 +236,7 @@ export class PeerLink {
 
   /** Whether a handshake found the node id to which this link has moved on in the meantime. */
   #isFollowedMove(error: unknown): boolean {
-    if (!isPeerError(error, ["IDENTITY_MISMATCH"])) return false;
+    if (!(error instanceof PeerError) || error.code !== "IDENTITY_MISMATCH") return false;
     return (error.details as { readonly actual?: string }).actual === this.#nodeId;
   }
 
