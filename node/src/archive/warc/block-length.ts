@@ -32,7 +32,10 @@ interface BufferedData {
 const CR = 0x0d;
 const LF = 0x0a;
 const END_MARK = Buffer.from("\r\n\r\n");
-/** So many line ends confirm a stated length. More are not examined: many wrong lengths could point into one run. */
+/**
+ * A stated length is accepted if this many bytes of line ends follow it. Without a limit, many wrong lengths that point
+ * into one run of line ends would take quadratic time.
+ */
 const MAX_BLANK_BYTES = 4_096;
 
 /**

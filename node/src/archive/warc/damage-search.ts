@@ -11,7 +11,7 @@ import { recordStartIn, START_BYTES } from "./record-head.ts";
 const MAX_PROBES = 200_000;
 /** Failed members or headers are read again until they add up to this many times the data. Then they are skipped. */
 const MAX_REREADS = 4;
-/** Enough for dozens of headers that were cut off, however early they come. Each member gets it, so it is small. */
+/** Minimum budget for invalid headers, which matters at the start of the data. It is small: it applies per member. */
 const FREE_HEADER_BYTES = 16 << 10;
 
 /** First position at or after `from` where a record of a plain file starts; the file's size if none. */

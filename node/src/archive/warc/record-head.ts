@@ -113,11 +113,11 @@ const FIRST_STEP_BYTES = 64;
  *
  * @param isLine - whether the first byte starts a line; a record that starts with it counts only then
  */
-export function recordStartIn(bytes: Uint8Array, isLine: boolean, last = bytes.length): number | undefined {
+export function recordStartIn(bytes: Uint8Array, isLine: boolean, last: number): number | undefined {
   return isLine && startsRecord(bytes.subarray(0, START_BYTES)) ? 0 : recordStartBetween(bytes, 1, last);
 }
 
-/** The same in the bytes that a stream has buffered. Many short records may ask, so no byte is searched twice. */
+/** The first record that starts in the buffered bytes. It resumes the previous search, to avoid quadratic time. */
 export function recordStartAhead(stream: DecodedStream): number | undefined {
   const { ahead, position } = stream;
   if (startsRecord(ahead.subarray(0, START_BYTES))) return 0;

@@ -280,7 +280,7 @@ export class PeerLink {
     }
   }
 
-  /** The label of a failed handshake in the metrics. An alert watches mismatches, and a move is none. */
+  /** The metric label of a failed handshake. An identity change must not trigger the alert for mismatches. */
   #resultOf(error: unknown): string {
     if (this.#isFollowedMove(error)) return "moved";
     return error instanceof PeerError ? error.code.toLowerCase() : "timeout";
