@@ -54,8 +54,11 @@ test("a file that alternates between invalid headers and members is read", async
   expect((await read(file)).uris).toContain(LAST);
 });
 
-test("a record after ten headers that were cut off is read", async () => {
-  const file = Buffer.concat([Buffer.from("WARC/1.0\r\nContent-Length: none\r\n".repeat(10)), pageRecord(LAST)]);
+test.each([
+  ["an invalid length", "WARC/1.0\r\nContent-Length: none\r\n"],
+  ["an invalid version", "WARC/1.0x\r\nWARC-Date: x\r\n"],
+])("a record after ten truncated headers with %s is read", async (_, header) => {
+  const file = Buffer.concat([Buffer.from(header.repeat(10)), pageRecord(LAST)]);
   expect(await read(file)).toEqual({ uris: [LAST], isDamaged: true });
   expect(await read(gzipSync(file))).toEqual({ uris: [LAST], isDamaged: true });
 });
