@@ -58,8 +58,12 @@ spec:
           jsonPath: .status.endpoints[0].url
           priority: 1
         - name: CertExpiry
-          type: date
+          type: string
           jsonPath: .status.certificate.notAfter
+          priority: 1
+        - name: Suspended
+          type: boolean
+          jsonPath: .spec.suspend
           priority: 1
         - name: Reason
           type: string
@@ -84,13 +88,13 @@ spec:
               type: object
             spec:
               type: object
-              description: What the node should be.
+              description: Desired state of the archive node.
               properties:
                 className:
                   type: string
                   maxLength: 63
                   pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
-                  description: "Which operator instance acts on this object, where several share a cluster. Absent: The default instance."
+                  description: "The operator instance that manages this object, if a cluster has several. Absent: The default instance."
                 version:
                   type: string
                   maxLength: 32
@@ -110,7 +114,7 @@ spec:
                       type: string
                       maxLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
-                      description: "Preferred over a tag: what runs can never change."
+                      description: Image digest. Preferred over a tag, because it is immutable.
                     tag:
                       type: string
                       maxLength: 128
@@ -123,7 +127,7 @@ spec:
                         - IfNotPresent
                         - Never
                       maxLength: 12
-                      description: "When the kubelet pulls. Absent: `IfNotPresent`."
+                      description: "Image pull policy. Absent: `IfNotPresent`."
                     pullSecrets:
                       type: array
                       maxItems: 8
@@ -145,7 +149,7 @@ spec:
                             description: Secret, in this namespace.
                   x-kubernetes-validations:
                     - rule: "!(has(self.digest) && has(self.tag))"
-                      message: "image takes one of both: remove image.tag (or image.digest)"
+                      message: "image must not have both a tag and a digest: remove image.tag (or image.digest)"
                       reason: FieldValueInvalid
                 replicas:
                   type: integer
@@ -153,13 +157,25 @@ spec:
                   minimum: 0
                   maximum: 32
                   default: 1
-                  description: "Pods. 0 hibernates the node: volumes stay. More than 1 needs the shared engines. Has the only default of the API, since `kubectl scale` cannot read an absent field."
+                  description: "Number of pods, each with its own volume. One is the primary and accepts writes: the first, unless another was promoted. The others are read replicas, which copy its files and keep serving while it is unavailable. With `storage.objectStore` they read the files from the bucket instead: see `readers`. 0 hibernates the node and keeps the volumes. This is the only field with a stored default, because `kubectl scale` cannot read an absent field. Absent: 1, set by the API server."
+                readers:
+                  type: object
+                  description: "With `storage.objectStore`, all pods but the primary run in the StatefulSet `NAME-reader`, and their volumes are caches. Without it, this has no effect. Absent: Cache volumes of `storage.size`."
+                  properties:
+                    cacheSize:
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      maxLength: 32
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                      description: "Size of each reader's volume, of the class `storage.className`; less than `512Mi` counts as `512Mi`. Four fifths of it hold the indexes and recently read files. A larger size expands existing volumes, a smaller one applies to new volumes. Absent: `storage.size`."
                 capabilities:
                   type: array
                   minItems: 1
                   maxItems: 4
                   x-kubernetes-list-type: set
-                  description: "What the node announces and serves. Absent: All four."
+                  description: "Capabilities that the node advertises and serves. Absent: All four."
                   items:
                     type: string
                     enum:
@@ -176,7 +192,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Named sets of WARC files: the unit of sync and of access. The first takes uploads that name none. Absent: One collection `default` with `Public` access."
+                  description: "Named sets of WARC files: the unit of sync and of access. The first one receives uploads that specify no collection. Absent: One collection `default` with `Public` access."
                   items:
                     type: object
                     required:
@@ -191,10 +207,10 @@ spec:
                         description: Name, also the first part of the collection's URLs.
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$')
-                            message: collections[].name takes lower-case letters, digits, - and _, and begins and ends with a letter or digit
+                            message: collections[].name must consist of lower-case letters, digits, - and _, and begin and end with a letter or digit
                             reason: FieldValueInvalid
                           - rule: "!(self in ['api', 'cdx', 'wasapi', 'timegate', 'timemap', 'memento', 'healthz', 'readyz', 'metrics', 'console'])"
-                            message: "collections[].name must be none of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
+                            message: "collections[].name must not be one of api cdx wasapi timegate timemap memento healthz readyz metrics console: the node serves those paths itself"
                             reason: FieldValueInvalid
                       access:
                         type: string
@@ -209,24 +225,34 @@ spec:
                         minLength: 2
                         maxLength: 32
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                        description: "Captures younger than this are not shown. Absent: None."
+                        description: "Captures younger than this are not shown. Whole files then need the access token. Absent: None."
+                      networks:
+                        type: array
+                        maxItems: 64
+                        x-kubernetes-list-type: set
+                        description: "Networks from which anyone may read the collection, such as those of reading rooms. The pods must see the real client addresses. Absent: None."
+                        items:
+                          type: string
+                          maxLength: 64
+                          pattern: ^([0-9.]+/([12]?[0-9]|3[0-2])|[0-9a-fA-F:]+/([0-9]{1,2}|1[01][0-9]|12[0-8]))$
+                          description: Network, such as `192.0.2.0/24`.
                       exclude:
                         type: array
                         maxItems: 1000
                         x-kubernetes-list-type: atomic
-                        description: SURT prefixes that no read path shows, e.g. `org,example)/private`.
+                        description: "Captures to hide from all read paths: URLs or URL prefixes (`https://example.org/private`), hosts (`example.org`, `*.example.org` for all subdomains), SURT prefixes (`org,example)/private`). Query parameters are compared in alphabetical order. The Accepted condition reports invalid entries. Whole files then need the access token."
                         items:
                           type: string
                           minLength: 1
                           maxLength: 2048
-                          description: SURT prefix.
+                          description: URL, host or SURT prefix.
                 ingest:
                   type: array
                   maxItems: 16
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Where the node takes WARC and WACZ files from by itself. Absent: Uploads only."
+                  description: "Sources that the node polls for WARC and ARC files. Absent: Uploads only."
                   items:
                     type: object
                     required:
@@ -238,7 +264,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                        description: Name of the source, as metrics and conditions call it.
+                        description: Name of the source, used in metrics and conditions.
                       collection:
                         type: string
                         minLength: 1
@@ -249,7 +275,11 @@ spec:
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to look for new files, in UTC. Absent: Every five minutes."
+                        description: "When to poll for new files, in UTC. Absent: Every five minutes."
+                        x-kubernetes-validations:
+                          - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
+                            message: ingest[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            reason: FieldValueInvalid
                       s3:
                         type: object
                         required:
@@ -277,12 +307,19 @@ spec:
                             type: string
                             maxLength: 64
                             description: "Region to sign requests for. Absent: `us-east-1`."
+                          addressing:
+                            type: string
+                            enum:
+                              - Path
+                              - VirtualHost
+                            maxLength: 11
+                            description: "Where requests name the bucket. `Path`: in the path of the URL. `VirtualHost`: before the host of `endpoint`, as some services require. Absent: `Path`."
                           credentialsRef:
                             type: object
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: "Secret with `access-key-id` and `secret-access-key`. Absent: Requests are not signed."
+                            description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
                             properties:
                               name:
                                 type: string
@@ -321,13 +358,13 @@ spec:
                           sourceCollection:
                             type: string
                             maxLength: 253
-                            description: "Collection there. Absent: All that the credentials reach."
+                            description: "Collection at that service. Absent: All that the credentials give access to."
                           credentialsRef:
                             type: object
                             required:
                               - name
                             x-kubernetes-map-type: atomic
-                            description: Secret with `username` and `password`, or `token`.
+                            description: Secret with `username` and `password`, or `token`. Its key `host` must contain the host of `url`; otherwise the credentials are not sent.
                             properties:
                               name:
                                 type: string
@@ -339,7 +376,7 @@ spec:
                         type: object
                         required:
                           - urls
-                        description: Files behind URLs.
+                        description: Files to download from URLs.
                         properties:
                           urls:
                             type: array
@@ -355,7 +392,7 @@ spec:
                               description: URL.
                     x-kubernetes-validations:
                       - rule: "[has(self.s3), has(self.volume), has(self.wasapi), has(self.http)].exists_one(one, one)"
-                        message: "ingest[] takes one source each: set exactly one of s3, volume, wasapi, http"
+                        message: "each item of ingest must have one source: set exactly one of s3, volume, wasapi, http"
                         reason: FieldValueInvalid
                 crawl:
                   type: array
@@ -363,7 +400,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Crawls that the node runs. Absent: None."
+                  description: "Crawls that the node runs. If `capabilities` is set, it must include `crawl`. Absent: None."
                   items:
                     type: object
                     required:
@@ -382,7 +419,7 @@ spec:
                         minItems: 1
                         maxItems: 1000
                         x-kubernetes-list-type: set
-                        description: URLs to begin with.
+                        description: Seed URLs.
                         items:
                           type: string
                           maxLength: 2048
@@ -402,16 +439,16 @@ spec:
                           - Host
                           - Domain
                         maxLength: 6
-                        description: "Which links are followed: none, below the seed's path, its host, its domain. Absent: `Prefix`."
+                        description: "Which links are followed: none, those below the folder of a seed, on its host, or on its registered domain. Embedded resources, such as images, are fetched from any host. Absent: `Prefix`."
                       depth:
                         type: integer
                         format: int32
                         minimum: 0
                         maximum: 1000
-                        description: "Links away from a seed. Absent: No limit."
+                        description: "Maximum number of links followed from a seed. Absent: No limit."
                       limits:
                         type: object
-                        description: "A crawl ends at the first of these. Absent: 10,000 pages, 10 GiB, 24 hours."
+                        description: "A crawl ends when it reaches any of these limits. Absent: 10,000 pages, 10 GiB, 24 hours."
                         properties:
                           pages:
                             type: integer
@@ -433,9 +470,27 @@ spec:
                             maxLength: 32
                             pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                             description: Time since the start.
+                      hostLimits:
+                        type: object
+                        description: "Nothing more is fetched from a host that reached one of these. Absent: None."
+                        properties:
+                          pages:
+                            type: integer
+                            format: int32
+                            minimum: 1
+                            maximum: 100000000
+                            description: Pages fetched from a host.
+                          bytes:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Bytes received from a host.
                       politeness:
                         type: object
-                        description: "How gently hosts are treated; robots.txt is always honoured. Absent: 1s, one at a time."
+                        description: "Rate limits per host. Absent: A delay of 1s, one request at a time."
                         properties:
                           delay:
                             type: string
@@ -448,20 +503,174 @@ spec:
                             format: int32
                             minimum: 1
                             maximum: 16
-                            description: Requests at once to a host.
+                            description: Concurrent requests to a host.
+                      exclude:
+                        type: array
+                        maxItems: 100
+                        x-kubernetes-list-type: set
+                        description: "Regular expressions (RE2). Matching URLs are not fetched. The Accepted condition reports invalid expressions. Absent: None."
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          description: Regular expression, such as `[.]zip$`.
+                      ignoreRobots:
+                        type: array
+                        maxItems: 1000
+                        x-kubernetes-list-type: set
+                        description: "Hosts whose robots.txt is not obeyed, such as those under legal deposit. Absent: None: it is obeyed everywhere."
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 260
+                          description: "`example.org`, `*.example.org` for all subdomains, or `*` for all hosts."
+                      seedsRef:
+                        type: object
+                        required:
+                          - name
+                        x-kubernetes-map-type: atomic
+                        description: "ConfigMap whose key `seeds` has additional URLs, one per line. Compress long lists with gzip: a ConfigMap holds 1 MiB. Absent: Only `seeds`."
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            description: Name of the object, in this namespace.
+                      headers:
+                        type: object
+                        maxProperties: 16
+                        description: "Additional request headers, such as `Accept-Language`, for the registered domains of the seeds. Use `session` for logins. Absent: None."
+                        additionalProperties:
+                          type: string
+                          pattern: ^[ -~]*$
+                          maxLength: 4000
+                          description: Value.
+                      userAgent:
+                        type: string
+                        pattern: ^[ -~]{1,500}$
+                        maxLength: 500
+                        description: "User agent of the crawler. Its first word selects the rules in robots.txt. Absent: `archive-node/1.0 (web archive)`."
+                      contact:
+                        type: string
+                        pattern: ^[!-~]{1,200}$
+                        maxLength: 200
+                        description: "URL or e-mail address for site owners. It is added to the user agent. Absent: None."
                       schedule:
                         type: string
                         minLength: 6
                         maxLength: 128
                         pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                        description: "When to crawl, in UTC. Absent: Once."
+                        description: "When to crawl, in UTC. Absent: Once, and again when the seeds, the scope, the depth, the collection, `browser`, `session` or `share` change."
+                        x-kubernetes-validations:
+                          - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
+                            message: crawl[].schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                            reason: FieldValueInvalid
+                      browser:
+                        type: boolean
+                        description: "Open pages in Chromium, for sites that are rendered by JavaScript. Chromium runs in a separate pod: see `browser`. Absent: Scripts are not run."
+                      steps:
+                        type: array
+                        maxItems: 32
+                        x-kubernetes-list-type: atomic
+                        description: "Actions to perform in pages that the browser opens. Steps whose element is missing are skipped. Absent: Only the default behaviour for all pages."
+                        items:
+                          type: object
+                          required:
+                            - url
+                            - do
+                          description: Steps for some pages.
+                          properties:
+                            url:
+                              type: string
+                              minLength: 1
+                              maxLength: 2048
+                              description: URL prefix of the pages.
+                            do:
+                              type: array
+                              minItems: 1
+                              maxItems: 50
+                              x-kubernetes-list-type: atomic
+                              description: Steps, in order.
+                              items:
+                                type: object
+                                description: One step.
+                                properties:
+                                  click:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 1024
+                                    description: CSS selector of an element to click.
+                                  type:
+                                    type: string
+                                    maxLength: 1024
+                                    description: Text to type.
+                                  into:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 1024
+                                    description: CSS selector of the field that gets the text of `type`.
+                                  wait:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 1024
+                                    description: CSS selector of an element to wait for, 10 seconds at most.
+                                x-kubernetes-validations:
+                                  - rule: "[has(self.click), has(self.type), has(self.wait)].exists_one(one, one) && has(self.type) == has(self.into)"
+                                    message: "each item of crawl[].steps[].do must have one action: set click, or type with into, or wait"
+                                    reason: FieldValueInvalid
+                      session:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it. Absent: The crawl is not logged in."
                       share:
                         type: string
                         enum:
                           - Local
                           - Federation
                         maxLength: 10
-                        description: "`Federation` splits the hosts among willing peers by leases. Absent: `Local`."
+                        description: "`Federation`: the sites are divided among the trusted peers that have the same crawl, that is, the same collection, seeds, scope, depth and schedule. Absent: `Local`: the node crawls all sites."
+                browser:
+                  type: object
+                  description: The pod in which Chromium opens pages for the archive. It has no secrets, and no network access except the connection from the archive.
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Auto
+                        - Always
+                      maxLength: 6
+                      description: "`Auto`: the pod runs while an entry of `crawl` sets `browser`. `Always`: users can also archive single pages with a browser. Absent: `Auto`."
+                    resources:
+                      type: object
+                      description: "Resources of its container. Each crawl uses about 500 MB of memory while its browser runs. Absent: 100m CPU and 256Mi of memory requested, at most 2Gi of memory."
+                      properties:
+                        requests:
+                          type: object
+                          maxProperties: 16
+                          description: Resource requests.
+                          additionalProperties:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Amount.
+                        limits:
+                          type: object
+                          maxProperties: 16
+                          description: Resource limits.
+                          additionalProperties:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            maxLength: 32
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                            description: Amount.
                 storage:
                   type: object
                   description: "Where WARC files are kept. Absent: A volume of 10Gi of the default StorageClass."
@@ -474,12 +683,26 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Size of each pod's volume. It may grow, never shrink. Absent: `10Gi`."
+                    autoGrow:
+                      type: object
+                      required:
+                        - limit
+                      description: "Grows all volumes by half when less than 15 % of one is left. The StorageClass must allow expansion. `size` is not changed; `status.storage.capacity` has the current size. Absent: Volumes grow only when `size` is raised."
+                      properties:
+                        limit:
+                          x-kubernetes-int-or-string: true
+                          anyOf:
+                            - type: integer
+                            - type: string
+                          maxLength: 32
+                          pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                          description: Largest size to grow to.
                     className:
                       type: string
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: "StorageClass of the volumes. Immutable once set. Absent: The cluster's default class."
+                      description: "StorageClass of the volumes. Immutable once set; existing volumes keep their class. Absent: The cluster's default class."
                     accessMode:
                       type: string
                       enum:
@@ -487,20 +710,20 @@ spec:
                         - ReadWriteOncePod
                         - ReadWriteMany
                       maxLength: 16
-                      description: "Access mode of the volumes. Immutable once set. Absent: `ReadWriteOnce`."
+                      description: "Access mode of the volumes. Immutable once set; existing volumes keep their access mode. Absent: `ReadWriteOnce`."
                     retention:
                       type: string
                       enum:
                         - Retain
                         - Delete
                       maxLength: 6
-                      description: "What happens to volumes and identity when the ArchiveNode is deleted. Absent: `Retain`: an ArchiveNode of the same name takes both up again."
+                      description: "What happens to volumes and identity when the ArchiveNode is deleted; the last value applies. The operator performs the deletion, so they are kept if no operator is running at that time. Absent: `Retain`: an ArchiveNode of the same name reuses both."
                     objectStore:
                       type: object
                       required:
                         - endpoint
                         - bucket
-                      description: "WARC files in S3, shared by all pods; volumes become scratch space. Fixed at creation. Absent: WARC files on the pod's volume."
+                      description: "Bucket of an S3 service that holds the WARC files. The volume then keeps the indexes, new files, and recently read files; other files are evicted when less than a fifth is free. It can be set later, but not removed, and `bucket` and `prefix` cannot change. The access key needs permission to list, read, write and delete. Absent: WARC files on the pod's volume."
                       properties:
                         endpoint:
                           type: string
@@ -522,12 +745,19 @@ spec:
                           type: string
                           maxLength: 64
                           description: "Region to sign requests for. Absent: `us-east-1`."
+                        addressing:
+                          type: string
+                          enum:
+                            - Path
+                            - VirtualHost
+                          maxLength: 11
+                          description: "Where requests name the bucket. `Path`: in the path of the URL. `VirtualHost`: before the host of `endpoint`, as some services require. Absent: `Path`."
                         credentialsRef:
                           type: object
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `access-key-id` and `secret-access-key`. Absent: Requests are not signed."
+                          description: "Secret with `access-key-id` and `secret-access-key`, optionally `session-token`, and `ca.crt` if the service's certificate is from a private CA. A change needs no restart. Without the two keys, the role of `podTemplate.webIdentity` is used. Absent: The role of `podTemplate.webIdentity`; without a role, requests are not signed."
                           properties:
                             name:
                               type: string
@@ -537,13 +767,13 @@ spec:
                               description: Name of the object, in this namespace.
                 index:
                   type: object
-                  description: "Where captures and full text are indexed. Absent: SQLite with full text on the pod's volume."
+                  description: "Where the full text is indexed. Captures are always indexed on the volumes. Absent: On the volumes."
                   properties:
                     openSearch:
                       type: object
                       required:
                         - endpoints
-                      description: "OpenSearch, shared by all pods. Fixed at creation. Absent: The embedded index."
+                      description: "OpenSearch 2.19 or 3.x, shared by all pods. Used only with `enabled: true`."
                       properties:
                         endpoints:
                           type: array
@@ -562,7 +792,7 @@ spec:
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: "Secret with `username` and `password`. Absent: No credentials are sent."
+                          description: Secret with `username` and `password`.
                           properties:
                             name:
                               type: string
@@ -589,22 +819,43 @@ spec:
                               maxLength: 253
                               pattern: ^[-._a-zA-Z0-9]+$
                               description: "Key inside it. Absent: `ca.crt`."
+                        enabled:
+                          type: boolean
+                          description: "`true` copies the full text to OpenSearch while the archive keeps serving, and then switches searches to it. `false` returns to the embedded index. Absent: `false`: objects that named a cluster before this field existed do not migrate by themselves."
+                        embeddedIndex:
+                          type: string
+                          enum:
+                            - Keep
+                            - Delete
+                          maxLength: 6
+                          description: "`Keep`: the index on each volume stays up to date, for failures of OpenSearch and for a rollback. `Delete`: it is deleted once OpenSearch serves searches. Setting `Keep` again rebuilds it. Absent: `Keep`."
+                        indexName:
+                          type: string
+                          maxLength: 200
+                          pattern: ^[a-z0-9][-_a-z0-9]*$
+                          description: "Name for this archive, unique in the OpenSearch cluster. The archive uses only indexes and aliases named `INDEXNAME.*`. A change fills a new index. Absent: `archive_NAMESPACE_NAME`."
+                        shards:
+                          type: integer
+                          format: int32
+                          minimum: 1
+                          maximum: 1024
+                          description: "Primary shards. Applies when the index is created. Absent: 1."
                 coordination:
                   type: object
-                  description: "What several pods of one node need to agree on. Absent: One pod needs nothing."
+                  description: "Where state is kept that the pods of a node share, or that should survive a restart. Absent: The memory of the pod."
                   properties:
                     redis:
                       type: object
                       required:
                         - urlRef
-                      description: Redis for nonces, leases, rate limits and search cache. Fixed at creation.
+                      description: Redis for replay protection of signed peer requests, and for caching search results for `search.cacheTtl`. While it is unavailable, signed requests are refused with 503 and results are not cached; everything else keeps working. Its user needs `+get +set ~archivestream:*`, and `+incr` to share rate limits between pods. Its `maxmemory-policy` must be `noeviction`, or requests could be replayed.
                       properties:
                         urlRef:
                           type: object
                           required:
                             - name
                           x-kubernetes-map-type: atomic
-                          description: Secret with the `rediss://` URL, which holds the password.
+                          description: Secret with the URL, `rediss://USER:PASSWORD@HOST:PORT`, or one that begins with `rediss+sentinel://` or `rediss+cluster://`. A change reaches the pods without a restart.
                           properties:
                             name:
                               type: string
@@ -639,12 +890,12 @@ spec:
                               description: "Key inside it. Absent: `ca.crt`."
                 resources:
                   type: object
-                  description: "Resources of the node's container. Absent: 100m CPU and 256Mi of memory requested, no limit."
+                  description: "Resources of the node's container. While indexing, it uses about 500 MB of memory. Absent: 100m CPU and 512Mi of memory requested, no limit."
                   properties:
                     requests:
                       type: object
                       maxProperties: 16
-                      description: What the scheduler reserves.
+                      description: Resource requests.
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         anyOf:
@@ -656,7 +907,7 @@ spec:
                     limits:
                       type: object
                       maxProperties: 16
-                      description: What may not be exceeded.
+                      description: Resource limits.
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         anyOf:
@@ -667,11 +918,11 @@ spec:
                         description: Amount.
                 scheduling:
                   type: object
-                  description: Where pods go.
+                  description: Pod scheduling.
                   properties:
                     topologySpread:
                       type: object
-                      description: "How pods spread over zones and KubeNodes. Absent: `Auto`."
+                      description: "How pods spread over zones and cluster nodes. Absent: `Auto`."
                       properties:
                         mode:
                           type: string
@@ -680,7 +931,7 @@ spec:
                             - Disabled
                             - Custom
                           maxLength: 8
-                          description: "`Auto`: by zone, then by host, soft. `Custom`: the constraints below. Absent: `Auto`."
+                          description: "`Auto`: by zone, then by host, best effort. `Custom`: the constraints below. Absent: `Auto`."
                         constraints:
                           type: array
                           minItems: 1
@@ -688,7 +939,7 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - topologyKey
-                          description: Own constraints.
+                          description: Custom constraints.
                           items:
                             type: object
                             required:
@@ -701,7 +952,7 @@ spec:
                                 type: string
                                 minLength: 1
                                 maxLength: 317
-                                description: Label of KubeNodes.
+                                description: Label of cluster nodes, e.g. `topology.kubernetes.io/zone`.
                               maxSkew:
                                 type: integer
                                 format: int32
@@ -714,22 +965,22 @@ spec:
                                   - DoNotSchedule
                                   - ScheduleAnyway
                                 maxLength: 14
-                                description: What then.
+                                description: What happens if the constraint cannot be met.
                       x-kubernetes-validations:
                         - rule: (has(self.mode) && self.mode == 'Custom') == has(self.constraints)
-                          message: "scheduling.topologySpread.constraints go with mode Custom: set both, or remove the constraints and use Auto or Disabled"
+                          message: "scheduling.topologySpread.constraints and mode Custom require each other: set both, or remove the constraints and use Auto or Disabled"
                           fieldPath: .constraints
                           reason: FieldValueInvalid
                 identity:
                   type: object
-                  description: "The key that the node is known by. Absent: The operator makes one and keeps it."
+                  description: "The key that identifies the node. Absent: The operator generates and stores one."
                   properties:
                     secretRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `identity.key` (Ed25519, PKCS#8 PEM). Whether it is set is fixed at creation. Absent: The operator makes the key in Secret `<name>-identity`."
+                      description: "Secret with `identity.key` (Ed25519, PKCS#8 PEM). Whether it is set is fixed at creation. Absent: The operator generates the key in Secret `<name>-identity`."
                       properties:
                         name:
                           type: string
@@ -740,17 +991,17 @@ spec:
                     rotation:
                       type: string
                       maxLength: 64
-                      description: "Any token; changing it asks for a succession to a new identity key. Absent: No succession."
+                      description: "Any text. A change rotates the identity key. The old key signs the new one, so peers that trust the old node id also trust the new one. Has no effect on a key from `secretRef`. Absent: The key is not rotated."
                 tls:
                   type: object
-                  description: "Certificate of the federation port. May change at any time: the identity does not hang on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
+                  description: "Certificate of the federation port. It may change at any time, because the identity does not depend on it. Absent: Self-signed, ECDSA P-256, renewed by the operator."
                   properties:
                     secretRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret of type kubernetes.io/tls.
+                      description: Secret of type kubernetes.io/tls. Pods pick up changes to it without a restart.
                       properties:
                         name:
                           type: string
@@ -762,7 +1013,7 @@ spec:
                       type: object
                       required:
                         - issuerRef
-                      description: A certificate from cert-manager.
+                      description: "A certificate from cert-manager, in Secret `<name>-certificate`: for the host of `endpoint.advertised`, or for the Service's names without one."
                       properties:
                         issuerRef:
                           type: object
@@ -779,22 +1030,20 @@ spec:
                               description: Name of the issuer.
                             kind:
                               type: string
-                              enum:
-                                - Issuer
-                                - ClusterIssuer
-                              maxLength: 13
-                              description: "Its kind. Absent: `Issuer`."
+                              maxLength: 63
+                              pattern: ^[A-Z][A-Za-z0-9]*$
+                              description: "Its kind: `Issuer`, `ClusterIssuer`, or the kind of an external issuer in `group`. Absent: `Issuer`."
                             group:
                               type: string
                               maxLength: 253
                               description: "Its API group. Absent: `cert-manager.io`."
                   x-kubernetes-validations:
                     - rule: "!(has(self.secretRef) && has(self.certManager))"
-                      message: "tls takes one source: remove tls.secretRef or tls.certManager"
+                      message: "tls must have only one source: remove tls.secretRef or tls.certManager"
                       reason: FieldValueInvalid
                 trust:
                   type: object
-                  description: "Who may peer. Absent: `Private` with `KeyOrCA`: nobody, until a FederationPeer is approved."
+                  description: "Which peers are trusted. Absent: `Private` with `KeyOrCA`: no peer is trusted until a FederationPeer is approved."
                   properties:
                     mode:
                       type: string
@@ -802,7 +1051,7 @@ spec:
                         - Public
                         - Private
                       maxLength: 7
-                      description: "`Public`: anyone who proves a key, under the lowest quotas. `Private`: only those named. Absent: `Private`."
+                      description: "`Public`: any node that proves its key, with the lowest quotas. `Private`: only configured peers. Absent: `Private`."
                     require:
                       type: string
                       enum:
@@ -811,7 +1060,7 @@ spec:
                         - KeyOrCA
                         - KeyAndCA
                       maxLength: 8
-                      description: "What a peer must show in Private mode. Absent: `KeyOrCA`."
+                      description: "What a peer must present in Private mode. Absent: `KeyOrCA`."
                     allowListRefs:
                       type: array
                       maxItems: 8
@@ -856,16 +1105,16 @@ spec:
                               - Secret
                               - ConfigMap
                             maxLength: 9
-                            description: "What it is. Absent: `Secret`."
+                            description: "Kind of the object. Absent: `Secret`."
                           key:
                             type: string
                             minLength: 1
                             maxLength: 253
                             pattern: ^[-._a-zA-Z0-9]+$
-                            description: "Key inside it, with PEM certificates. Absent: `ca.crt`."
+                            description: "Key inside it, with PEM certificates or a SPIFFE bundle, as cert-manager, trust-manager and SPIRE write them. SPIRE's own default is `bundle.crt`. Absent: `ca.crt`."
                     revocation:
                       type: object
-                      description: How fast a removed peer is shut out.
+                      description: How quickly a removed peer loses access.
                       properties:
                         push:
                           type: string
@@ -873,16 +1122,16 @@ spec:
                             - Auto
                             - Disabled
                           maxLength: 8
-                          description: "`Auto` also sends the document to each pod; `Disabled` waits for the volume. Absent: `Auto`."
+                          description: "`Auto` also pushes the trust document to each pod; `Disabled` waits until the kubelet updates the mounted Secret. Absent: `Auto`."
                     grace:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long an old pin stays valid after a peer's key changed. Absent: `24h`."
+                      description: "How long a pin that was replaced in a FederationPeer stays valid alongside the new one, so that the peer can change its key in that time; `0s` ends it at once. Absent: `24h`."
                 discovery:
                   type: object
-                  description: "What happens with peers learnt by gossip. Absent: `Disabled`."
+                  description: "How peers that are discovered by gossip are handled. Absent: `Disabled`."
                   properties:
                     mode:
                       type: string
@@ -892,12 +1141,12 @@ spec:
                         - Propose
                         - AutoAdmit
                       maxLength: 9
-                      description: "`Observe` counts them in metrics, `Propose` makes Pending FederationPeers, `AutoAdmit` also approves those that match. Absent: `Disabled`."
+                      description: "`Observe` counts them (metric `archivestream_discovered_peers` of the node), `Propose` creates Pending FederationPeers, `AutoAdmit` also approves those that `admitSelector` matches and that present a certificate from a CA in `trust.caBundleRefs`. Absent: `Disabled`."
                     seeds:
                       type: array
                       maxItems: 16
                       x-kubernetes-list-type: set
-                      description: "Addresses to ask first. Absent: The approved peers."
+                      description: "Addresses to contact first. Absent: The approved peers."
                       items:
                         type: string
                         maxLength: 2048
@@ -905,20 +1154,23 @@ spec:
                         description: https URL.
                         x-kubernetes-validations:
                           - rule: self.startsWith('https://')
-                            message: "discovery.seeds[] must start with https://: nodes speak TLS 1.3 only"
+                            message: "discovery.seeds[] must start with https://: nodes support TLS 1.3 only"
+                            reason: FieldValueInvalid
+                          - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
+                            message: "discovery.seeds[] must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                             reason: FieldValueInvalid
                     maxPeers:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 2000
-                      description: "Discovered peers kept. Absent: 200."
+                      description: "Maximum number of discovered peers. Absent: 200."
                     ttl:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "A discovered peer that nobody vouches for is forgotten after this; at least `1h`. Absent: `72h`."
+                      description: "A discovered peer that no node reports any more is removed after this time; at least `1h`. Absent: `72h`."
                       x-kubernetes-validations:
                         - rule: duration(self) >= duration('1h')
                           message: discovery.ttl must be at least 1h
@@ -926,12 +1178,12 @@ spec:
                     admitSelector:
                       type: object
                       x-kubernetes-map-type: atomic
-                      description: "Peers that AutoAdmit approves, if a CA of `trust` vouches for them too. Absent: None."
+                      description: "Labels of the discovered FederationPeers that `AutoAdmit` may approve; `{}` matches all. The approval lasts while they present such a certificate and this rule matches them. A user's decision in `admission` always takes precedence. Absent: None."
                       properties:
                         matchLabels:
                           type: object
                           maxProperties: 64
-                          description: Labels that must all be there with these values.
+                          description: Labels that must all be present with these values.
                           additionalProperties:
                             type: string
                             maxLength: 63
@@ -973,11 +1225,15 @@ spec:
                                   maxLength: 63
                                   pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                   description: Label value.
+                      x-kubernetes-validations:
+                        - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
+                          message: discovery.admitSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
+                          reason: FieldValueInvalid
                     deny:
                       type: array
                       maxItems: 256
                       x-kubernetes-list-type: set
-                      description: Node ids never admitted.
+                      description: Node ids that are never admitted.
                       items:
                         type: string
                         minLength: 64
@@ -997,11 +1253,49 @@ spec:
                       type: string
                       maxLength: 2048
                       minLength: 1
-                      description: "URL that peers are told; https. Absent: The Service's name in the cluster."
+                      description: "The https URL that is advertised to peers. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
                       x-kubernetes-validations:
                         - rule: self.startsWith('https://')
-                          message: "endpoint.advertised must start with https://: nodes speak TLS 1.3 only"
+                          message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
                           reason: FieldValueInvalid
+                        - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
+                          message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                          reason: FieldValueInvalid
+                    mtls:
+                      type: object
+                      description: "A separate port (8445) on which peers authenticate with a client certificate, so that their requests need no session or signature. Peers that cannot reach it use the federation port. Absent: The port is closed."
+                      properties:
+                        mode:
+                          type: string
+                          enum:
+                            - Enabled
+                            - Disabled
+                          maxLength: 8
+                          description: "Whether the port is open. A change restarts the pods. Absent: `Disabled`."
+                        advertised:
+                          type: string
+                          maxLength: 2048
+                          minLength: 1
+                          description: "The https URL of this port that is advertised to peers. Proxies in front of it must use TLS passthrough. Peers connect to ports other than 443, 8443 and 8445 only if their NetworkPolicy allows it. Absent: The host of `endpoint.advertised`, or of its default, with port 8445."
+                          x-kubernetes-validations:
+                            - rule: self.startsWith('https://')
+                              message: "endpoint.mtls.advertised must start with https://: nodes support TLS 1.3 only"
+                              reason: FieldValueInvalid
+                            - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
+                              message: "endpoint.mtls.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
+                              reason: FieldValueInvalid
+                      x-kubernetes-validations:
+                        - rule: "!has(self.advertised) || (has(self.mode) && self.mode == 'Enabled')"
+                          message: "endpoint.mtls.advertised points to a closed port: set endpoint.mtls.mode to Enabled, or remove it"
+                          fieldPath: .advertised
+                          reason: FieldValueInvalid
+                    termination:
+                      type: string
+                      enum:
+                        - Node
+                        - Proxy
+                      maxLength: 5
+                      description: "Where TLS connections of peers are terminated. `Proxy`: at an Ingress or load balancer that presents the certificate of `spec.tls`, re-encrypts to port 8443, preserves `Host` and adds `X-Forwarded-For`. That header is trusted only with a Service of type ClusterIP, because other types let clients bypass the proxy. A change restarts the pods. Absent: `Node`: proxies use TLS passthrough."
                     service:
                       type: object
                       description: The client Service.
@@ -1013,20 +1307,44 @@ spec:
                             - NodePort
                             - LoadBalancer
                           maxLength: 12
-                          description: "Its type. Absent: `ClusterIP`."
+                          description: "Its type. A change from `ClusterIP` to another type, or back, restarts the pods: they read at startup whether all clients come through a proxy. Absent: `ClusterIP`."
+                        ipFamilyPolicy:
+                          type: string
+                          enum:
+                            - SingleStack
+                            - PreferDualStack
+                          maxLength: 15
+                          description: "`PreferDualStack` gives this Service and the read Service an IPv4 and an IPv6 address in a dual-stack cluster. A load balancer must support both families. Absent: New Services get the cluster's first family; existing ones keep their families."
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: Its annotations, as load balancers want them.
+                          description: Its annotations, for example to configure a load balancer.
                           additionalProperties:
                             type: string
                             maxLength: 8192
                             description: Annotation value.
+                    archivedSites:
+                      type: object
+                      required:
+                        - url
+                        - archive
+                      description: "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods. Absent: Readers see pages with rewritten addresses, except through `kubectl port-forward`."
+                      properties:
+                        url:
+                          type: string
+                          maxLength: 260
+                          pattern: ^https://\*\.[a-z0-9-]+(\.[a-z0-9-]+)*(:[0-9]{1,5})?$
+                          description: "`https://*.DOMAIN`. An Ingress or Gateway with a wildcard certificate must route these names to port 8080 and preserve `Host`."
+                        archive:
+                          type: string
+                          maxLength: 260
+                          pattern: ^https://[^/?#@\s]+$
+                          description: "URL of the archive's own pages: `https://HOST`. It must have a different registered domain, or archived scripts could set cookies for the archive."
                     gateway:
                       type: object
                       required:
                         - parentRefs
-                      description: A Gateway API route to the `web` port, where those CRDs are installed.
+                      description: "Routes of the Gateway API, for the host of `endpoint.advertised`: a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough, and an HTTPRoute to `web`, also for the names in `endpoint.archivedSites`. They are created if the cluster has these kinds (Gateway API 1.5) and `endpoint.advertised` names a host."
                       properties:
                         parentRefs:
                           type: array
@@ -1047,19 +1365,170 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                                 pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                                description: Gateway, in this namespace.
+                                description: Gateway.
+                              namespace:
+                                type: string
+                                minLength: 1
+                                maxLength: 63
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                description: "Namespace of the Gateway. Its listeners must allow routes from this namespace. Absent: This namespace."
                               sectionName:
                                 type: string
                                 minLength: 1
                                 maxLength: 63
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: "Listener of it. Absent: All listeners."
+                                description: "Listener of the Gateway. A listener matches only one of the two routes. Absent: All listeners."
                               port:
                                 type: integer
                                 format: int32
                                 minimum: 1
                                 maximum: 65535
-                                description: "Port of it. Absent: All ports."
+                                description: "Port of the Gateway. Absent: All ports."
+                  x-kubernetes-validations:
+                    - rule: "!has(self.advertised) || !has(self.mtls) || !has(self.mtls.advertised) || self.mtls.advertised != self.advertised"
+                      message: "endpoint.mtls.advertised must point to port 8445 of the node, and endpoint.advertised to 8443: use two different addresses"
+                      fieldPath: .mtls.advertised
+                      reason: FieldValueInvalid
+                login:
+                  type: object
+                  required:
+                    - issuer
+                    - clientID
+                    - roles
+                  description: "Logins with accounts of an OpenID Connect provider. Absent: Users log in with access tokens."
+                  properties:
+                    issuer:
+                      type: string
+                      minLength: 10
+                      maxLength: 2048
+                      pattern: ^https://[^\s]+$
+                      description: Issuer URL of the provider.
+                    clientID:
+                      type: string
+                      minLength: 1
+                      maxLength: 256
+                      description: Client id of this archive at the provider.
+                    roles:
+                      type: array
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: atomic
+                      description: Role assignments. Users without a role cannot log in.
+                      items:
+                        type: object
+                        required:
+                          - role
+                        description: A role, and who gets it.
+                        properties:
+                          role:
+                            type: string
+                            enum:
+                              - reader
+                              - contributor
+                              - administrator
+                            maxLength: 13
+                            description: The role to grant.
+                          group:
+                            type: string
+                            minLength: 1
+                            maxLength: 256
+                            description: "Name of a group at the provider. Absent: All users of the provider."
+                          collection:
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$
+                            description: "Only in this collection. Absent: In the whole archive."
+                    secretRef:
+                      type: object
+                      required:
+                        - name
+                      x-kubernetes-map-type: atomic
+                      description: "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. Read at the first login. Absent: The archive is a public client."
+                      properties:
+                        name:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          description: Name of the object, in this namespace.
+                    label:
+                      type: string
+                      minLength: 1
+                      maxLength: 64
+                      description: "Name of the provider on the login page. Absent: Its host."
+                    scope:
+                      type: string
+                      maxLength: 512
+                      pattern: ^openid( .*)?$
+                      description: "Scopes to request. Absent: `openid profile email`."
+                    groupsClaim:
+                      type: string
+                      minLength: 1
+                      maxLength: 128
+                      description: "Claim that lists a user's groups. Absent: `groups`."
+                notifications:
+                  type: object
+                  description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: None are sent."
+                  properties:
+                    webhook:
+                      type: object
+                      required:
+                        - secretRef
+                      description: "Sends each notification as JSON, by POST. Absent: No webhook is called."
+                      properties:
+                        secretRef:
+                          type: object
+                          required:
+                            - name
+                          x-kubernetes-map-type: atomic
+                          description: Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: Name of the object, in this namespace.
+                    email:
+                      type: object
+                      required:
+                        - secretRef
+                        - from
+                        - to
+                      description: "Sends each notification by e-mail. Absent: No e-mail is sent."
+                      properties:
+                        secretRef:
+                          type: object
+                          required:
+                            - name
+                          x-kubernetes-map-type: atomic
+                          description: "Secret whose key `url` holds the URL of the mail server: `smtps://USER:PASSWORD@HOST`, or `smtp://` for STARTTLS. Read for each notification. A port other than 465 and 587 needs a rule in `networkPolicy.extraEgress`."
+                          properties:
+                            name:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              description: Name of the object, in this namespace.
+                        from:
+                          type: string
+                          minLength: 3
+                          maxLength: 320
+                          pattern: ^[^\r\n]+@[^\r\n]+$
+                          description: Address of the sender.
+                        to:
+                          type: array
+                          minItems: 1
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: Addresses of the recipients.
+                          items:
+                            type: string
+                            minLength: 3
+                            maxLength: 320
+                            pattern: ^[^\r\n]+@[^\r\n]+$
+                            description: Address.
                 search:
                   type: object
                   description: Limits and defaults of federated search.
@@ -1069,41 +1538,263 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Peers asked per query. Absent: 16."
+                      description: "Maximum number of peers per query, among those that may have results. Absent: 16, plus further trusted peers that respond, up to 64."
                     maxConcurrent:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 4096
-                      description: "Queries at once per pod. Absent: 64."
+                      description: "Concurrent queries per pod. Absent: 64."
                     timeout:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "Time after which an answer is given with what is there. Absent: `2s`."
+                      description: "Time after which partial results are returned, `50ms` to `10s`. Absent: `2s`."
                     cacheTtl:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long a complete answer is reused. Absent: `60s`."
+                      description: "How long complete results are cached. Absent: Results are not cached."
+                limits:
+                  type: object
+                  description: Bandwidth limits for transfers to and from peers. A change applies immediately, also to running transfers.
+                  properties:
+                    timeZone:
+                      type: string
+                      minLength: 1
+                      maxLength: 64
+                      pattern: ^[A-Za-z0-9_+/-]+$
+                      description: "IANA name, for the windows. Absent: UTC."
+                      x-kubernetes-validations:
+                        - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                          message: limits.timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
+                          reason: FieldValueInvalid
+                    replication:
+                      type: object
+                      description: "Files that are copied here from peers, by all SyncPolicies and `restoreFrom.peerRef` together. Each policy can have a lower limit. Absent: No limit."
+                      properties:
+                        bandwidth:
+                          x-kubernetes-int-or-string: true
+                          anyOf:
+                            - type: integer
+                            - type: string
+                          maxLength: 32
+                          pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                          description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
+                          x-kubernetes-validations:
+                            - rule: "!string(self).matches('[num]$')"
+                              message: "limits.replication.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                              reason: FieldValueInvalid
+                        windows:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
+                          items:
+                            type: object
+                            required:
+                              - start
+                              - end
+                            description: One window.
+                            properties:
+                              start:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: Start time, such as `22:00`.
+                              end:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: End time; one that is earlier than the start means the next day.
+                              days:
+                                type: array
+                                minItems: 1
+                                maxItems: 7
+                                x-kubernetes-list-type: set
+                                description: "Days on which it begins. Absent: Every day."
+                                items:
+                                  type: string
+                                  enum:
+                                    - Mon
+                                    - Tue
+                                    - Wed
+                                    - Thu
+                                    - Fri
+                                    - Sat
+                                    - Sun
+                                  maxLength: 3
+                                  description: Day.
+                              bandwidth:
+                                x-kubernetes-int-or-string: true
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                maxLength: 32
+                                pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
+                                x-kubernetes-validations:
+                                  - rule: "!string(self).matches('[num]$')"
+                                    message: "limits.replication.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                                    reason: FieldValueInvalid
+                    repair:
+                      type: object
+                      description: "Downloads from peers that repair damaged files on the volume. Absent: No limit."
+                      properties:
+                        bandwidth:
+                          x-kubernetes-int-or-string: true
+                          anyOf:
+                            - type: integer
+                            - type: string
+                          maxLength: 32
+                          pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                          description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
+                          x-kubernetes-validations:
+                            - rule: "!string(self).matches('[num]$')"
+                              message: "limits.repair.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                              reason: FieldValueInvalid
+                        windows:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
+                          items:
+                            type: object
+                            required:
+                              - start
+                              - end
+                            description: One window.
+                            properties:
+                              start:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: Start time, such as `22:00`.
+                              end:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: End time; one that is earlier than the start means the next day.
+                              days:
+                                type: array
+                                minItems: 1
+                                maxItems: 7
+                                x-kubernetes-list-type: set
+                                description: "Days on which it begins. Absent: Every day."
+                                items:
+                                  type: string
+                                  enum:
+                                    - Mon
+                                    - Tue
+                                    - Wed
+                                    - Thu
+                                    - Fri
+                                    - Sat
+                                    - Sun
+                                  maxLength: 3
+                                  description: Day.
+                              bandwidth:
+                                x-kubernetes-int-or-string: true
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                maxLength: 32
+                                pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
+                                x-kubernetes-validations:
+                                  - rule: "!string(self).matches('[num]$')"
+                                    message: "limits.repair.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                                    reason: FieldValueInvalid
+                    serve:
+                      type: object
+                      description: "Files that peers copy from here, all peers together. Does not apply to users of the archive. Absent: No limit."
+                      properties:
+                        bandwidth:
+                          x-kubernetes-int-or-string: true
+                          anyOf:
+                            - type: integer
+                            - type: string
+                          maxLength: 32
+                          pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                          description: "Bytes per second and pod outside of the windows, e.g. `10Mi`. Absent: No limit."
+                          x-kubernetes-validations:
+                            - rule: "!string(self).matches('[num]$')"
+                              message: "limits.serve.bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                              reason: FieldValueInvalid
+                        windows:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Time windows with a different limit, in `limits.timeZone`. Absent: Never."
+                          items:
+                            type: object
+                            required:
+                              - start
+                              - end
+                            description: One window.
+                            properties:
+                              start:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: Start time, such as `22:00`.
+                              end:
+                                type: string
+                                maxLength: 5
+                                pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                                description: End time; one that is earlier than the start means the next day.
+                              days:
+                                type: array
+                                minItems: 1
+                                maxItems: 7
+                                x-kubernetes-list-type: set
+                                description: "Days on which it begins. Absent: Every day."
+                                items:
+                                  type: string
+                                  enum:
+                                    - Mon
+                                    - Tue
+                                    - Wed
+                                    - Thu
+                                    - Fri
+                                    - Sat
+                                    - Sun
+                                  maxLength: 3
+                                  description: Day.
+                              bandwidth:
+                                x-kubernetes-int-or-string: true
+                                anyOf:
+                                  - type: integer
+                                  - type: string
+                                maxLength: 32
+                                pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                                description: "Bytes per second and pod while the window is open; if windows overlap, the lowest applies. Absent: The limit outside of the windows."
+                                x-kubernetes-validations:
+                                  - rule: "!string(self).matches('[num]$')"
+                                    message: "limits.serve.windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                                    reason: FieldValueInvalid
                 backup:
                   type: object
-                  description: "Regular backups. Absent: No backup."
+                  description: "Backups into a bucket, and restores from it. Absent: No backup."
                   properties:
                     schedule:
                       type: string
                       minLength: 6
                       maxLength: 128
                       pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                      description: "When to back up, in UTC. Absent: Only when asked for."
+                      description: "When to back up, in UTC. Absent: A day after the previous backup."
+                      x-kubernetes-validations:
+                        - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
+                          message: backup.schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                          reason: FieldValueInvalid
                     destinationRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret with `endpoint`, `bucket`, `access-key-id` and `secret-access-key`.
+                      description: Secret with `endpoint` (URL of the S3 service), `bucket`, `access-key-id` and `secret-access-key`, and optionally `prefix`, `region`, `addressing` (as in `storage.objectStore`), `session-token` and `ca.crt`. Without the two access keys, the role of `podTemplate.webIdentity` is used.
                       properties:
                         name:
                           type: string
@@ -1111,16 +1802,45 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                    request:
+                      type: string
+                      minLength: 1
+                      maxLength: 63
+                      pattern: ^[A-Za-z0-9][-A-Za-z0-9_.:]*$
+                      description: "Any name, such as `before-upgrade`. Each new value starts one backup, and restarts no pod. `status.backup.requested` has the result. Absent: Scheduled backups only."
+                    restore:
+                      type: object
+                      required:
+                        - request
+                      description: "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Removes nothing and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
+                      properties:
+                        request:
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.:]*$
+                          description: Any name. Each new value starts one restore.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: "One of `status.backup.available`. Absent: The newest backup."
+                        archive:
+                          type: string
+                          minLength: 64
+                          maxLength: 128
+                          pattern: ^[0-9a-f]{64}$
+                          description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive, else the only one in the bucket."
                     retention:
                       type: object
-                      description: "Which backups are kept. Absent: All of them."
+                      description: "Which backups are kept, besides the newest. Absent: All of them."
                       properties:
                         copies:
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 1000
-                          description: Newest backups kept.
+                          description: Number of most recent backups to keep.
                         age:
                           type: string
                           minLength: 2
@@ -1129,19 +1849,23 @@ spec:
                           description: Backups older than this are deleted.
                   x-kubernetes-validations:
                     - rule: "!has(self.schedule) || has(self.destinationRef)"
-                      message: "backup.schedule needs somewhere to write to: set backup.destinationRef too"
+                      message: "backup.schedule needs a destination: set backup.destinationRef too"
+                      fieldPath: .destinationRef
+                      reason: FieldValueRequired
+                    - rule: (!has(self.request) && !has(self.restore)) || has(self.destinationRef)
+                      message: "backup.request and backup.restore need a bucket: set backup.destinationRef too"
                       fieldPath: .destinationRef
                       reason: FieldValueRequired
                 restoreFrom:
                   type: object
-                  description: "Fill a new node from elsewhere. Only at creation. Absent: The node starts empty."
+                  description: "Restores a new node from a backup or a peer. Can be set only at creation. Absent: The node starts empty."
                   properties:
                     backupRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: Secret of the backup's destination, as in `backup.destinationRef`.
+                      description: Secret as in `backup.destinationRef`. If the bucket has backups of several archives, its key `archive` selects one by node id.
                       properties:
                         name:
                           type: string
@@ -1149,12 +1873,17 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           description: Name of the object, in this namespace.
+                    backup:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The newest backup."
                     peerRef:
                       type: object
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: FederationPeer to fetch everything from.
+                      description: FederationPeer from which all files in this archive's collections are copied. The `Restored` condition reports progress.
                       properties:
                         name:
                           type: string
@@ -1164,11 +1893,32 @@ spec:
                           description: Name of the object, in this namespace.
                   x-kubernetes-validations:
                     - rule: has(self.backupRef) != has(self.peerRef)
-                      message: "restoreFrom takes one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
+                      message: "restoreFrom must have exactly one source: set restoreFrom.backupRef or restoreFrom.peerRef, not both"
                       reason: FieldValueInvalid
+                    - rule: "!has(self.backup) || has(self.backupRef)"
+                      message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                      fieldPath: .backup
+                      reason: FieldValueInvalid
+                failover:
+                  type: object
+                  description: "When a read replica becomes the primary without `kubectl archive promote`. Has no effect with `storage.objectStore`: readers cannot be promoted. Absent: Automatically, after two minutes."
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Automatic
+                        - Manual
+                      maxLength: 9
+                      description: "`Automatic`: when the primary's pod is gone and no machine can run its replacement, for example because its volume is on a machine that was deleted. The replica must have been nearly current when the primary became unavailable. `Manual`: never. Absent: `Automatic`."
+                    delay:
+                      type: string
+                      minLength: 2
+                      maxLength: 32
+                      pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                      description: "How long the replacement must have been unschedulable. Absent: `2m`."
                 updateStrategy:
                   type: object
-                  description: How pods are replaced. A roll-out stops by itself when a new pod does not become ready.
+                  description: "How pods are replaced: one at a time, the primary last. A rollout stops when a new pod does not become ready."
                   properties:
                     type:
                       type: string
@@ -1176,22 +1926,22 @@ spec:
                         - RollingUpdate
                         - OnDelete
                       maxLength: 13
-                      description: "`OnDelete` waits for a person. Absent: `RollingUpdate`."
+                      description: "`OnDelete` replaces a pod only when you delete it. Absent: `RollingUpdate`."
                     maxUnavailable:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 32
-                      description: "Pods replaced at once. Absent: 1."
+                      description: "Has no effect: pods are always replaced one at a time."
                     minReadySeconds:
                       type: integer
                       format: int32
                       minimum: 0
                       maximum: 3600
-                      description: "How long a new pod must stay ready to count. Absent: 0."
+                      description: "How long a new pod must stay ready to count as available. Absent: 0."
                 podTemplate:
                   type: object
-                  description: What may be set on the pods; deliberately not a whole pod template.
+                  description: Settings for the pods; deliberately not a whole pod template.
                   properties:
                     metadata:
                       type: object
@@ -1200,7 +1950,7 @@ spec:
                         labels:
                           type: object
                           maxProperties: 64
-                          description: Labels.
+                          description: Labels. Those that the operator sets itself cannot be changed here.
                           additionalProperties:
                             type: string
                             maxLength: 63
@@ -1209,7 +1959,7 @@ spec:
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: Annotations.
+                          description: Annotations. Those that the operator sets itself cannot be changed here.
                           additionalProperties:
                             type: string
                             maxLength: 8192
@@ -1257,29 +2007,59 @@ spec:
                             format: int32
                             minimum: 0
                             maximum: 2147483647
-                            description: "How long NoExecute is tolerated. Absent: For ever."
+                            description: "How long NoExecute is tolerated. Absent: Forever."
                     nodeSelector:
                       type: object
                       maxProperties: 64
-                      description: Labels that the KubeNode must have.
+                      description: Labels that a cluster node must have to run the pods.
                       additionalProperties:
                         type: string
                         maxLength: 63
                         pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                         description: Label value.
+                    user:
+                      type: string
+                      enum:
+                        - Image
+                        - Platform
+                      maxLength: 8
+                      description: "The user that the pods run as. `Image`: user and group 65532, as in the image. `Platform`: the pod specifies none, and the cluster assigns one that can write to the volume, as OpenShift does. Absent: As the operator was installed: `Image`, unless its chart says otherwise."
                     serviceAccountName:
                       type: string
                       minLength: 1
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                      description: "ServiceAccount of the pods; no token is mounted. Absent: The operator makes one, named like the ArchiveNode."
+                      description: "ServiceAccount of the pods; no token is mounted, except for `webIdentity`. Absent: The operator creates one with the name of the ArchiveNode."
+                    webIdentity:
+                      type: object
+                      required:
+                        - roleARN
+                      description: "Role of the pods at S3 services, for buckets without access keys. The pods get a token of their ServiceAccount and exchange it for keys that are valid for an hour. Absent: The role that the cluster gives the pods, as EKS does for a ServiceAccount with the annotation `eks.amazonaws.com/role-arn`; otherwise none."
+                      properties:
+                        roleARN:
+                          type: string
+                          minLength: 5
+                          maxLength: 2048
+                          pattern: "^arn:"
+                          description: The role.
+                        audience:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          description: "Audience of the token, as the service expects it. Absent: `sts.amazonaws.com`."
+                        endpoint:
+                          type: string
+                          maxLength: 2048
+                          minLength: 10
+                          pattern: ^https?://[^\s]+$
+                          description: "URL of the STS service, which is often that of the S3 service too. Absent: AWS STS in the region of the bucket."
                     env:
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
-                      description: Further environment variables.
+                      description: Additional environment variables.
                       items:
                         type: object
                         required:
@@ -1298,7 +2078,7 @@ spec:
                             description: "Its value. Absent: Empty, unless `valueFrom` is set."
                           valueFrom:
                             type: object
-                            description: Where the value is.
+                            description: Source of the value.
                             properties:
                               secretKeyRef:
                                 type: object
@@ -1342,15 +2122,24 @@ spec:
                                     description: Key inside it.
                             x-kubernetes-validations:
                               - rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
-                                message: "podTemplate.env[].valueFrom takes one source: set secretKeyRef or configMapKeyRef"
+                                message: "podTemplate.env[].valueFrom must have exactly one source: set secretKeyRef or configMapKeyRef"
                                 reason: FieldValueInvalid
                         x-kubernetes-validations:
                           - rule: "!(has(self.value) && has(self.valueFrom))"
-                            message: "podTemplate.env[] takes one of both: remove value or valueFrom"
+                            message: "podTemplate.env[] must not have two values: remove value or valueFrom"
                             reason: FieldValueInvalid
+                logLevel:
+                  type: string
+                  enum:
+                    - debug
+                    - info
+                    - warn
+                    - error
+                  maxLength: 5
+                  description: "Minimum log level. A change restarts the pods. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. Managed lets in ports 8443, 8080, 8081 and 9090 from anywhere and 8444 from the operator; lets out DNS, the declared engines, 443 and 8443, and 80 when there is a crawl.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed.
                   properties:
                     mode:
                       type: string
@@ -1358,12 +2147,12 @@ spec:
                         - Managed
                         - Disabled
                       maxLength: 8
-                      description: "Whether the operator makes one. Absent: `Managed`."
+                      description: "Whether the operator creates one. Absent: `Managed`."
                     extraIngress:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: atomic
-                      description: Further rules.
+                      description: Additional rules.
                       items:
                         type: object
                         description: One rule.
@@ -1385,7 +2174,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -1435,7 +2224,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -1492,7 +2281,7 @@ spec:
                                       type: array
                                       maxItems: 16
                                       x-kubernetes-list-type: set
-                                      description: Ranges left out.
+                                      description: Excluded ranges.
                                       items:
                                         type: string
                                         maxLength: 64
@@ -1530,7 +2319,7 @@ spec:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: atomic
-                      description: Further rules.
+                      description: Additional rules.
                       items:
                         type: object
                         description: One rule.
@@ -1552,7 +2341,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -1602,7 +2391,7 @@ spec:
                                     matchLabels:
                                       type: object
                                       maxProperties: 64
-                                      description: Labels that must all be there with these values.
+                                      description: Labels that must all be present with these values.
                                       additionalProperties:
                                         type: string
                                         maxLength: 63
@@ -1659,7 +2448,7 @@ spec:
                                       type: array
                                       maxItems: 16
                                       x-kubernetes-list-type: set
-                                      description: Ranges left out.
+                                      description: Excluded ranges.
                                       items:
                                         type: string
                                         maxLength: 64
@@ -1703,16 +2492,29 @@ spec:
                         - Auto
                         - Disabled
                       maxLength: 8
-                      description: "`Auto` makes a ServiceMonitor when that kind is installed. Absent: `Auto`."
+                      description: "`Auto` creates a ServiceMonitor when that kind is installed. Absent: `Auto`."
                     interval:
                       type: string
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                       description: "How often to scrape. Absent: Prometheus decides."
+                    labels:
+                      type: object
+                      maxProperties: 64
+                      description: "Labels of the ServiceMonitor, in addition to those that the operator sets. Prometheus may select ServiceMonitors by label, as it does in kube-prometheus-stack. Absent: Only those of the operator."
+                      additionalProperties:
+                        type: string
+                        maxLength: 63
+                        pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                        description: Label value.
+                      x-kubernetes-validations:
+                        - rule: "!('archivestream.io/node' in self) && !('app.kubernetes.io/name' in self) && !('app.kubernetes.io/managed-by' in self) && !('app.kubernetes.io/part-of' in self)"
+                          message: "monitoring.labels must not include keys that the operator sets: archivestream.io/node app.kubernetes.io/name app.kubernetes.io/managed-by app.kubernetes.io/part-of"
+                          reason: FieldValueForbidden
                 suspend:
                   type: boolean
-                  description: "Leave the children as they are. Status is still reported, deletion still works. Absent: false."
+                  description: "Stops reconciling child objects. Keys and certificates are not renewed, so some may expire after 30 days. The status is still updated, and deletion still works. Absent: false."
                 deletion:
                   type: object
                   description: "What happens before the node is deleted. Absent: It is deleted at once; no finalizer is set."
@@ -1722,33 +2524,30 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "How long deletion may wait for the node to tell its peers; at most `10m`. Absent: Peers are not told."
+                      description: "How long deletion may wait for all peers to be notified of the departure; at most `10m`. The node gets a finalizer, which the operator removes. Absent: Peers are not notified."
                       x-kubernetes-validations:
                         - rule: duration(self) <= duration('10m')
                           message: deletion.announce must be at most 10m
                           reason: FieldValueInvalid
               x-kubernetes-validations:
-                - rule: (has(self.storage) && has(self.storage.objectStore)) == (has(self.index) && has(self.index.openSearch)) && (has(self.index) && has(self.index.openSearch)) == (has(self.coordination) && has(self.coordination.redis))
-                  message: "shared engines go together: set all of storage.objectStore, index.openSearch, coordination.redis, or none"
-                  reason: FieldValueInvalid
-                - rule: (has(self.storage) && has(self.storage.objectStore)) == (has(oldSelf.storage) && has(oldSelf.storage.objectStore)) && (has(self.index) && has(self.index.openSearch)) == (has(oldSelf.index) && has(oldSelf.index.openSearch)) && (has(self.coordination) && has(self.coordination.redis)) == (has(oldSelf.coordination) && has(oldSelf.coordination.redis))
-                  message: "the engines are fixed at creation: restore storage.objectStore, index.openSearch and coordination.redis, or make a new ArchiveNode and sync into it"
+                - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.objectStore)) || ((has(self.storage) && has(self.storage.objectStore)) && self.storage.objectStore.bucket == oldSelf.storage.objectStore.bucket && (has(self.storage.objectStore.prefix) ? self.storage.objectStore.prefix : '') == (has(oldSelf.storage.objectStore.prefix) ? oldSelf.storage.objectStore.prefix : ''))"
+                  message: "the bucket may hold the only copy of some files: restore storage.objectStore with its bucket and prefix, or create a new ArchiveNode and sync the files to it"
                   reason: FieldValueForbidden
-                - rule: "!has(self.replicas) || self.replicas <= 1 || ((has(self.storage) && has(self.storage.objectStore)) && (has(self.index) && has(self.index.openSearch)) && (has(self.coordination) && has(self.coordination.redis)))"
-                  message: "replicas above 1 need shared engines: set storage.objectStore, index.openSearch and coordination.redis, or replicas to 0 or 1"
-                  fieldPath: .replicas
+                - rule: "!(has(self.endpoint) && has(self.endpoint.termination)) || self.endpoint.termination != 'Proxy' || (has(self.tls) && has(self.tls.secretRef)) || (has(self.tls) && has(self.tls.certManager))"
+                  message: "endpoint.termination Proxy needs a certificate that the proxy also presents: set tls.secretRef or tls.certManager"
+                  fieldPath: .endpoint.termination
                   reason: FieldValueInvalid
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.className)) || ((has(self.storage) && has(self.storage.className)) && self.storage.className == oldSelf.storage.className)"
-                  message: "storage.className is immutable once set: restore the old value, or make a new ArchiveNode"
+                  message: "storage.className is immutable once set: restore the old value, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: "!(has(oldSelf.storage) && has(oldSelf.storage.accessMode)) || ((has(self.storage) && has(self.storage.accessMode)) && self.storage.accessMode == oldSelf.storage.accessMode)"
-                  message: "storage.accessMode is immutable once set: restore the old value, or make a new ArchiveNode"
+                  message: "storage.accessMode is immutable once set: restore the old value, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: (has(self.identity) && has(self.identity.secretRef)) == (has(oldSelf.identity) && has(oldSelf.identity.secretRef))
-                  message: "identity.secretRef is set at creation or never: restore it as it was, or make a new ArchiveNode"
+                  message: "identity.secretRef cannot be added or removed after creation: restore its old state, or create a new ArchiveNode"
                   reason: FieldValueForbidden
                 - rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom)"
-                  message: "restoreFrom works only at creation: remove it or restore its old value, or make a new ArchiveNode"
+                  message: "restoreFrom works only at creation: remove it or restore its old value, or create a new ArchiveNode"
                   fieldPath: .restoreFrom
                   reason: FieldValueForbidden
             status:
@@ -1758,12 +2557,12 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                   maximum: 9007199254740991
                   description: The generation this status is about.
                 effective:
                   type: object
-                  description: Values in force, also where the spec leaves them open.
+                  description: Effective values, including defaults.
                   properties:
                     version:
                       type: string
@@ -1778,7 +2577,7 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pods wanted.
+                      description: Desired number of pods.
                     updateStrategy:
                       type: string
                       enum:
@@ -1804,16 +2603,16 @@ spec:
                   description: Label selector of the pods, for the scale subresource.
                 version:
                   type: object
-                  description: Progress of a roll-out.
+                  description: Progress of a rollout.
                   properties:
                     current:
                       type: string
                       maxLength: 64
-                      description: Release that every pod ran last.
+                      description: Release, tag or short digest that every pod ran last.
                     target:
                       type: string
                       maxLength: 64
-                      description: Release being rolled out.
+                      description: Release, tag or short digest that is being rolled out.
                     updatedReplicas:
                       type: integer
                       format: int32
@@ -1828,11 +2627,11 @@ spec:
                   description: "The identity that peers know: SHA-256 of the identity key."
                 endpoints:
                   type: array
-                  maxItems: 4
+                  maxItems: 5
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Where the node answers.
+                  description: The node's endpoints.
                   items:
                     type: object
                     required:
@@ -1845,7 +2644,7 @@ spec:
                         minLength: 1
                         maxLength: 253
                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
-                        description: "What is there: `federation`, `web`, `replay`, `advertised`."
+                        description: "Name of the endpoint: `federation`, `web`, `replay`, `mtls` when `spec.endpoint.mtls` opens it; `advertised` for clients outside the cluster."
                       url:
                         type: string
                         maxLength: 2048
@@ -1860,7 +2659,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When it ends.
+                      description: When it expires.
                     renewAfter:
                       type: string
                       maxLength: 20
@@ -1873,7 +2672,7 @@ spec:
                       description: Serial number, hexadecimal.
                 trust:
                   type: object
-                  description: "The trust document: who may peer."
+                  description: "The trust document: which peers are trusted."
                   properties:
                     sequence:
                       type: integer
@@ -1898,7 +2697,7 @@ spec:
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When every pod had taken the current document.
+                      description: When every pod had loaded the current document.
                 federation:
                   type: object
                   description: "The federation document: peers and policies."
@@ -1936,13 +2735,13 @@ spec:
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: Blocked by a person.
+                          description: Blocked by a user.
                         discovered:
                           type: integer
                           format: int32
                           minimum: 0
                           maximum: 2147483647
-                          description: Learnt by gossip.
+                          description: Discovered by gossip.
                 policies:
                   type: array
                   maxItems: 16
@@ -1983,7 +2782,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: Size asked for.
+                      description: Requested size.
                     capacity:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -1997,24 +2796,168 @@ spec:
                       description: Whether a volume is growing.
                 backup:
                   type: object
-                  description: The last backup.
+                  description: Backups and restores.
                   properties:
                     lastSuccessTime:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: When a backup succeeded last.
+                      description: When the last backup that succeeded began.
                     lastResult:
                       type: string
                       enum:
                         - Succeeded
                         - Failed
                       maxLength: 9
-                      description: How the last one ended.
+                      description: Result of the last backup.
+                    available:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: "The archive's backups after the last one that succeeded: the newest 64, newest first."
+                      items:
+                        type: string
+                        maxLength: 20
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                        description: "Name of a backup: the time at which it began."
+                    requested:
+                      type: object
+                      required:
+                        - request
+                        - state
+                      description: The backup of `spec.backup.request`.
+                      properties:
+                        request:
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.:]*$
+                          description: The request.
+                        state:
+                          type: string
+                          enum:
+                            - Pending
+                            - Running
+                            - Succeeded
+                            - Failed
+                          maxLength: 9
+                          description: A backup that failed is retried; `BackupHealthy` has the cause.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: The backup that was made.
+                    restore:
+                      type: object
+                      required:
+                        - request
+                        - state
+                      description: The restore of `spec.backup.restore`.
+                      properties:
+                        request:
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                          pattern: ^[A-Za-z0-9][-A-Za-z0-9_.:]*$
+                          description: The request.
+                        state:
+                          type: string
+                          enum:
+                            - Pending
+                            - Running
+                            - Succeeded
+                            - Incomplete
+                            - Failed
+                          maxLength: 10
+                          description: See the condition `BackupRestored`.
+                        backup:
+                          type: string
+                          maxLength: 20
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                          description: The backup that is restored.
+                        missing:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were to be added.
+                        added:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were added; in steps of a tenth while the restore runs.
+                        withdrawn:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that were left out because they were withdrawn.
+                        failed:
+                          type: integer
+                          format: int32
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Files that could not be added.
+                primary:
+                  type: object
+                  required:
+                    - pod
+                    - term
+                  description: "The primary: the pod that accepts writes. Present with read replicas, and after a promotion."
+                  properties:
+                    pod:
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      description: Its name.
+                    term:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                      description: Number of promotions so far.
+                    unreadySince:
+                      type: string
+                      maxLength: 20
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                      format: date-time
+                      description: "While that pod is not ready: when the operator first saw that."
+                    candidates:
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - pod
+                      description: "While that pod is not ready: the replicas that could be promoted, the most complete first."
+                      items:
+                        type: object
+                        required:
+                          - pod
+                          - risk
+                        description: One read replica.
+                        properties:
+                          pod:
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            description: Its name.
+                          risk:
+                            type: string
+                            maxLength: 512
+                            description: What could be lost by promoting it.
+                          completeUntil:
+                            type: string
+                            maxLength: 20
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                            format: date-time
+                            description: It has everything that was acknowledged before this time.
                 conditions:
                   type: array
-                  maxItems: 16
+                  maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -2033,7 +2976,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Reconciling, Stalled, Available, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, BackupHealthy, Suspended.
+                        description: One of Accepted, Ready, Reconciling, Stalled, Available, ReplicasSynced, Promoted, CertificateValid, TrustSynced, ConfigSynced, StorageReady, PeersReachable, ObjectStoreHealthy, RedisHealthy, OpenSearchHealthy, IndexMigrated, BackupHealthy, BackupRestored, FilesDamaged, Restored, DiscoveryLimited, Suspended.
                       status:
                         type: string
                         enum:
@@ -2047,11 +2990,11 @@ spec:
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as one word.
+                        description: Machine-readable reason, as one word.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people; of a negative condition also what to do.
+                        description: Human-readable explanation; for a problem, also the remedy.
                       lastTransitionTime:
                         type: string
                         maxLength: 20
@@ -2064,9 +3007,11 @@ spec:
                         minimum: 0
                         maximum: 9007199254740991
                         description: The generation this condition is about.
+              default:
+                observedGeneration: -1
           x-kubernetes-validations:
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-              message: metadata.name takes lower-case letters, digits and -, begins with a letter and ends with a letter or digit
+              message: metadata.name must consist of lower-case letters, digits and -, begin with a letter and end with a letter or digit
               reason: FieldValueInvalid
             - rule: self.metadata.name.size() <= 40
               message: metadata.name must have at most 40 characters, so that names of Services and pods stay valid

@@ -29,7 +29,10 @@ spec:
           jsonPath: .spec.origin
         - name: Admission
           type: string
-          jsonPath: .spec.admission
+          jsonPath: .status.admission
+        - name: Address
+          type: string
+          jsonPath: .status.address
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
@@ -39,11 +42,11 @@ spec:
         - name: Connected
           type: integer
           jsonPath: .status.nodes.connected
-          description: Nodes that speak with it.
+          description: Nodes that are connected to it.
         - name: Matched
           type: integer
           jsonPath: .status.nodes.matched
-          description: Nodes that should.
+          description: Nodes that should be connected.
         - name: Version
           type: string
           jsonPath: .status.advertised.version
@@ -58,6 +61,10 @@ spec:
           type: string
           jsonPath: .spec.nodeID
           priority: 1
+        - name: Suspended
+          type: boolean
+          jsonPath: .spec.suspend
+          priority: 1
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
@@ -65,7 +72,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A remote archive: who it is, where it answers, whether it is let in."
+          description: "A remote archive: its identity, its endpoints, and whether it is admitted."
           required:
             - spec
           properties:
@@ -88,13 +95,13 @@ spec:
                   minLength: 64
                   maxLength: 128
                   pattern: ^[0-9a-f]{64}$
-                  description: "Identity: SHA-256 of its public key, lower-case hexadecimal. Immutable once set."
+                  description: "Identity: SHA-256 of its public key, lower-case hexadecimal. Immutable once set. Absent: `nodeRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
                 nodeRef:
                   type: object
                   required:
                     - name
                   x-kubernetes-map-type: atomic
-                  description: "Instead of `nodeID` and `endpoints`: an ArchiveNode of this namespace, so that nodes and their peering can be applied in one go."
+                  description: "Instead of `nodeID` and `endpoints`: an ArchiveNode of this namespace, so that nodes and their peering can be applied together. Absent: `nodeID` identifies the peer."
                   properties:
                     name:
                       type: string
@@ -108,14 +115,14 @@ spec:
                     - Authored
                     - Discovered
                   maxLength: 10
-                  description: "Who wrote the object. Immutable. Absent: `Authored`."
+                  description: "Whether a user or discovery created the object. Immutable. Absent: `Authored`."
                 endpoints:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: "Where the peer answers. Absent: Where gossip says, once the peer is trusted."
+                  description: "The peer's endpoints. Absent: The addresses from gossip, once the peer is trusted."
                   items:
                     type: object
                     required:
@@ -136,7 +143,10 @@ spec:
                         description: https URL.
                         x-kubernetes-validations:
                           - rule: self.startsWith('https://')
-                            message: "endpoints[].url must start with https://: nodes speak TLS 1.3 only"
+                            message: "endpoints[].url must start with https://: nodes support TLS 1.3 only"
+                            reason: FieldValueInvalid
+                          - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
+                            message: "endpoints[].url must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                             reason: FieldValueInvalid
                       priority:
                         type: integer
@@ -147,16 +157,16 @@ spec:
                       region:
                         type: string
                         maxLength: 63
-                        description: Where it is; nodes of the same region prefer it.
+                        description: Region of the endpoint. An ArchiveNode declares its own region with the label `topology.kubernetes.io/region`. Nodes in the same region try this address first among those of equal priority, and copies are spread over regions.
                 trust:
                   type: object
-                  description: Narrows down what the peer must show.
+                  description: Additional requirements for the peer's credentials.
                   properties:
                     pins:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: set
-                      description: "Digests of accepted public keys (SPKI). Absent: Every key that the identity vouches for."
+                      description: "Digests of accepted public keys (SPKI). Absent: Every key that the peer's identity has authorised."
                       items:
                         type: string
                         minLength: 1
@@ -183,13 +193,13 @@ spec:
                       type: string
                       maxLength: 16
                       pattern: ^[0-9]{1,4}\.[0-9]{1,4}$
-                      description: "Lowest protocol version accepted. Absent: Every version the node speaks."
+                      description: "Lowest protocol version accepted. Absent: Every version that the node supports."
                     expires:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: "Trust ends then. Absent: Never."
+                      description: "When trust in the peer expires. Absent: Never."
                 admission:
                   type: string
                   enum:
@@ -197,7 +207,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "Whether the peer is let in. Absent: `Approved` when authored, `Pending` when discovered."
+                  description: "Whether the peer is admitted. Absent: `Approved` when authored, `Pending` when discovered."
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -206,7 +216,7 @@ spec:
                     matchLabels:
                       type: object
                       maxProperties: 64
-                      description: Labels that must all be there with these values.
+                      description: Labels that must all be present with these values.
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -248,17 +258,21 @@ spec:
                               maxLength: 63
                               pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               description: Label value.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
+                      message: nodeSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
+                      reason: FieldValueInvalid
                 weight:
                   type: integer
                   format: int32
                   minimum: 0
                   maximum: 1000
-                  description: "Share of work it gets beside other peers. Absent: 100."
+                  description: "Its share of the work, relative to other peers. Absent: 100."
                 roles:
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: set
-                  description: "What the peer is used for. Absent: Everything it announces."
+                  description: "What the peer is used for: `search` sends it queries, `store` lets policies copy files from it, `crawl` shares crawls with it. Absent: All capabilities that it advertises."
                   items:
                     type: string
                     enum:
@@ -273,18 +287,18 @@ spec:
                   description: "Keep trust as it is, but do not connect. Absent: false."
               x-kubernetes-validations:
                 - rule: "!(has(self.nodeID) && has(self.nodeRef))"
-                  message: "a peer is named once: remove nodeRef (remote node) or nodeID (ArchiveNode of this namespace)"
+                  message: "a peer must not have two identities: remove nodeRef (remote node) or nodeID (ArchiveNode of this namespace)"
                   reason: FieldValueInvalid
                 - rule: "!(has(self.nodeRef) && has(self.endpoints))"
                   message: "the operator knows the address of nodeRef: remove endpoints, or use nodeID instead of nodeRef"
                   fieldPath: .endpoints
                   reason: FieldValueForbidden
                 - rule: "!has(oldSelf.nodeID) || (has(self.nodeID) && self.nodeID == oldSelf.nodeID)"
-                  message: "nodeID is immutable once set: restore it, or make a new FederationPeer"
+                  message: "nodeID is immutable once set: restore it, or create a new FederationPeer"
                   fieldPath: .nodeID
                   reason: FieldValueForbidden
                 - rule: "(has(self.origin) ? self.origin : 'Authored') == (has(oldSelf.origin) ? oldSelf.origin : 'Authored')"
-                  message: "origin is immutable: restore it, or make a new FederationPeer"
+                  message: "origin is immutable: restore it, or create a new FederationPeer"
                   fieldPath: .origin
                   reason: FieldValueForbidden
                 - rule: "!(has(self.origin) && self.origin == 'Discovered') || !has(self.suspend)"
@@ -306,9 +320,22 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                   maximum: 9007199254740991
                   description: The generation this status is about.
+                admission:
+                  type: string
+                  enum:
+                    - Approved
+                    - Pending
+                    - Blocked
+                  maxLength: 8
+                  description: "`spec.admission`, or its default."
+                address:
+                  type: string
+                  maxLength: 2048
+                  minLength: 1
+                  description: The server that nodes connect to first.
                 advertised:
                   type: object
                   description: Facts that the peer claims about itself.
@@ -319,7 +346,7 @@ spec:
                       description: Its program's version.
                     protocol:
                       type: object
-                      description: Protocol versions it speaks.
+                      description: Protocol versions it supports.
                       properties:
                         min:
                           type: string
@@ -342,7 +369,7 @@ spec:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: set
-                      description: Addresses it gives.
+                      description: Addresses it advertises.
                       items:
                         type: string
                         maxLength: 2048
@@ -367,7 +394,23 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Those that speak with the peer.
+                      description: Those that are connected to the peer.
+                successor:
+                  type: object
+                  required:
+                    - nodeID
+                  description: The identity to which the archive moved, as signed by its former identity key or its recovery key.
+                  properties:
+                    nodeID:
+                      type: string
+                      minLength: 64
+                      maxLength: 128
+                      pattern: ^[0-9a-f]{64}$
+                      description: Its current node id.
+                    manifest:
+                      type: string
+                      maxLength: 32768
+                      description: FederationPeer to commit in place of this one, whose `nodeID` cannot change.
                 firstSeenTime:
                   type: string
                   maxLength: 20
@@ -394,10 +437,10 @@ spec:
                       format: int64
                       minimum: 0
                       maximum: 9007199254740991
-                      description: Sequence of the last document that took this peer in.
+                      description: Sequence of the last document that added this peer.
                 conditions:
                   type: array
-                  maxItems: 16
+                  maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -416,7 +459,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, Ready, Trusted, Reachable, Compatible, Reconciling, Stalled, Shadowed, Suspended.
+                        description: One of Accepted, Ready, Trusted, Reachable, Compatible, Reconciling, Stalled, Shadowed, Moved, Banned, Suspended.
                       status:
                         type: string
                         enum:
@@ -430,11 +473,11 @@ spec:
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as one word.
+                        description: Machine-readable reason, as one word.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people; of a negative condition also what to do.
+                        description: Human-readable explanation; for a problem, also the remedy.
                       lastTransitionTime:
                         type: string
                         maxLength: 20
@@ -447,3 +490,5 @@ spec:
                         minimum: 0
                         maximum: 9007199254740991
                         description: The generation this condition is about.
+              default:
+                observedGeneration: -1

@@ -79,12 +79,12 @@ spec:
                 nodeSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: ArchiveNodes of this namespace; `{}` matches all. Required.
+                  description: "ArchiveNodes of this namespace; `{}` matches all. Absent: The object is rejected."
                   properties:
                     matchLabels:
                       type: object
                       maxProperties: 64
-                      description: Labels that must all be there with these values.
+                      description: Labels that must all be present with these values.
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -126,15 +126,19 @@ spec:
                               maxLength: 63
                               pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               description: Label value.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
+                      message: nodeSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
+                      reason: FieldValueInvalid
                 peerSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "FederationPeers of this namespace; `{}` matches all. Required. Discovered ones carry `archivestream.io/origin: discovered`."
+                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: The object is rejected."
                   properties:
                     matchLabels:
                       type: object
                       maxProperties: 64
-                      description: Labels that must all be there with these values.
+                      description: Labels that must all be present with these values.
                       additionalProperties:
                         type: string
                         maxLength: 63
@@ -176,6 +180,10 @@ spec:
                               maxLength: 63
                               pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               description: Label value.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
+                      message: peerSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
+                      reason: FieldValueInvalid
                 direction:
                   type: string
                   enum:
@@ -183,7 +191,7 @@ spec:
                     - Announce
                     - Both
                   maxLength: 8
-                  description: "`Pull` fetches what is missing; `Announce` tells the peer what is new, so that it can. Absent: `Pull`."
+                  description: "`Pull` fetches what is missing. `Announce` notifies the peer of new files within seconds; the peer fetches them immediately if one of its own policies with an `interval` covers them. `Both` does both. Absent: `Pull`."
                 collections:
                   type: object
                   description: "Which collections. Absent: Every collection that both sides may exchange."
@@ -213,34 +221,38 @@ spec:
                   minLength: 6
                   maxLength: 128
                   pattern: ^(@[a-z]+|[-0-9A-Za-z*/,?#]+( +[-0-9A-Za-z*/,?#]+){4})$
-                  description: When to begin; or use `interval`.
+                  description: "When runs start, in `timeZone`. Absent: `interval` must be set."
+                  x-kubernetes-validations:
+                    - rule: self.matches('^(@(hourly|daily|midnight|weekly|monthly|yearly|annually)|(?i:([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|[0-5]?[0-9](-[0-5]?[0-9])?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?(/[1-9][0-9]?)?|LW?|(0?[1-9]|[12][0-9]|3[01])W))* +([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?)(,([*?](/[1-9][0-9]?)?|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?(/[1-9][0-9]?)?))* +([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L))(,([*?](/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(-(0?[0-7]|sun|mon|tue|wed|thu|fri|sat))?(/[1-9][0-9]?)?|(0?[0-7]|sun|mon|tue|wed|thu|fri|sat)(#[1-5L]|L)))*))$')
+                      message: schedule must have minute (0-59), hour (0-23), day of month (1-31), month (1-12) and day of week (0-7), as in 30 2 * * *, or one of @hourly @daily @weekly @monthly @yearly
+                      reason: FieldValueInvalid
                 interval:
                   type: string
                   minLength: 2
                   maxLength: 32
                   pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: Time between begins, at least `10s`; or use `schedule`.
-                  x-kubernetes-validations:
-                    - rule: duration(self) >= duration('10s')
-                      message: interval must be at least 10s
-                      reason: FieldValueInvalid
+                  description: "Time between the starts of runs, `10s` to `8760h`. Values outside this range are clamped. Absent: `schedule` must be set."
                 timeZone:
                   type: string
                   minLength: 1
                   maxLength: 64
                   pattern: ^[A-Za-z0-9_+/-]+$
                   description: "IANA name, for `schedule` and `windows`. Absent: UTC."
+                  x-kubernetes-validations:
+                    - rule: self != 'Local' && timestamp('2026-01-01T00:00:00Z').getHours(self) >= 0
+                      message: timeZone must be an IANA time zone name, such as Europe/Berlin or UTC
+                      reason: FieldValueInvalid
                 jitter:
                   type: string
                   minLength: 2
                   maxLength: 32
                   pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                  description: "Each begin is put off by up to this, so that nodes do not move in step. Absent: A tenth of the interval, at most `5m`."
+                  description: "Maximum random delay of each run, except the first of an `interval`, so that nodes do not all start at the same time. Absent: A tenth of the interval, at most `5m`; none for a `schedule`."
                 windows:
                   type: array
                   maxItems: 16
                   x-kubernetes-list-type: atomic
-                  description: "When transfers may run, in `timeZone`; one that began inside goes on. Absent: Always."
+                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. Absent: Always."
                   items:
                     type: object
                     required:
@@ -252,12 +264,12 @@ spec:
                         type: string
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                        description: Begin, as `22:00`.
+                        description: Start time, such as `22:00`.
                       end:
                         type: string
                         maxLength: 5
                         pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
-                        description: End; earlier than the begin means the next day.
+                        description: End time; one that is earlier than the start means the next day.
                       days:
                         type: array
                         minItems: 1
@@ -276,9 +288,21 @@ spec:
                             - Sun
                           maxLength: 3
                           description: Day.
+                      bandwidth:
+                        x-kubernetes-int-or-string: true
+                        anyOf:
+                          - type: integer
+                          - type: string
+                        maxLength: 32
+                        pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                        description: "Bytes per second and node while it is open, e.g. `10Mi`; if windows overlap, the lowest applies. Absent: `limits.bandwidth`."
+                        x-kubernetes-validations:
+                          - rule: "!string(self).matches('[num]$')"
+                            message: "windows[].bandwidth is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                            reason: FieldValueInvalid
                 limits:
                   type: object
-                  description: How much a node may do for this policy.
+                  description: Limits for this policy on each node.
                   properties:
                     bandwidth:
                       x-kubernetes-int-or-string: true
@@ -288,12 +312,24 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: "Bytes per second and node, e.g. `10Mi`. Absent: No limit."
+                    dailyQuota:
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      maxLength: 32
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
+                      description: "Bytes per UTC day and node. Transfers in progress are completed when it is reached. Absent: No limit."
+                      x-kubernetes-validations:
+                        - rule: "!string(self).matches('[num]$')"
+                          message: "limits.dailyQuota is a number of bytes, and the suffixes n, u and m mean fractions of a byte: use M or Mi for megabytes"
+                          reason: FieldValueInvalid
                     concurrency:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 64
-                      description: "Transfers at once and node. Absent: 4."
+                      description: "Concurrent transfers per node. Absent: 4."
                     maxItemSize:
                       x-kubernetes-int-or-string: true
                       anyOf:
@@ -301,7 +337,7 @@ spec:
                         - type: string
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
-                      description: "Larger files are left out. Absent: No limit."
+                      description: "Larger files are skipped. Absent: No limit."
                 verification:
                   type: object
                   description: How received files are checked.
@@ -312,7 +348,7 @@ spec:
                         - Digest
                         - Full
                       maxLength: 6
-                      description: "`Digest` checks the file's hash; `Full` also reads every record and its digests. Absent: `Digest`."
+                      description: "`Digest` checks the file's hash; `Full` also refuses files with damaged records or wrong record digests. Absent: `Digest`."
                 conflict:
                   type: object
                   description: Two different files under one file name.
@@ -331,20 +367,20 @@ spec:
                   properties:
                     backoff:
                       type: object
-                      description: Pauses between attempts, doubling.
+                      description: Exponential backoff between attempts.
                       properties:
                         min:
                           type: string
                           minLength: 2
                           maxLength: 32
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                          description: "First pause. Absent: `10s`."
+                          description: "Initial delay. Absent: `2s` for a peer, `5s` for a file."
                         max:
                           type: string
                           minLength: 2
                           maxLength: 32
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                          description: "Longest pause. Absent: `30m`."
+                          description: "Maximum delay. Absent: `5m` for a peer, `1h` for a file."
                       x-kubernetes-validations:
                         - rule: "!has(self.min) || !has(self.max) || duration(self.min) <= duration(self.max)"
                           message: "failure.backoff.min must not be longer than failure.backoff.max: change one of them"
@@ -355,32 +391,32 @@ spec:
                       minLength: 2
                       maxLength: 32
                       pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
-                      description: "A run that takes longer is ended and counted as failed. Absent: No deadline."
+                      description: "A run that takes longer is stopped and counted as failed; the next one resumes from there. Absent: No deadline."
                 replication:
                   type: object
-                  description: "Copies of each file in the federation. Absent: Files are fetched as `direction` says; copies are not counted."
+                  description: "How many nodes should hold each file. Each node decides independently, and those with more free space copy more files. Copies are spread over regions, domains and networks. Absent: Every matched node copies every file."
                   properties:
                     minCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Fewer copies are repaired at once. Absent: 2."
+                      description: "With fewer reachable copies, new ones are made immediately. With at least this many, a node may be unavailable for 6 hours before its copies are replaced. Absent: 2."
                     targetCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "Copies aimed at. Absent: 3."
+                      description: "Desired number of copies. Absent: 3."
                     maxCopies:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 100
-                      description: "More copies may be dropped. Absent: 5."
+                      description: "Maximum number of copies. Surplus copies that policies made, while nodes were unavailable or before this was lowered, are deleted once this many other nodes have promised to keep the file. Absent: 5."
                   x-kubernetes-validations:
                     - rule: (!has(self.minCopies) || !has(self.targetCopies) || self.minCopies <= self.targetCopies) && (!has(self.targetCopies) || !has(self.maxCopies) || self.targetCopies <= self.maxCopies) && (!has(self.minCopies) || !has(self.maxCopies) || self.minCopies <= self.maxCopies)
-                      message: "replication.minCopies, targetCopies and maxCopies must not fall in this order: change one of them"
+                      message: "replication.minCopies, targetCopies and maxCopies must not decrease in this order: change one of them"
                       reason: FieldValueInvalid
                 priority:
                   type: integer
@@ -394,10 +430,10 @@ spec:
                     - Enforce
                     - DryRun
                   maxLength: 7
-                  description: "`DryRun` only reports what would match. Absent: `Enforce`."
+                  description: "`DryRun` copies nothing, and counts in `status.dryRun` what would be copied. Absent: `Enforce`."
                 suspend:
                   type: boolean
-                  description: "Begin no run; running transfers end. Absent: false."
+                  description: "Starts no runs, and stops running transfers. Absent: false."
               x-kubernetes-validations:
                 - rule: has(self.nodeSelector)
                   message: "nodeSelector is required, since an absent one matches nothing: set it; {} matches every ArchiveNode"
@@ -408,7 +444,7 @@ spec:
                   fieldPath: .peerSelector
                   reason: FieldValueRequired
                 - rule: has(self.schedule) != has(self.interval)
-                  message: "a policy has one rhythm: set either schedule or interval"
+                  message: exactly one of schedule and interval must be set
                   reason: FieldValueInvalid
             status:
               type: object
@@ -417,7 +453,7 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  minimum: 0
+                  minimum: -1
                   maximum: 9007199254740991
                   description: The generation this status is about.
                 matched:
@@ -441,10 +477,10 @@ spec:
                       format: int32
                       minimum: 0
                       maximum: 2147483647
-                      description: Pairs of both.
+                      description: Pairs of node and peer.
                 programmed:
                   type: object
-                  description: Nodes that have taken the policy.
+                  description: Nodes that have loaded the policy.
                   properties:
                     nodes:
                       type: integer
@@ -486,13 +522,27 @@ spec:
                         format: int64
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Sequence of its federation document.
+                        description: Sequence of the federation document that introduced the policy.
                       observed:
                         type: integer
                         format: int64
                         minimum: 0
                         maximum: 9007199254740991
                         description: Lowest sequence that any of its pods uses.
+                      state:
+                        type: string
+                        enum:
+                          - Failed
+                          - Incomplete
+                          - Syncing
+                          - Pending
+                          - Synced
+                        maxLength: 10
+                        description: The most severe state of its peers and collections.
+                      reason:
+                        type: string
+                        maxLength: 64
+                        description: Why files are missing, as one word; the most severe reason.
                 targetsOmitted:
                   type: integer
                   format: int32
@@ -510,16 +560,38 @@ spec:
                         - Partial
                         - Failed
                       maxLength: 9
-                      description: How runs end.
+                      description: Result of the runs.
                     since:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
-                      description: Since when they end so.
+                      description: Since when runs have had this result.
+                dryRun:
+                  type: object
+                  required:
+                    - files
+                    - bytes
+                  description: What would be copied if `spec.mode` were `Enforce`; counted again every hour.
+                  properties:
+                    files:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 2147483647
+                      description: Files that the matched nodes lack.
+                    bytes:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                      description: Their size.
+                    incomplete:
+                      type: boolean
+                      description: Some node has not counted yet, or cannot read a peer's list.
                 conditions:
                   type: array
-                  maxItems: 16
+                  maxItems: 32
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
@@ -552,11 +624,11 @@ spec:
                         minLength: 1
                         maxLength: 1024
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as one word.
+                        description: Machine-readable reason, as one word.
                       message:
                         type: string
                         maxLength: 32768
-                        description: Why, for people; of a negative condition also what to do.
+                        description: Human-readable explanation; for a problem, also the remedy.
                       lastTransitionTime:
                         type: string
                         maxLength: 20
@@ -569,3 +641,5 @@ spec:
                         minimum: 0
                         maximum: 9007199254740991
                         description: The generation this condition is about.
+              default:
+                observedGeneration: -1

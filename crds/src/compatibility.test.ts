@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { rulesOf } from "../test/cel-rules.ts";
 import { incompatibilities } from "./compatibility.ts";
 import { KINDS, type KindName } from "./kinds.ts";
 import { type CustomResourceDefinition, customResourceDefinition } from "./manifest.ts";
@@ -13,39 +12,8 @@ const released = (kind: KindName) =>
     readFileSync(join(import.meta.dirname, "../released", `${KINDS[kind].plural}.yaml`), "utf8"),
   ) as CustomResourceDefinition;
 
-/**
- * Rules added after the release. They reject only unparsable values, and settings that would lose files or admit unknown peers.
- * An object that breaks one can still be changed elsewhere: the API server checks what an update changes.
- */
-const LATER: ReadonlySet<string> = new Set([
-  "admit-selector-expressions",
-  "backup-request-needs-destination",
-  "backup-schedule",
-  "crawl-schedule",
-  "discovery-seed-form",
-  "endpoint-advertised-form",
-  "endpoint-mtls-own-address",
-  "ingest-schedule",
-  "object-store-stays",
-  "peer-endpoint-form",
-  "peer-node-selector-expressions",
-  "policy-node-selector-expressions",
-  "policy-peer-selector-expressions",
-  "policy-schedule-form",
-  "policy-time-zone",
-  "proxy-needs-certificate",
-  "restore-backup-needs-bucket",
-]);
-
 it.each(Object.keys(KINDS) as KindName[])("%s accepts every object that the released schema accepted", (kind) => {
-  const later = rulesOf(kind).filter(({ rule }) => LATER.has(rule.id));
-  // What was written for the release reads the status, and does not write it.
-  const allowed = [
-    ".status default changed",
-    ...later.map(({ path, rule }) => `${path} rule added or changed: ${rule.rule}`),
-  ];
-  const found = incompatibilities(released(kind), customResourceDefinition(KINDS[kind]));
-  expect(found.filter(({ path, change }) => !allowed.includes(`${path} ${change}`))).toEqual([]);
+  expect(incompatibilities(released(kind), customResourceDefinition(KINDS[kind]))).toEqual([]);
 });
 
 /** Where the fields of the spec are in a manifest. */

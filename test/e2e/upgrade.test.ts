@@ -21,6 +21,7 @@ const RELEASES = [
   // It had no read replicas, and accepted peers and policies without acting on them.
   { commit: "99d930e", pods: ["library-0"], copies: false },
   { commit: "6c026ec4", pods: ["library-0", "library-1"], copies: true },
+  { commit: "d9011c4e", pods: ["library-0", "library-1"], copies: true },
 ];
 const CASES = RELEASES.flatMap((release) => ["--reuse-values", "--reset-values"].map((flag) => ({ ...release, flag })));
 

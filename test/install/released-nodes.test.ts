@@ -38,6 +38,7 @@ const VERSIONS = [
   // It could neither withdraw files nor copy them.
   { commit: "99d930e", isWhole: false },
   { commit: "6c026ec4", isWhole: true },
+  { commit: "d9011c4e", isWhole: true },
 ] as const;
 
 describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
@@ -115,7 +116,7 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
 });
 
 /** Peers upgrade independently, so versions between the releases count too. 70ca40c searches peers and cannot serve them captures. */
-describe.each(["70ca40c", "6c026ec4"])("a peer of version %s", (commit) => {
+describe.each(["70ca40c", "6c026ec4", "d9011c4e"])("a peer of version %s", (commit) => {
   test(
     "searches the current version and is searched by it, without dead links",
     async () => {

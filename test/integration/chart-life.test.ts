@@ -154,16 +154,19 @@ describe("helm upgrade --reuse-values", () => {
     await helmIn(namespace, ["install", "archive-operator", folder.path, "--create-namespace", ...SET]);
   }
 
-  it.each(["99d930e", "6c026ec4"])("from the chart of %s keeps its values and adds new defaults", async (commit) => {
-    const values = join(RELEASED, `values-${commit}.yaml`);
-    const namespace = `from-${commit}`;
-    await installReleased(values, namespace);
-    await helmIn(namespace, ["upgrade", "archive-operator", CHART, "--reuse-values"]);
-    const upgraded = await helmIn(namespace, ["get", "manifest", "archive-operator"]);
-    const explicit = ["template", "archive-operator", CHART, "--skip-tests", "--values", values, ...SET];
-    expect(manifestsIn(upgraded)).toEqual(manifestsIn(await helmIn(namespace, explicit)));
-    expect(manifestsIn(upgraded).length).toBeGreaterThan(10);
-  });
+  it.each(["99d930e", "6c026ec4", "d9011c4e"])(
+    "from the chart of %s keeps its values and adds new defaults",
+    async (commit) => {
+      const values = join(RELEASED, `values-${commit}.yaml`);
+      const namespace = `from-${commit}`;
+      await installReleased(values, namespace);
+      await helmIn(namespace, ["upgrade", "archive-operator", CHART, "--reuse-values"]);
+      const upgraded = await helmIn(namespace, ["get", "manifest", "archive-operator"]);
+      const explicit = ["template", "archive-operator", CHART, "--skip-tests", "--values", values, ...SET];
+      expect(manifestsIn(upgraded)).toEqual(manifestsIn(await helmIn(namespace, explicit)));
+      expect(manifestsIn(upgraded).length).toBeGreaterThan(10);
+    },
+  );
 });
 
 describe("GitOps", () => {

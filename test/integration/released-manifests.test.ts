@@ -10,7 +10,7 @@ import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-en
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const WAIT = { deadlineMs: 90_000 };
-const SAMPLES = ["samples-99d930e.yaml", "samples-6c026ec4.yaml"];
+const SAMPLES = ["samples-99d930e.yaml", "samples-6c026ec4.yaml", "samples-d9011c4e.yaml"];
 const VALUES = "values-of-99d930e.yaml";
 
 interface Manifest {

@@ -1,4 +1,4 @@
-/** What this version writes is read with the schemas of the last release: old and new run side by side during an upgrade. */
+/** What this version writes is read with the schemas of the releases: old and new run side by side during an upgrade. */
 import { readFileSync } from "node:fs";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
@@ -9,16 +9,19 @@ import { NodeConfigSchema } from "./config-schema.ts";
 import { DOCUMENTS } from "./sequenced-documents.ts";
 
 type Released = Readonly<Record<"config" | "trust" | "federation" | "adminStatus", TSchema>>;
-const released = JSON.parse(readFileSync(new URL("../../released/contract.json", import.meta.url), "utf8")) as Released;
+const RELEASES = ["99d930e", "d9011c4e"].map(
+  (commit) =>
+    JSON.parse(readFileSync(new URL(`../../released/contract-${commit}.json`, import.meta.url), "utf8")) as Released,
+);
 
 test.each([
   ["config", NODE_CONFIG_SAMPLE, NodeConfigSchema],
   ["trust", SAMPLE_DOCUMENTS.trust, DOCUMENTS.trust.schema],
   ["federation", SAMPLE_DOCUMENTS.federation, DOCUMENTS.federation.schema],
   ["adminStatus", SAMPLE_STATUS, AdminStatusSchema],
-] as const)("today's fullest %s is read by this release and by the last one", (name, sample, schema) => {
+] as const)("today's fullest %s is read by this release and by earlier ones", (name, sample, schema) => {
   expect(Value.Errors(schema, sample)).toEqual([]);
-  expect(Value.Errors(released[name], sample)).toEqual([]);
+  for (const released of RELEASES) expect(Value.Errors(released[name], sample)).toEqual([]);
 });
 
 test("settings of a newer operator do not stop a node of this version", () => {
