@@ -13,7 +13,8 @@ const DEVICE = "lossy";
 
 /**
  * Reads packets for the far address and returns them after a delay, with source and destination swapped. Checksums stay
- * valid because they are sums. Prints the numbers of total and lost packets every second.
+ * valid because they are sums. Of every ten packets it drops the same number, at random positions, so that a short
+ * transfer has the full loss too. Prints the numbers of total and lost packets every second.
  */
 const LINK = `
 import fcntl, heapq, os, random, select, struct, sys, time
@@ -22,7 +23,8 @@ TUNSETIFF, TUN_WITHOUT_HEADERS = 0x400454CA, 0x1001
 link = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
 fcntl.ioctl(link, TUNSETIFF, struct.pack("16sH", b"${DEVICE}", TUN_WITHOUT_HEADERS))
 print("ready", flush=True)
-flying, read, lost, told = [], 0, 0, 0
+flying, read, lost, told, drops = [], 0, 0, 0, []
+random.seed(1)
 while True:
     now = time.monotonic()
     if now > told + 1: told = now; print(read, lost, flush=True)
@@ -32,7 +34,8 @@ while True:
     packet = os.read(link, 65535)
     if packet[0] >> 4 != 4: continue
     read += 1
-    if random.random() < loss: lost += 1; continue
+    if not drops: drops = random.sample([at < round(10 * loss) for at in range(10)], 10)
+    if drops.pop(): lost += 1; continue
     swapped = packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
     heapq.heappush(flying, (time.monotonic() + delay, read, swapped))
 `;
@@ -55,7 +58,7 @@ export interface LossyLink {
 
 /**
  * @param delayMs - one-way delay; a round trip takes twice as long
- * @param loss - fraction of packets dropped in each direction
+ * @param loss - fraction of packets dropped, in tenths
  */
 export async function lossyLink({ delayMs, loss }: { readonly delayMs: number; readonly loss: number }) {
   const link = spawn("python3", ["-c", LINK, String(delayMs), String(loss)], { stdio: ["ignore", "pipe", "inherit"] });

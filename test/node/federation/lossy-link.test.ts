@@ -18,6 +18,6 @@ test.skipIf(!canLosePackets())(
     expect(outcome).toEqual({ files: 4, whole: 4, blamed: 0 });
     // Proves that the files used this link.
     expect(sent).toBeGreaterThan(50);
-    expect(lost / sent).toBeGreaterThan(LOSS / 2);
+    expect(lost).toBeGreaterThanOrEqual(Math.floor(sent / 10) * Math.round(10 * LOSS));
   },
 );
