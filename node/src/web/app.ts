@@ -13,6 +13,7 @@ import type { HttpMetrics } from "./metrics.ts";
 import { problemPage } from "./pages/problem-page.ts";
 import { limitBodyTime } from "./requests/body-time.ts";
 import { trackClient } from "./requests/request-signal.ts";
+import { intendedMethod } from "./requests/tus-protocol.ts";
 import { routableUrl } from "./requests/undecodable-url.ts";
 import { routableMethod } from "./requests/wrong-methods.ts";
 import { toProblem } from "./responses/error-mapping.ts";
@@ -110,7 +111,7 @@ export function createApp(options: AppOptions): FastifyInstance {
     trustProxy: trustedProxy(options.forwardedBy),
     genReqId: (request: { readonly headers: Record<string, unknown> }) => requestId(request.headers[REQUEST_ID_HEADER]),
     rewriteUrl: (request: IncomingMessage) => {
-      request.method = routableMethod(request.method);
+      request.method = routableMethod(intendedMethod(request));
       return routableUrl(request.url ?? "/");
     },
     routerOptions: { maxParamLength: HTTP_LIMITS.headerBytes, ignoreTrailingSlash: false },

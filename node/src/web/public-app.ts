@@ -29,6 +29,7 @@ import { addPrimaryForwarding, type PrimaryForwarding } from "./requests/primary
 import { addSignedRequests, type SignedRequests } from "./requests/signed-requests.ts";
 import { isLocalHost, type SiteHosts } from "./requests/site-request.ts";
 import { addStrictJson } from "./requests/strict-json.ts";
+import { addTusVersionCheck } from "./requests/tus-protocol.ts";
 import { watchMethods } from "./requests/wrong-methods.ts";
 import { HttpProblem } from "./responses/problem.ts";
 import { CAPTURE_PATH, captureRoutes, TICKET_PATH } from "./routes/captures.ts";
@@ -128,6 +129,7 @@ export async function createArchiveApp(options: PublicAppOptions): Promise<Fasti
   const app = createApp(options);
   const refuseOtherMethods = watchMethods(app);
   if (options.isLocalOnly === true) refuseOtherHosts(app);
+  addTusVersionCheck(app);
   addCors(app, options.isLocalOnly === true ? [CAPTURE_PATH, TICKET_PATH] : undefined);
   keepResponsesPrivate(app, options.logins, options.access);
   addStrictJson(app);

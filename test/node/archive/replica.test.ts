@@ -83,6 +83,24 @@ test("a file sent to the primary, or through a replica, is found at both, and wi
   await waitUntil("nothing to be missing", async () => (await members.replica.metric(LAG)) === 0, SOON);
 });
 
+test("a replica forwards resumable uploads, also with an overridden method", async () => {
+  const { bytes, sha256 } = sampleFile({ name: "resumed", pages: 1 });
+  const members = await membersOf(2);
+  const primary = await newPrimary(members);
+  const replica = await members.replica.start();
+  await using client = nodeClient(replica.url, { ca: replica.caPem });
+  const uploads = "/api/v1/collections/default/uploads";
+  expect((await client.call(uploads, { method: "OPTIONS" })).headers["tus-version"]).toBe("1.0.0");
+  const headers = { authorization: `Bearer ${replica.token}`, "tus-resumable": "1.0.0" };
+  const creation = { ...headers, "upload-length": String(bytes.length) };
+  const location = String((await client.call(uploads, { method: "POST", headers: creation })).headers["location"]);
+  const as = (method: string) => ({ ...headers, "x-http-method-override": method });
+  expect((await client.call(location, { method: "POST", headers: as("HEAD") })).headers["upload-offset"]).toBe("0");
+  const part = { ...as("PATCH"), "upload-offset": "0", "content-type": "application/offset+octet-stream" };
+  expect((await client.call(location, { method: "POST", headers: part, body: bytes })).status).toBe(204);
+  expect(await primary.state(sha256)).toBeDefined();
+});
+
 test("a replica's host for an archived site serves captures that only a peer has", async () => {
   const { startNewPrimary, replica, configFile, federation } = await membersOf(2);
   await using peer = await startArchiveNode();

@@ -69,7 +69,7 @@ async function breakingProxy(port: number, afterBytes: number) {
   return { port: (server.address() as AddressInfo).port, close: () => server.close() };
 }
 
-/** Rejects larger requests with its own error page, as ingress-nginx does. */
+/** Rejects larger requests with its own error page, as nginx does. */
 async function limitingProxy(target: string, mostBytes: number) {
   const server = createHttpServer((incoming, outgoing) => {
     const { method, url = "/", headers } = incoming;
@@ -191,6 +191,39 @@ test("tus-js-client resumes an upload that it had aborted", async () => {
   expect(await stored.json()).toMatchObject({ filename: "client.warc.gz", captures: 1 });
 });
 
+test("the server follows the core protocol of tus", async () => {
+  const call = (method: string, path: string, more: Record<string, string> = {}, body: string | null = null) => {
+    const headers = { authorization: `Bearer ${node.token}`, "tus-resumable": "1.0.0", ...more };
+    return fetch(`${node.webUrl}${path}`, { method, headers, body: body === null ? null : Buffer.from(body) });
+  };
+  const seen = ({ status, headers }: Response, name: string) => [status, headers.get(name)];
+  const old = { "tus-resumable": "0.2.2" };
+  const metadata = "filename YS53YXJj,is_confidential";
+  const creation = { "upload-length": "10", "upload-metadata": metadata };
+  expect(seen(await call("POST", UPLOADS, { ...creation, ...old }), "tus-version")).toEqual([412, "1.0.0"]);
+  const upload = (await call("POST", UPLOADS, creation)).headers.get("location") ?? "";
+  for (const path of [UPLOADS, upload]) {
+    expect(seen(await call("OPTIONS", path, old), "tus-version")).toEqual([204, "1.0.0"]);
+  }
+  const part = { "upload-offset": "0", "content-type": "application/offset+octet-stream" };
+  expect((await call("PATCH", upload, { ...part, ...old }, "WARC")).status).toBe(412);
+  expect((await call("DELETE", upload, old)).status).toBe(412);
+  expect((await call("PATCH", upload, { ...part, "content-type": "text/plain" }, "WARC")).status).toBe(415);
+  expect((await call("PATCH", upload, { "upload-offset": "0" }, "WARC")).status).toBe(415);
+  expect(seen(await call("HEAD", upload, { authorization: "Bearer no" }), "tus-resumable")).toEqual([401, "1.0.0"]);
+  expect(seen(await call("PUT", upload), "tus-resumable")).toEqual([405, "1.0.0"]);
+
+  const as = (method: string) => ({ "x-http-method-override": method });
+  expect(seen(await call("POST", upload, { ...part, ...as("PATCH") }, "WARC"), "upload-offset")).toEqual([204, "4"]);
+  const progress = await call("POST", upload, as("HEAD"));
+  expect(seen(progress, "upload-metadata")).toEqual([200, metadata]);
+  expect(await progress.json()).toEqual({ offset: 4, size: 10 });
+  expect((await call("POST", upload, as("DELETE"))).status).toBe(204);
+  expect(seen(await call("HEAD", upload), "upload-offset")).toEqual([404, null]);
+  // Other paths ignore the header.
+  expect((await call("POST", "/api/v1/collections", as("GET"))).status).toBe(405);
+});
+
 test("an upload resumes after a restart, and is acknowledged when the file is in the archive", async () => {
   const file = fileOf("http://restart.example.org/");
   const half = 2 * MEGABYTE;
@@ -216,6 +249,7 @@ test("an upload resumes after a restart, and is acknowledged when the file is in
   await using client = nodeClient(node.url, { ca: node.caPem });
   const status = await client.call(location, { method: "HEAD", headers: headers() });
   expect([status.status, status.headers["upload-offset"]]).toEqual([200, String(half)]);
+  expect(status.headers["upload-metadata"]).toBe("filename YS53YXJjLmd6");
   const wrong = await client.call(location, { method: "PATCH", headers: part(1), body: file.subarray(1) });
   expect(wrong.json).toMatchObject({ status: 409, code: "upload-offset" });
   const rest = await client.call(location, { method: "PATCH", headers: part(half), body: file.subarray(half) });

@@ -21,6 +21,8 @@ export interface PartialUpload extends Pick<UploadOptions, "collection" | "filen
   readonly sizeBytes: number;
   /** For the log of changes. */
   readonly author: string;
+  /** The client's description of the file, which is returned to it unchanged. */
+  readonly metadata?: string | undefined;
 }
 
 export interface PartialUploadService {
@@ -49,6 +51,7 @@ export interface PartialUploadService {
     signal: AbortSignal,
   ): Promise<number | undefined>;
   remove(collection: string, id: string): Promise<boolean>;
+  metadataOf(collection: string, id: string): string | undefined;
 }
 
 interface Entry {
@@ -159,6 +162,10 @@ export class PartialUploads implements Component, PartialUploadService {
     if (entry === undefined) return false;
     await this.#exclusively(entry, this.#stopped.signal, () => this.#delete(id, entry));
     return true;
+  }
+
+  metadataOf(collection: string, id: string): string | undefined {
+    return this.#find(collection, id)?.upload.metadata;
   }
 
   /** Once the file is ingested, there is no part file to open. */

@@ -65,7 +65,7 @@ const SEARCH_PATHS: ReadonlySet<unknown> = new Set(["/api/v1/search", "/search",
 
 /** Paths whose state only the primary has: progress of uploads, crawls and fetches, and the log of changes. */
 const PRIMARY_PATHS =
-  /^\/(?:api\/v1\/collections\/[^/]+\/(?:uploads\/|checks(?:\?|$))|save\/|(?:checks?|collection|crawls?|crawl\.csv|crawls\/(?:new|sessions)|save|state|withdraw(?:-page|al-requests)?|tokens|changes(?:\.csv)?)(?:\?|$))/;
+  /^\/(?:api\/v1\/collections\/[^/]+\/(?:uploads(?:[/?]|$)|checks(?:\?|$))|save\/|(?:checks?|collection|crawls?|crawl\.csv|crawls\/(?:new|sessions)|save|state|withdraw(?:-page|al-requests)?|tokens|changes(?:\.csv)?)(?:\?|$))/;
 
 export function addPrimaryForwarding(app: FastifyInstance, primary: PrimaryForwarding): void {
   app.addHook("onRequest", async (request, reply) => {

@@ -39,6 +39,12 @@ export const PROBLEMS = {
     advice: "Get the current offset with `HEAD`, and resume from there.",
     retryable: true,
   },
+  "upload-version": {
+    status: 412,
+    title: "This version of the tus protocol is not supported",
+    advice: "Use a version that the header `Tus-Version` lists.",
+    retryable: false,
+  },
   "upload-unknown": {
     status: 404,
     title: "There is no such upload",
@@ -213,7 +219,9 @@ export const PROBLEMS = {
   "media-type-unsupported": {
     status: 415,
     title: "The body's media type is not supported here",
-    advice: "Send the file itself as `application/warc`, without a Content-Encoding.",
+    advice:
+      "Send the file itself as `application/warc`, without a Content-Encoding, or a part of a resumable upload as " +
+      "`application/offset+octet-stream`.",
     retryable: false,
   },
   "range-invalid": {

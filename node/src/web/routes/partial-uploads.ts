@@ -15,6 +15,7 @@ import type { CallerOf } from "../requests/authenticate.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../requests/paced-body.ts";
 import { requestSignal } from "../requests/request-signal.ts";
+import { TUS_VERSION } from "../requests/tus-protocol.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
 
@@ -27,7 +28,6 @@ export interface PartialUploadRoutesOptions {
   readonly isDraining: () => boolean;
 }
 
-const VERSION = "1.0.0";
 const PART_TYPE = "application/offset+octet-stream";
 const PATH = "/api/v1/collections/:name/uploads";
 /** Bodies are streams with a limit of their own. */
@@ -45,16 +45,16 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", (_request, _payload, done) => done(null));
   app.addHook("onRequest", async (_request, reply) => {
-    reply.headers({ "tus-resumable": VERSION, "cache-control": "no-store" });
+    reply.header("cache-control", "no-store");
   });
   const security = [{ token: [] }];
 
-  app.options(PATH, { schema: { hide: true } as object }, async (_request, reply) =>
-    reply
-      .code(204)
-      .headers({ "tus-version": VERSION, "tus-extension": "creation,termination", "tus-max-size": body.maxBytes })
-      .send(),
-  );
+  const offer = { "tus-version": TUS_VERSION, "tus-extension": "creation,termination", "tus-max-size": body.maxBytes };
+  for (const path of [PATH, `${PATH}/:id`]) {
+    app.options(path, { schema: { hide: true } as object }, async (_request, reply) =>
+      reply.code(204).headers(offer).send(),
+    );
+  }
 
   app.post(
     PATH,
@@ -63,7 +63,8 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
         summary: "Start a resumable upload",
         description:
           "Uses the [tus](https://tus.io/protocols/resumable-upload) protocol 1.0.0. `Location` is the URL of " +
-          "the upload. `Upload-Metadata` can have a `filename`, in base64.",
+          "the upload. `Upload-Metadata` can have a `filename`, in base64. `X-HTTP-Method-Override` replaces the " +
+          "method of any request of an upload.",
         security,
         params: Params,
         headers: Type.Object({ "upload-length": Length, "upload-metadata": Type.Optional(Type.String()) }),
@@ -84,10 +85,11 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       if (sizeBytes > body.maxBytes) {
         throw new HttpProblem("payload-too-large", `this node accepts files of up to ${body.maxBytes} bytes`);
       }
-      const filename = filenameIn(request.headers["upload-metadata"]);
+      const metadata = request.headers["upload-metadata"];
       const author = authorOf(callerOf(request));
-      const upload = { collection, filename, sizeBytes, again, author };
+      const upload = { collection, filename: filenameIn(metadata), metadata, sizeBytes, again, author };
       const id = await partialUploads.create(upload);
+      // Relative, so that the client stays at the address by which it reached the archive.
       return reply.code(201).header("location", `/api/v1/collections/${collection}/uploads/${id}`).send();
     },
   );
@@ -109,6 +111,8 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const status = await withoutIdleLimit(request, () => partialUploads.status(name, id));
       if (status === undefined) throw unknownUpload();
       const { offset, sizeBytes: size } = status;
+      const metadata = partialUploads.metadataOf(name, id);
+      if (metadata !== undefined) reply.header("upload-metadata", metadata);
       return reply.headers({ "upload-offset": offset, "upload-length": size }).send({ offset, size });
     },
   );
@@ -125,7 +129,7 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
         consumes: [PART_TYPE],
         security,
         params: UploadParams,
-        headers: Type.Object({ "upload-offset": Offset, "content-type": Type.Literal(PART_TYPE) }),
+        headers: Type.Object({ "upload-offset": Offset }),
         response: { 204: emptyReply("`Upload-Offset` is the number of bytes received so far"), ...ProblemReplies },
       },
     },
@@ -133,6 +137,9 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const { name, id } = request.params;
       access.writable(callerOf(request), name);
       refuseWhileDraining(options);
+      if (request.headers["content-type"]?.split(";", 1)[0]?.trim().toLowerCase() !== PART_TYPE) {
+        throw new HttpProblem("media-type-unsupported", `send Content-Type: ${PART_TYPE}`);
+      }
       const upload = { collection: name, id, offset: request.headers["upload-offset"] };
       const offset = await appendPart(request, upload, options);
       if (offset === undefined) throw unknownUpload();
