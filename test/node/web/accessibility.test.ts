@@ -20,6 +20,9 @@ const PHONE = { width: 320, height: 640 };
 const DESKTOP = { width: 1280, height: 720 };
 /** The markup is the same in both languages, and German texts are longer. */
 const LANGUAGES = process.env["ARCHIVE_TEST_FULL"] === undefined ? ["de"] : ["de", "en"];
+/** Wider than the fonts of common systems, with the spacing of WCAG 1.4.12. The layout must not depend on the installed fonts. */
+const WIDE_TEXT =
+  "* { font-family: monospace !important; letter-spacing: 0.12em !important; word-spacing: 0.16em !important }";
 const NO_PROBLEMS = { lightDesktop: [], darkPhone: [], overflowPixels: 0 };
 
 async function problemsOf(page: Page) {
@@ -34,7 +37,13 @@ async function problemsOf(page: Page) {
   const lightDesktop = await violations(WCAG);
   await Promise.all([page.setViewportSize(PHONE), page.emulateMedia({ colorScheme: "dark" })]);
   const darkPhone = await violations(VISUAL_RULES);
-  const overflowPixels = await page.evaluate<number>("document.documentElement.scrollWidth - innerWidth");
+  const overflowPixels = await page.evaluate<number>(`{
+    const overflow = () => document.documentElement.scrollWidth - innerWidth;
+    const withOwnFont = overflow();
+    document.adoptedStyleSheets = [new CSSStyleSheet()];
+    document.adoptedStyleSheets[0].replaceSync(${JSON.stringify(WIDE_TEXT)});
+    Math.max(withOwnFont, overflow());
+  }`);
   return { lightDesktop, darkPhone, overflowPixels };
 }
 
@@ -62,6 +71,8 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     beforeAll(() => tab.goto(`/language?to=${language}`));
 
     test.each(SAMPLE_PAGES)("%s meets WCAG 2.2 AA", async (path) => {
+      // In a retry, a path with a fragment would not load the page again.
+      if (path.includes("#")) await tab.goto("about:blank");
       const response = await tab.goto(path);
       expect(response?.status()).toBeLessThan(500);
       expect(tab.url()).not.toContain("/login?next=");
