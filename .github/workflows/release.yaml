@@ -9,7 +9,13 @@ permissions:
   id-token: write
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yaml
+    with: { script: "test:full" }
+    permissions: { contents: read }
+
   release:
+    needs: test
     runs-on: ubuntu-latest
     # As on the machines on which the command is tested. Building images needs mounts.
     container: { image: "node:24-bookworm", options: --privileged }
