@@ -22,7 +22,7 @@ interface ShownObject {
 
 export function manifestsOfTheManual(): readonly ShownManifest[] {
   const pages = readdirSync(DOCS, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".md"));
-  return pages.flatMap((page) => {
+  return [...pages, "../README.md"].flatMap((page) => {
     const text = readFileSync(join(DOCS, page), "utf8");
     return [...text.matchAll(BLOCK)].flatMap(({ 1: block, 2: input, index }) => {
       const place = `${page}:${text.slice(0, index).split("\n").length}`;
