@@ -1,9 +1,10 @@
 /**
- * Finds the resources that an archived page needs and the archive lacks, from the references in the stored page, its
+ * Finds the resources that an archived page needs and the archive lacks or holds only as errors, from the references in the stored page, its
  * styles and its frames. Nothing is fetched. Resources that scripts request are not included.
  */
 import { setImmediate as othersFirst } from "node:timers/promises";
-import type { MissingResource, PageResources } from "../archive/services/missing-resources.ts";
+import { isError } from "../archive/captures/capture-choice.ts";
+import type { MissingResource, PageResources, SubstitutedResource } from "../archive/services/missing-resources.ts";
 import type {
   CaptureListService,
   ListedCapture,
@@ -14,6 +15,7 @@ import type { View } from "../archive/services/view.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
+import { ReplayError } from "../replay/errors.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { readHtml, styleLinks } from "./crawl/links.ts";
 import { crawlableUrl } from "./crawl/scope.ts";
@@ -29,6 +31,7 @@ const MAX_RESOURCES = 2_000;
 const MAX_READ = 100;
 /** Type of a revisit; the actual type is that of the original capture. */
 const REVISIT = "warc/revisit";
+const NOT_MODIFIED = 304;
 /** These reference no other resources, whatever their type. */
 const MEDIA = /\.(?:avif|gif|ico|jpe?g|js|m4a|mp[34]|ogg|otf|pdf|png|svg|ttf|webm|webp|woff2?)(?:$|\?)/i;
 const HAS_REFERENCES = /^(?:text\/html|application\/xhtml\+xml|text\/css)/i;
@@ -41,28 +44,89 @@ interface Wanted extends MissingResource {
 export interface ShownCaptures {
   readonly captures: RawCaptureService;
   readonly captureLists: Pick<CaptureListService, "best">;
+  /** The capture that a page gets for a resource, and the URL under which it was found. */
+  readonly resource: (
+    view: View,
+    wanted: { readonly url: string; readonly timestamp: string },
+    signal: AbortSignal,
+  ) => Promise<HeldResource | undefined>;
 }
 
 /** @returns `undefined` when the page itself is not held */
 export async function findMissingResources(
-  { captures, captureLists }: ShownCaptures,
+  shown: ShownCaptures,
   view: View,
   { url, timestamp }: { readonly url: string; readonly timestamp: string },
   signal: AbortSignal,
 ): Promise<PageResources | undefined> {
-  const page = await captures.nearest(view, timestamp, url, signal);
+  const page = await shown.captures.nearest(view, timestamp, url, signal);
   if (page === undefined) return undefined;
   const wanted = new WantedResources(page.url);
   await wanted.read(page, { url: page.url, level: 0 });
   const missing: MissingResource[] = [];
+  const substituted: SubstitutedResource[] = [];
+  const at = { view, timestamp: page.timestamp, signal };
   for (const { level, ...resource } of wanted) {
-    const held = await captureLists.best(view, resource.url, page.timestamp, signal);
-    if (held === undefined) missing.push(resource);
-    if (held === undefined || !mayHaveReferences(held) || !wanted.mayRead(level)) continue;
-    const capture = await captures.nearest(view, page.timestamp, resource.url, signal);
-    if (capture !== undefined) await wanted.read(capture, { url: resource.url, level });
+    const found = await shown.resource(view, { url: resource.url, timestamp: page.timestamp }, signal);
+    const status = found && failedStatus(found.held);
+    if (status !== undefined) missing.push({ ...resource, status });
+    else if (found === undefined || !(await readResource(shown, { ...found, level }, wanted, at)))
+      missing.push(resource);
+    else substituted.push(...(await substitution(shown, resource.url, found, at)));
   }
-  return { url: page.url, timestamp: page.timestamp, resources: wanted.count, missing, isCut: wanted.isCut };
+  const { count: resources, isCut } = wanted;
+  return { url: page.url, timestamp: page.timestamp, resources, missing, substituted, isCut };
+}
+
+/** The status of a capture that gives a page nothing to show. */
+function failedStatus(held: ListedCapture): number | undefined {
+  return isError(held) || (held.status === NOT_MODIFIED && held.mime !== REVISIT) ? held.status : undefined;
+}
+
+interface PageTime {
+  readonly view: View;
+  readonly timestamp: string;
+  readonly signal: AbortSignal;
+}
+
+interface HeldResource {
+  /** The URL under which it was found. */
+  readonly url: string;
+  readonly held: ListedCapture;
+}
+
+/** Adds what a resource references. @returns false for a revisit whose original is not held */
+async function readResource(
+  { captures }: ShownCaptures,
+  { url, held, level }: HeldResource & { readonly level: number },
+  wanted: WantedResources,
+  { view, timestamp, signal }: PageTime,
+): Promise<boolean> {
+  const isRead = mayHaveReferences(held) && wanted.mayRead(level);
+  if (!isRead && held.mime !== REVISIT) return true;
+  try {
+    const capture = await captures.nearest(view, timestamp, url, signal, "resource");
+    if (capture === undefined) return false;
+    await (isRead ? wanted.read(capture, { url, level }) : capture[Symbol.asyncDispose]());
+    return true;
+  } catch (error) {
+    if (error instanceof ReplayError && error.code === "ORIGINAL_MISSING") return false;
+    throw error;
+  }
+}
+
+/** Empty if the page gets the nearest capture of the URL. */
+async function substitution(
+  { captureLists }: ShownCaptures,
+  url: string,
+  found: HeldResource,
+  { view, timestamp, signal }: PageTime,
+): Promise<readonly SubstitutedResource[]> {
+  const shown = { url: found.held.url, timestamp: found.held.timestamp };
+  if (found.url !== url) return [{ url, shown }];
+  if (shown.timestamp === timestamp) return [];
+  const nearest = await captureLists.best(view, url, timestamp, signal, "record");
+  return nearest?.status !== undefined && isError(nearest) ? [{ url, shown, status: nearest.status }] : [];
 }
 
 /** Distinct resources in order of discovery. It can grow during iteration. */

@@ -22,6 +22,9 @@ export const CaptureListQuery = Type.Object({
   near: Type.Optional(
     Type.String({ pattern: "^[0-9]{1,14}$", description: "Only the capture that is shown for this time" }),
   ),
+  use: Type.Optional(
+    Type.String({ maxLength: 32, description: "`resource`: `near` is the time of the page that embeds this URL" }),
+  ),
   from: Type.Optional(Timestamp),
   limit: Type.Integer({ minimum: 1, maximum: CAPTURE_LIST.rows, default: CAPTURE_LIST.rows }),
 });

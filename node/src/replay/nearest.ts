@@ -1,5 +1,12 @@
-/** Chooses the capture of a URL that is nearest to a time. It skips redirect loops and partial captures. */
+/** Chooses the capture of a URL that is nearest to a time. It skips redirect loops, partial captures and errors. */
 
+import {
+  type CaptureUse,
+  isAvoidableError,
+  isError,
+  replacesError,
+  spelledLike,
+} from "../archive/captures/capture-choice.ts";
 import { withoutSession } from "../archive/captures/session-ids.ts";
 import { surt } from "../archive/captures/surt.ts";
 import { earliestTimestamp } from "../archive/captures/timestamp.ts";
@@ -64,16 +71,19 @@ function secondsOf(timestamp: string): number {
   return Date.UTC(part(0, 4), part(4, 6) - 1, part(6, 8), part(8, 10), part(10, 12), part(12, 14)) / 1000;
 }
 
-interface WantedPage {
+export interface WantedUrl {
   readonly url: string;
+  /** 1 to 14 digits. */
   readonly timestamp: string;
+  /** Default: `page`. */
+  readonly use?: CaptureUse | undefined;
 }
 
 /** @returns `undefined` when the URL is not held, or hidden */
 export async function bestCapture(
   captures: CaptureReader,
   scope: AccessScope,
-  wanted: WantedPage,
+  wanted: WantedUrl,
   signal: AbortSignal,
 ): Promise<StoredCapture | undefined> {
   const found = await bestOfUrl(captures, scope, wanted, signal);
@@ -85,7 +95,7 @@ export async function bestCapture(
 async function bestOfUrl(
   captures: CaptureReader,
   scope: AccessScope,
-  wanted: WantedPage,
+  wanted: WantedUrl,
   signal: AbortSignal,
 ): Promise<StoredCapture | undefined> {
   const urlkey = surt(wanted.url);
@@ -94,13 +104,46 @@ async function bestOfUrl(
   // Texts that were extracted from a page (conversions) are shown only if the page itself is not held.
   const found = (await find(({ type }) => type !== "conversion")) ?? (await find(() => true));
   if (found === undefined) return undefined;
+  const { timestamp, use = "page" } = wanted;
+  const isLoop = (capture: StoredCapture) => isRedirectLoop(captures, scope, capture, signal);
+  const isAsSpelled = spelledLike(wanted.url);
+  const isExact = use === "page" && found.timestamp === timestamp;
+  const isRival = (other: StoredCapture): boolean =>
+    other.type !== "conversion" && isAsSpelled(other) && (!isExact || other.timestamp === timestamp);
+  const spelled = isAsSpelled(found) ? found : ((await find(isRival)) ?? found);
+  const chosen = await showable(spelled, { find, isLoop });
+  if (!isError(chosen)) return chosen;
+  const isSameUrl = spelledLike(chosen.url);
+  const mayDifferInTime = isAvoidableError(chosen, timestamp, use);
+  const working = await find(
+    (other) =>
+      isWorking(other) &&
+      (mayDifferInTime ? replacesError(other, chosen, use) : other.timestamp === timestamp) &&
+      isSameUrl(other),
+  );
+  return working === undefined || (await isLoop(working)) ? chosen : working;
+}
+
+function isWorking(capture: StoredCapture): boolean {
+  const { type, urlkey } = capture;
+  return !isError(capture) && !isPartial(capture) && type !== "conversion" && targetKey(capture) !== urlkey;
+}
+
+interface Lookups {
+  /** The nearest capture of the same key that fits. */
+  readonly find: (fits: Wanted["fits"]) => Promise<StoredCapture | undefined>;
+  readonly isLoop: (capture: StoredCapture) => Promise<boolean>;
+}
+
+/** Replaces a capture that a browser cannot show: a partial one, or a redirect that leads back to itself. */
+async function showable(found: StoredCapture, { find, isLoop }: Lookups): Promise<StoredCapture> {
   if (isPartial(found)) {
     const full = await find(({ status }) => status === 200);
     return full !== undefined && secondsBetween(full, found) <= NEIGHBOURHOOD_SECONDS ? full : found;
   }
-  if (!(await isRedirectLoop(captures, scope, found, signal))) return found;
-  const other = await find((capture) => targetKey(capture) !== urlkey);
-  if (other === undefined || !(await isRedirectLoop(captures, scope, other, signal))) return other ?? found;
+  if (!(await isLoop(found))) return found;
+  const other = await find((capture) => targetKey(capture) !== found.urlkey);
+  if (other === undefined || !(await isLoop(other))) return other ?? found;
   return (await find((capture) => targetKey(capture) === undefined)) ?? found;
 }
 

@@ -14,7 +14,7 @@ import { openPayload } from "../archive/warc/payload.ts";
 import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { ReplayError } from "./errors.ts";
-import { bestCapture, nearest, type Wanted } from "./nearest.ts";
+import { bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
 
 /** It holds an open file, so read its body to the end or dispose of it. */
 export interface RawCapture extends AsyncDisposable {
@@ -47,7 +47,7 @@ const EMPTY_DIGEST = "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ";
 export async function nearestCapture(
   deps: RawCaptureDeps,
   collection: string,
-  wanted: { readonly url: string; readonly timestamp: string },
+  wanted: WantedUrl,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const scope = deps.scopeOf(collection);

@@ -31,6 +31,7 @@ import { isLocalHost, type SiteHosts } from "./requests/site-request.ts";
 import { addStrictJson } from "./requests/strict-json.ts";
 import { addTusVersionCheck } from "./requests/tus-protocol.ts";
 import { watchMethods } from "./requests/wrong-methods.ts";
+import { PEER_BUDGET_BYTES } from "./responses/header-budget.ts";
 import { HttpProblem } from "./responses/problem.ts";
 import { CAPTURE_PATH, captureRoutes, TICKET_PATH } from "./routes/captures.ts";
 import { cdxRoutes } from "./routes/cdx.ts";
@@ -247,7 +248,11 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   await app.register(waybackAvailableRoutes, people);
   if (options.leafSearch !== undefined) {
     // Peers get only local captures, never those of other peers.
-    await app.register(captureRoutes, { ...shared, prefix: `${FEDERATION_PATH}${CAPTURES_PATH}` });
+    await app.register(captureRoutes, {
+      ...shared,
+      headerBudgetBytes: PEER_BUDGET_BYTES,
+      prefix: `${FEDERATION_PATH}${CAPTURES_PATH}`,
+    });
   }
   await app.register(peerRoutes, options);
 }

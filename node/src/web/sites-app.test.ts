@@ -71,7 +71,7 @@ async function askSimilar(url: string) {
     return { ...answer, lines: counted(answer.lines) };
   };
   const view = new AccessPolicy(COLLECTIONS).view(ANONYMOUS, "default");
-  const asked = { url, timestamp: "20260102030405", method: "GET", contentType: undefined, body: undefined };
+  const asked = { url, timestamp: "20260102030405", use: "resource" } as const;
   const found = await findRequestedCapture(
     { ...services, cdx: { ...services.cdx, query } },
     view,

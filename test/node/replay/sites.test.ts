@@ -428,6 +428,31 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     await tab.close();
   });
 
+  test("the toolbar names a capture of another spelling, and lists resources that were recorded as errors", async () => {
+    const far = `https://spelled.example/Page?q=${"x".repeat(5_000)}`;
+    await store({
+      "https://spelled.example/": { status: 302, headers: { Location: far.toLowerCase() } },
+      [far]: `<h1>arrived</h1><img src="/failed.png"><script src="/app.js?v=2"></script>
+        <script>fetch("/failed-data").then(() => (document.title = "asked"))</script>`,
+      "https://spelled.example/failed-data": { status: 500 },
+      "https://spelled.example/failed.png": { status: 500 },
+      "https://spelled.example/app.js": { headers: SCRIPT },
+    });
+    const tab = await open("https://spelled.example/");
+    await textOf(tab, "h1", "arrived");
+    await tab.waitForFunction(`document.title === "asked" && document.querySelector("archive-toolbar") !== null`);
+    // The toolbar is in a closed shadow root.
+    const tree = await (await context.newCDPSession(tab)).send("Accessibility.getFullAXTree");
+    expect(JSON.stringify(tree)).toContain("Captured as https://spelled.example/Page?q=");
+    const { origin, pathname, search } = new URL(tab.url());
+    await tab.goto(`${origin}/.archivestream/missing?page=${encodeURIComponent(pathname + search)}`);
+    await textOf(tab, "li", "/failed-data");
+    await tab.goto(`${node.webUrl}/check?${new URLSearchParams({ collection: "default", timestamp: TIME, url: far })}`);
+    await textOf(tab, "li", /failed\.png.*Recorded with status 500/);
+    await textOf(tab, "li", /app\.js\?v=2.*The page shows https:\/\/spelled\.example\/app\.js,/);
+    await tab.close();
+  });
+
   test("windows of other sites check the origins of their messages", async () => {
     await store({
       "https://outer.example/": `<p id="heard"></p><button onclick="window.open('https://widget.example/window')">open</button><script>

@@ -19,6 +19,9 @@ test.each([
   ["/talks?session_id=45", "/talks?session_id=45"],
   [`/talks?session_id=${ID}`, "/talks"],
   ["/news?session=spring-2026", "/news?session=spring-2026"],
+  ["/news?session=spring-2026-plenary", "/news?session=spring-2026-plenary"],
+  ["/?s=iphone15-pro-review", "/?s=iphone15-pro-review"],
+  [`/read?news_id=${ID}&newsid=${ID}`, `/read?news_id=${ID}&newsid=${ID}`],
   ["/a;b=1/c?", "/a;b=1/c?"],
 ])("%s", (path, expected) => {
   expect(withoutSession(`https://example.org${path}`)).toBe(`https://example.org${expected}`);

@@ -6,8 +6,12 @@
 /** Parameter names that always hold a session id. */
 const SESSION_NAME =
   /^(?:jsessionid|phpsessid|aspsessionid[a-z]*|asp\.net_sessionid|cfid|cftoken|oscsid|xtcsid|zenid)$/i;
-/** Parameter names that often hold a session id, but sometimes the number of a section or a talk. */
-const LIKELY_NAME = /^(?:s|sess|session|[a-z]{0,8}[-_]?s(?:ess(?:ion)?)?[-_]?id)$/i;
+/** Parameter names that often hold a session id, but sometimes the number of a section or a talk. Not `news_id`. */
+const LIKELY_NAME = /^(?:sess|session|(?:[a-z]{1,8}[-_])?s[-_]?id|[a-z]{0,8}[-_]?sess(?:ion)?[-_]?id)$/i;
+/** `s` is the session of some forums, and the search of WordPress. */
+const FORUM_SESSION = /^s=[\da-f]{32}$/i;
+/** Without digits next to letters, a value is words and numbers, such as `spring-2026-plenary`. */
+const MIXED = /\d[a-z]|[a-z]\d/i;
 /** Long enough to be unguessable, with both digits and letters. */
 const RANDOM_VALUE = /^(?=[^\d]*\d)(?=[^a-z]*[a-z])[\w,.~%-]{16,}$/i;
 const LONG_NUMBER = /^\d{16,}$/;
@@ -50,6 +54,7 @@ function isSession(argument: string): boolean {
   if (equals <= 0) return false;
   const name = argument.slice(0, equals);
   const value = argument.slice(equals + 1);
-  if (SESSION_NAME.test(name)) return true;
-  return LIKELY_NAME.test(name) && (RANDOM_VALUE.test(value) || LONG_NUMBER.test(value));
+  if (SESSION_NAME.test(name) || FORUM_SESSION.test(argument)) return true;
+  if (!LIKELY_NAME.test(name)) return false;
+  return LONG_NUMBER.test(value) || (RANDOM_VALUE.test(value) && MIXED.test(value.replace(/%../g, "-")));
 }

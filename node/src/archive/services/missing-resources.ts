@@ -5,6 +5,16 @@ export interface MissingResource {
   readonly url: string;
   /** The page, style or frame that references it. */
   readonly namedBy: string;
+  /** The status of its capture, if that is an error or has no content; absent: there is no capture to show. */
+  readonly status?: number;
+}
+
+/** A resource that is shown from another capture than the nearest one of its URL. */
+export interface SubstitutedResource {
+  readonly url: string;
+  readonly shown: { readonly url: string; readonly timestamp: string };
+  /** The error that was recorded; absent: the URL itself was not captured. */
+  readonly status?: number;
 }
 
 export interface PageResources {
@@ -14,6 +24,7 @@ export interface PageResources {
   /** How many were looked up. */
   readonly resources: number;
   readonly missing: readonly MissingResource[];
+  readonly substituted: readonly SubstitutedResource[];
   /** Whether there are more than are looked up. */
   readonly isCut: boolean;
 }

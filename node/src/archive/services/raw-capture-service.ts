@@ -1,5 +1,6 @@
 /** The interface for listing the captures of a URL and reading them as they were recorded. It is a part of `archive.ts`. */
 
+import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { View } from "./view.ts";
 
 /**
@@ -26,8 +27,15 @@ export interface RawCaptureService {
    * The capture nearest to `timestamp` (1 to 14 digits); `undefined` when the URL is not held.
    *
    * @param where - a collection's name, or a view of all that the caller may read
+   * @param use - default: `page`
    */
-  nearest(where: string | View, timestamp: string, url: string, signal: AbortSignal): Promise<RawCapture | undefined>;
+  nearest(
+    where: string | View,
+    timestamp: string,
+    url: string,
+    signal: AbortSignal,
+    use?: CaptureUse,
+  ): Promise<RawCapture | undefined>;
 }
 
 /** A capture in a list of those of one URL. */
@@ -45,7 +53,13 @@ export interface ListedCapture {
 
 export interface CaptureListService {
   /** The capture of a URL that replay would choose for this time (1 to 14 digits). */
-  best(view: View, url: string, timestamp: string, signal: AbortSignal): Promise<ListedCapture | undefined>;
+  best(
+    view: View,
+    url: string,
+    timestamp: string,
+    signal: AbortSignal,
+    use?: CaptureUse,
+  ): Promise<ListedCapture | undefined>;
   /** All captures of a URL, oldest first. */
   list(view: View, url: string, page: ListPage, signal: AbortSignal): Promise<readonly ListedCapture[]>;
 }

@@ -180,6 +180,11 @@ class Fetching {
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
       const { resources } = this.#task.running;
       const lacking = (await this.#findMissing(signal))?.missing ?? [];
+      for (const { url, status } of lacking) {
+        if (status === undefined || resources.get(url)?.outcome.kind !== "found") continue;
+        const reason = `the site answered ${status} when the page was captured, so a copy from another time is not shown`;
+        this.#settle(url, { kind: "not-found", reason });
+      }
       const wanted = lacking.filter(({ url }) => !resources.has(url));
       if (wanted.length === 0) return;
       for (const resource of wanted) resources.set(resource.url, { ...resource, outcome: { kind: "waiting" } });

@@ -152,3 +152,23 @@ test("relayed captures are limited in concurrency and size", async () => {
   await expect(buffer(first?.body ?? nothing())).rejects.toMatchObject({ code: "TOO_LARGE" });
   expect(await open()).toMatchObject({ heldBy: "peer" });
 });
+
+test("a working capture of a peer replaces an error, unless the error is requested by its time", async () => {
+  const time = "20200101000000";
+  const failed = { ...listed(time), status: 500 };
+  const working = { has: listed("20200101000500") };
+  const { service, open } = setUp({ working }, failed);
+  expect(await service.nearest(VIEW, time, URL, signal, "resource")).toMatchObject({ heldBy: "working" });
+  expect(await open("20200101000001")).toMatchObject({ heldBy: "working" });
+  expect((await open(time))?.heldBy).toBeUndefined();
+  const stranger = { ...working, isTrusted: false };
+  expect((await setUp({ stranger }, failed).open("20200101000001"))?.heldBy).toBeUndefined();
+});
+
+test("a peer's capture of the URL is preferred to a nearer one that differs in case", async () => {
+  const { service } = setUp(
+    { peer: { has: listed("20100101000000", `${URL}aB`) } },
+    listed("20200101000000", `${URL}Ab`),
+  );
+  expect(await service.nearest(VIEW, "2020", `${URL}aB`, signal)).toMatchObject({ heldBy: "peer" });
+});

@@ -15,6 +15,13 @@ import type {
   RawCaptureService,
   View,
 } from "../../archive/archive.ts";
+import {
+  type CaptureUse,
+  isAvoidableError,
+  isError,
+  replacesError,
+  spelledLike,
+} from "../../archive/captures/capture-choice.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import { mergeLists, withUntrusted } from "./merge-lists.ts";
@@ -37,29 +44,30 @@ export interface FederatedCapturesDeps {
 
 export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSearchService {
   return {
-    nearest: async (where, timestamp, url, signal) => {
+    nearest: async (where, timestamp, url, signal, use = "page") => {
       if (typeof where === "string" || !mayAsk(deps, where))
-        return deps.captures.nearest(where, timestamp, url, signal);
-      return nearestOfAll(deps, where, { timestamp, url }, signal);
+        return deps.captures.nearest(where, timestamp, url, signal, use);
+      return nearestOfAll(deps, where, { timestamp, url, use }, signal);
     },
     listAll: (...requested) => listAll(deps, ...requested),
   };
 }
 
 /**
- * Opens the capture nearest to a time at a trusted peer, in order to store it in this archive.
+ * Opens the capture of a resource nearest to a time at a trusted peer, in order to store it in this archive.
  *
  * @param audience - who will be able to read it here; peers return only what they show to the same audience
  */
 export async function nearestOfTrustedPeers(
   deps: Pick<FederatedCapturesDeps, "peers" | "remote">,
   audience: Audience,
-  wanted: Wanted,
+  resource: Omit<Wanted, "use">,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
+  const wanted: Wanted = { ...resource, use: "resource" };
   const found = await candidates(deps, audience, wanted, TIMEOUTS_MS.withoutLocal, signal);
   const trusted = found.filter(({ isTrusted }) => isTrusted);
-  for (const { nodeId, capture } of nearestFirst(trusted, wanted.timestamp).slice(0, MAX_TRIES)) {
+  for (const { nodeId, capture } of bestFirst(trusted, wanted).slice(0, MAX_TRIES)) {
     const open = async () => (nodeId === undefined ? undefined : deps.remote.open(nodeId, capture, signal));
     const opened = await unlessFailed(open, [], signal);
     if (opened !== undefined) return opened;
@@ -74,6 +82,7 @@ function mayAsk({ mayAskAnonymously }: FederatedCapturesDeps, { audience }: View
 interface Wanted {
   readonly timestamp: string;
   readonly url: string;
+  readonly use: CaptureUse;
 }
 
 interface Candidate {
@@ -89,11 +98,11 @@ async function nearestOfAll(
   wanted: Wanted,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
-  const { timestamp, url } = wanted;
-  const own = await deps.lists.best(view, url, timestamp, signal);
-  const here = () => deps.captures.nearest(view, timestamp, url, signal);
+  const { timestamp, url, use } = wanted;
+  const own = await deps.lists.best(view, url, timestamp, signal, use);
+  const here = () => deps.captures.nearest(view, timestamp, url, signal, use);
   const failures: unknown[] = [];
-  const isExact = own?.timestamp === timestamp;
+  const isExact = own?.timestamp === timestamp && !isAvoidableError(own, timestamp, use);
   const exact = isExact ? await unlessFailed(here, failures, signal) : undefined;
   if (exact !== undefined) return exact;
   const found = await candidates(
@@ -104,7 +113,7 @@ async function nearestOfAll(
     signal,
   );
   if (own !== undefined && !isExact) found.unshift({ capture: own, nodeId: undefined, isTrusted: true });
-  for (const { nodeId, capture } of nearestFirst(found, timestamp).slice(0, MAX_TRIES)) {
+  for (const { nodeId, capture } of bestFirst(found, wanted).slice(0, MAX_TRIES)) {
     const open = nodeId === undefined ? here : () => deps.remote.open(nodeId, capture, signal);
     const opened = await unlessFailed(open, failures, signal);
     if (opened !== undefined) return opened;
@@ -116,11 +125,12 @@ async function nearestOfAll(
 async function candidates(
   deps: Pick<FederatedCapturesDeps, "peers">,
   audience: Audience | undefined = "public",
-  { timestamp, url }: Wanted,
+  { timestamp, url, use }: Wanted,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Candidate[]> {
-  const responses = await queryPeers(deps, { url, audience, asked: { near: timestamp }, limit: 1 }, timeoutMs, signal);
+  const asked = { near: timestamp, ...(use === "resource" && { use }) };
+  const responses = await queryPeers(deps, { url, audience, asked, limit: 1 }, timeoutMs, signal);
   return responses.flatMap(({ captures, peer: { nodeId, isTrusted } }) =>
     captures.map((capture) => ({ capture, nodeId, isTrusted })),
   );
@@ -145,10 +155,24 @@ async function unlessFailed(
   }
 }
 
-function nearestFirst(found: readonly Candidate[], timestamp: string): readonly Candidate[] {
-  const wanted = epochSecondsOf(earliestTimestamp(timestamp));
-  const distance = ({ capture }: Candidate): number => Math.abs(epochSecondsOf(capture.timestamp) - wanted);
-  return found.toSorted((a, b) => Number(b.isTrusted) - Number(a.isTrusted) || distance(a) - distance(b));
+/** Chooses among archives as `replay/nearest.ts` does within one. */
+function bestFirst(found: readonly Candidate[], { timestamp, url, use }: Wanted): readonly Candidate[] {
+  const wantedSeconds = epochSecondsOf(earliestTimestamp(timestamp));
+  const isAsSpelled = spelledLike(url);
+  const ranked = found
+    .map((candidate) => {
+      const { capture, isTrusted } = candidate;
+      const isExact = use === "page" && capture.timestamp === timestamp;
+      const group = (isTrusted ? 0 : 2) + (isExact || isAsSpelled(capture) ? 0 : 1);
+      return { ...candidate, group, distance: Math.abs(epochSecondsOf(capture.timestamp) - wantedSeconds) };
+    })
+    .sort((a, b) => a.group - b.group || a.distance - b.distance);
+  const [first] = ranked;
+  if (first === undefined || !isAvoidableError(first.capture, timestamp, use)) return ranked;
+  const working = ranked.find(
+    ({ capture, group }) => group === first.group && !isError(capture) && replacesError(capture, first.capture, use),
+  );
+  return working === undefined ? ranked : [working, ...ranked.filter((other) => other !== working)];
 }
 
 async function queryPeers(

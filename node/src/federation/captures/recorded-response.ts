@@ -9,6 +9,7 @@ import type { PeerResponse } from "../peers/peer-calls.ts";
 
 const PREFIX = "x-archive-orig-";
 const DESCRIBES_BODY = /^content-(type|encoding|language|disposition|location|range)$/;
+const REPLAYED = /^\/[^/]+\/\d{14}id_\/(.+)$/;
 
 type Recorded = Pick<RawCapture, "timestamp" | "status" | "headers" | "length">;
 
@@ -18,10 +19,13 @@ export function recordedResponse({ status, headers }: Pick<PeerResponse, "status
   if (Number.isNaN(recordedMs)) return undefined;
   const length = Number(headers["content-length"] ?? Number.NaN);
   const original = Number(headers[`${PREFIX}status`] ?? Number.NaN);
+  // A long target is not sent twice.
+  const target = headers[`${PREFIX}location`] === undefined ? REPLAYED.exec(headers["location"] ?? "")?.[1] : undefined;
+  const fields = Object.entries(target === undefined ? headers : { ...headers, [`${PREFIX}location`]: target });
   return {
     timestamp: timestampOf(new Date(recordedMs)),
     status: Number.isInteger(original) ? original : status,
-    headers: Object.entries(headers).flatMap(([name, value]) => recordedHeader(name, decoded(value))),
+    headers: fields.flatMap(([name, value]) => recordedHeader(name, decoded(value))),
     length: Number.isSafeInteger(length) ? length : undefined,
   };
 }

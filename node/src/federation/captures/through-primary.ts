@@ -19,8 +19,8 @@ export interface Primary {
 
 export function throughPrimary(local: RawCaptureService, primary: Primary): RawCaptureService {
   return {
-    nearest: async (where, timestamp, url, signal) => {
-      const found = await local.nearest(where, timestamp, url, signal);
+    nearest: async (where, timestamp, url, signal, use) => {
+      const found = await local.nearest(where, timestamp, url, signal, use);
       const includesPeers = typeof where !== "string" && where.audience !== undefined;
       if (found !== undefined || !includesPeers || primary.isUnreachable()) return found;
       const response = await request(primary, replayPath(ALL_ARCHIVES, timestamp, url), signal);

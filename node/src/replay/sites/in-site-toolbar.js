@@ -5,10 +5,15 @@
 const STYLE = `
   :host { all: initial !important; position: fixed !important; right: 0.75rem !important; bottom: 0.75rem !important; z-index: 2147483647 !important; }
   nav { display: flex; flex-wrap: wrap; gap: 0.5em 0.9em; margin-left: 0.75rem; padding: 0.45em 0.8em; border-radius: 0.5em; background: #1d3b53; color: #fff; font: 13px/1.4 system-ui, sans-serif; box-shadow: 0 1px 5px #0006; }
+  span { flex-basis: 100%; max-height: 4.2em; overflow: auto; overflow-wrap: anywhere; }
   a { color: #fff; text-underline-offset: 0.2em; }
   @media print { :host { display: none !important; } }
 `;
 const OWN = "/.archivestream/";
+/** The index ignores case and session ids. Compared now, before the page's scripts change its location. */
+const spellingOf = ({ pathname, searchParams }) =>
+  `${new URLSearchParams(`=${pathname.replace(/\/$/, "")}`)}?${[...searchParams].sort()}`;
+const isOtherUrl = spellingOf(parse(page.url) ?? new URL(location.href)) !== spellingOf(new URL(location.href));
 
 const showToolbar = () => {
   const host = document.createElement("archive-toolbar");
@@ -31,6 +36,7 @@ const showToolbar = () => {
     missing: add(bar, "a", texts.missing),
     clock: add(bar, "a", isAtPresent ? texts.captureClock : texts.presentClock),
   };
+  if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
   // Single-page applications change their URL while they are open.
   const lead = () => {
     const here = location.pathname + location.search;

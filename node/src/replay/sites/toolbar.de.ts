@@ -3,6 +3,7 @@ import type { en } from "./toolbar.en.ts";
 export const de: typeof en = {
   label: "Webarchiv",
   archived: "Archiviert {time}",
+  otherUrl: "Aufgenommen als {url}",
   missing: "Fehlende Ressourcen",
   captureClock: "Zeit der Aufnahme verwenden",
   presentClock: "Heutige Zeit verwenden",

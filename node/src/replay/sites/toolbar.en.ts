@@ -2,6 +2,7 @@
 export const en = {
   label: "Web archive",
   archived: "Archived {time}",
+  otherUrl: "Captured as {url}",
   missing: "Missing resources",
   captureClock: "Use the clock of the capture",
   presentClock: "Use today's clock",

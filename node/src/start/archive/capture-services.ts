@@ -23,7 +23,7 @@ import { createCdxService } from "../../replay/cdx/pywb/dialect.ts";
 import { waybackResponse } from "../../replay/cdx/wayback/dialect.ts";
 import { bestCapture } from "../../replay/nearest.ts";
 import { nearestCapture } from "../../replay/raw-capture.ts";
-import { findWithFile } from "../../web/responses/file-address.ts";
+import { findResource } from "../../web/responses/find-requested-capture.ts";
 
 interface Parts {
   readonly index: CaptureIndex;
@@ -43,7 +43,8 @@ export function captureServices(
 ): Pick<ArchiveServices, "cdx" | "captures" | "captureLists" | "fileCaptures" | "origins" | "missingResources"> {
   const reading = (where: string | View) => readingOf(parts.index, scopeOf, where);
   const held = { captures: captureService(parts, reading), captureLists: listService(reading) };
-  const shown = shownCaptures(held);
+  const cdx = cdxService(reading);
+  const shown = shownCaptures({ ...held, cdx });
   return {
     ...held,
     fileCaptures: { of: (...file) => capturesOfFile(parts.index, ...file) },
@@ -53,7 +54,7 @@ export function captureServices(
         return originsStartingWith(captures, scope.name, keyPrefix, signal);
       },
     },
-    cdx: cdxService(reading),
+    cdx,
     missingResources: {
       of: async (view, page, signal) => {
         // Loaded on demand, with the parsers that it needs.
@@ -81,15 +82,18 @@ async function* capturesOfFile(
   }
 }
 
-function shownCaptures({ captures, captureLists }: Pick<ArchiveServices, "captures" | "captureLists">): ShownCaptures {
+function shownCaptures(services: Pick<ArchiveServices, "captures" | "captureLists" | "cdx">): ShownCaptures {
+  const { captures, captureLists, cdx } = services;
   return {
-    captures: {
-      nearest: (where, timestamp, url, signal) =>
-        findWithFile(url, (address) => captures.nearest(where, timestamp, address, signal)),
-    },
-    captureLists: {
-      best: (view, url, timestamp, signal) =>
-        findWithFile(url, (address) => captureLists.best(view, address, timestamp, signal)),
+    captures,
+    captureLists,
+    resource: (view, wanted, signal) => {
+      const find = async (url: string) => {
+        const held = await captureLists.best(view, url, wanted.timestamp, signal, "resource");
+        // A frame is a page, for which replay tries no other URL.
+        return url !== wanted.url && held?.mime === "text/html" ? undefined : held && { url, held };
+      };
+      return findResource({ cdx, find }, view, wanted, signal);
     },
   };
 }
@@ -118,9 +122,9 @@ function cdxService(reading: (where: string | View) => Reading): CdxService {
 
 function listService(reading: (view: View) => Reading): CaptureListService {
   return {
-    best: async (view, url, timestamp, signal) => {
+    best: async (view, url, timestamp, signal, use) => {
       const { captures, scope } = reading(view);
-      const found = await bestCapture(captures, scope, { url, timestamp }, signal);
+      const found = await bestCapture(captures, scope, { url, timestamp, use }, signal);
       return found && listed(found);
     },
     list: async (view, url, { from, limit }, signal) => {
@@ -143,7 +147,7 @@ function listed({ collection = "", timestamp, url, mime, status, digest, hash }:
 
 function captureService({ blobs }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
   return {
-    nearest: async (where, timestamp, url, signal) => {
+    nearest: async (where, timestamp, url, signal, use) => {
       const { captures, scope } = reading(where);
       let opened = "";
       const open = (hash: string) => {
@@ -152,7 +156,7 @@ function captureService({ blobs }: Parts, reading: (where: string | View) => Rea
       };
       try {
         const deps = { captures, scopeOf: () => scope, open };
-        const capture = await nearestCapture(deps, scope.name, { url, timestamp }, signal);
+        const capture = await nearestCapture(deps, scope.name, { url, timestamp, use }, signal);
         return capture && { ...capture, body: namingFile(capture.body, opened) };
       } catch (error) {
         throw inFile(error, opened);

@@ -9,7 +9,7 @@ import type { PageRef } from "../../collect/quality/page-ref.ts";
 import type { Review } from "../../collect/quality/reviews.ts";
 import { checkboxField, selectField } from "./crawl-fields.ts";
 import { CRAWL_TEXTS } from "./crawls-page.ts";
-import { FORMATS } from "./formats.ts";
+import { clockOf, FORMATS } from "./formats.ts";
 import { Html, html } from "./html.ts";
 import { type Catalog, inEnglish, type Language } from "./language.ts";
 import { element, LIVE_SCRIPT, pageOf } from "./layout.ts";
@@ -48,6 +48,7 @@ ${comparisonSection(page, language)}${reviewSection(page, language)}
 <section aria-labelledby="missing"><h2 id="missing">${t.missing}</h2>
 <p role="status" id="status">${summaryOf(page, language)}</p>
 <div id="live">${page.fetch && fetchedList(page.fetch, language)}${missingList(page, language)}${fetchForm(page, language)}</div></section>
+${substitutedSection(found, language)}
 ${element("script", LIVE_SCRIPT)}`;
   return pageOf({ language, title: `${t.title} ${url}`, main, query: "" });
 }
@@ -122,11 +123,26 @@ function missingList({ found, fetch }: CheckPage, language: Language): Html | un
   const listed = new Set(fetch?.resources.map(({ url }) => url));
   const others = found.missing.filter(({ url }) => !listed.has(url));
   if (others.length === 0) return undefined;
-  const items = others.map(({ url, namedBy }) => {
-    const by = html`<span class="facts">${TEXTS[language].referencedBy(namedBy)}</span>`;
-    return html`<li>${url}${namedBy === found.url ? undefined : by}</li>`;
+  const items = others.map(({ url, namedBy, status }) => {
+    const t = TEXTS[language];
+    const recorded = status === undefined ? undefined : html`<span class="facts">${t.recordedAs(status)}</span>`;
+    const by = namedBy === found.url ? undefined : html`<span class="facts">${t.referencedBy(namedBy)}</span>`;
+    return html`<li>${url}${recorded}${by}</li>`;
   });
   return html`<ul class="plain changes">${items}</ul>`;
+}
+
+function substitutedSection({ substituted }: PageResources, language: Language): Html | undefined {
+  if (substituted.length === 0) return undefined;
+  const t = TEXTS[language];
+  const items = substituted.map(({ url, status, shown }) => {
+    const date = FORMATS[language].date(shown.timestamp);
+    const instead =
+      status === undefined ? t.insteadOfUrl(shown.url, date) : t.insteadOfError(status, date, clockOf(shown.timestamp));
+    return html`<li>${url}<span class="facts">${instead}</span></li>`;
+  });
+  return html`<section aria-labelledby="substituted"><h2 id="substituted">${t.substituted}</h2>
+<ul class="plain changes">${items}</ul></section>`;
 }
 
 function fetchedList({ resources, isOver, error }: MissingFetch, language: Language): Html {

@@ -33,20 +33,22 @@ const listMissing = async (page) => {
   const paths = (await (await caches.open(MISSING)).keys()).map(({ url }) => new URL(url).pathname);
   const found = paths.flatMap((path) => (path.startsWith(start) ? [decodeURIComponent(path.slice(start.length))] : []));
   const stored = await fetch(`${OWN}missing-in-source?url=${encodeURIComponent(back)}`).catch(() => undefined);
-  const { missing = [], complete = false, check } = stored?.ok === true ? await stored.json() : {};
+  const { missing = [], substituted = [], complete = false, check } = stored?.ok === true ? await stored.json() : {};
   for (const { url } of missing) if (!found.includes(url)) found.push(url);
-  const items = found.map((address) => `<li>${escaped(address)}</li>`).join("");
+  const itemsOf = (addresses) => addresses.map((address) => `<li>${escaped(address)}</li>`).join("");
+  const items = itemsOf(found);
   const language = navigator.languages.map((tag) => tag.split("-")[0]).find((code) => code in self.texts) ?? "en";
   const t = self.texts[language];
   const nothing = complete ? t.complete : t.noneRequested;
   const summary = items === "" ? nothing : t.missing;
+  const others = substituted.length === 0 ? "" : `<p>${t.substituted}</p><ul>${itemsOf(substituted)}</ul>`;
   const rest = complete ? "" : `<p>${t.unchecked}</p>`;
   const more = check === undefined ? "" : `<p><a href="${escaped(check)}">${t.check}</a></p>`;
   const text = `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark"><title>${t.title}</title>
 <style>body{font:1rem/1.5 system-ui,sans-serif;max-width:48rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <h1>${t.title}</h1><p>${summary}</p>
-<ul>${items}</ul>${rest}${more}<p><a href="${escaped(back)}">${t.back}</a></p></html>`;
+<ul>${items}</ul>${others}${rest}${more}<p><a href="${escaped(back)}">${t.back}</a></p></html>`;
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return new Response(text, {
     headers: { "content-type": "text/html; charset=utf-8", "content-security-policy": policy },
@@ -111,6 +113,10 @@ const ask = async (request) => {
   return send();
 };
 
+/** A recorded error counts too, unless a script may have expected to be refused. */
+const isMissing = ({ destination }, { headers }, status) =>
+  headers.has("archive-status") ? status >= (destination === "" ? 500 : 400) : status === 404;
+
 const answerRecorded = async (request, clientId) => {
   const found = await ask(request);
   if (isRefused(found) && request.mode === "navigate") {
@@ -118,10 +124,10 @@ const answerRecorded = async (request, clientId) => {
     return Response.redirect(`${OWN}authorize?path=${encodeURIComponent(pathname + search)}`, 307);
   }
   const status = found.status === 206 ? 206 : Number(found.headers.get("archive-status") ?? found.status);
-  // A recorded response has its own status.
-  if (found.status === 404 && !found.headers.has("archive-status")) await noteMissing(clientId, request.url);
+  if (isMissing(request, found, status)) await noteMissing(clientId, request.url);
   const target = found.headers.get("archive-location");
-  if (target !== null) return Response.redirect(target, status);
+  // A long target is in the body.
+  if (target !== null) return Response.redirect(target || (await found.text()), status);
   const recorded = found.headers.get("archive-url");
   const isScript = request.destination === "script" && recorded !== null;
   const headers = headersOf(found);

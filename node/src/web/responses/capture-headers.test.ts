@@ -39,6 +39,14 @@ test("text beyond Latin-1 is sent as UTF-8, and redirects lead to it, also throu
   expect(sent(recordedResponse({ status: 302, headers })?.headers ?? [])).toContain(expected[1]);
 });
 
+test("a read replica gets a redirect whose target is too long to be sent twice", () => {
+  const target = `http://example.org/${"x".repeat(2_500)}`;
+  const moved = { ...capture([["Location", target]]), status: 302 };
+  const ofPrimary = replayHeaders(moved, { collection: "main", purpose: "id" });
+  const headers = Object.fromEntries(ofPrimary.map(([name, value]) => [name.toLowerCase(), value]));
+  expect(recordedResponse({ status: 302, headers })?.headers).toEqual([["location", target]]);
+});
+
 test("headers that describe the body keep their names, all others come back under the prefix", () => {
   const headers = sent([
     ["Content-Type", "text/html; charset=koi8-r"],

@@ -2,16 +2,10 @@
 
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { archivedPath, type Purpose, replayPath } from "../../contract/replay-path.ts";
+import { type Header, needed, type WantedHeader, withinBudget } from "./header-budget.ts";
 
-/** These headers describe the body, so they keep their original names. */
-const DESCRIBES_BODY: ReadonlySet<string> = new Set([
-  "content-type",
-  "content-encoding",
-  "content-language",
-  "content-disposition",
-  "content-location",
-  "content-range",
-]);
+/** These headers describe the body, so they keep their original names, like {@link bodyHeaders}. */
+const DESCRIBES_BODY: ReadonlySet<string> = new Set(["content-language", "content-disposition", "content-location"]);
 /** Allows leap seconds. */
 const DATED = /^(?!0000)\d{4}(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])(?:[01]\d|2[0-3])[0-5]\d(?:[0-5]\d|60)$/;
 /**
@@ -32,7 +26,10 @@ const TOKEN = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
 const FORBIDDEN_VALUE = /[^\t\x20-\x7e\x80-\u2027\u202a-\uffff]/g;
 const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 
-export type Header = readonly [name: string, value: string];
+/** Without these a browser cannot show the body. */
+const DECODES_BODY = /^content-(?:type|encoding|range)$/i;
+/** Far more than valid values of those headers take together. */
+const MAX_BODY_HEADER_CHARS = 400;
 
 export interface ShownAs {
   /** The collection into which redirects are rewritten. */
@@ -41,14 +38,71 @@ export interface ShownAs {
   readonly purpose: Purpose | "id";
 }
 
-export function replayHeaders(capture: RawCapture, shown: ShownAs): readonly Header[] {
-  const recorded = validFields(capture).flatMap((field) => recordedHeader(capture, shown, field));
-  return [...recorded.map(asBytes), ...ownHeaders(capture, shown)];
+/** @param budgetBytes - default: what proxies accept */
+export function replayHeaders(capture: RawCapture, shown: ShownAs, budgetBytes?: number): readonly Header[] {
+  const fields = validFields(capture);
+  const location = fields.find(([name]) => name.toLowerCase() === "location");
+  const recorded = fields
+    .filter(([name]) => !DECODES_BODY.test(name))
+    .flatMap((field) =>
+      recordedHeader(capture, shown, field).map((header): WantedHeader => {
+        const need = needOf(header, field === location && capture.status >= 300 && capture.status < 400);
+        return { header: asBytes(header), need };
+      }),
+    );
+  const wanted = [
+    ...needed("required", bodyHeaders(capture)),
+    ...recorded,
+    ...needed("required", ownHeaders(capture, shown)),
+    ...mementoLinks(shown.collection, capture),
+  ];
+  return withOneLink(withinBudget(wanted, budgetBytes));
 }
 
-/** The recorded fields that Node can send. */
-export function sendableFields(capture: RawCapture): readonly Header[] {
-  return validFields(capture).map(asBytes);
+/** Peers read the target of a redirect from the prefixed header. */
+function needOf([name]: Header, isRedirect: boolean): WantedHeader["need"] {
+  if (isRedirect) return name === "Location" ? "required" : "important";
+  return name.startsWith(PREFIX) ? "optional" : "important";
+}
+
+/** The headers of a TimeGate's redirect to a capture. */
+export function timeGateHeaders(collection: string, capture: Pick<RawCapture, "url" | "timestamp">): readonly Header[] {
+  const location: Header = ["Location", replayPath(collection, capture.timestamp, capture.url)];
+  return withOneLink(withinBudget([...mementoLinks(collection, capture), ...needed("required", [location])]));
+}
+
+/** Some Memento clients read only one `Link` header. */
+function withOneLink(headers: readonly Header[]): readonly Header[] {
+  const links = headers.filter(([name]) => name === "Link").map(([, value]) => value);
+  const others = headers.filter(([name]) => name !== "Link");
+  return links.length === 0 ? others : [...others, ["Link", links.join(", ")]];
+}
+
+/** The recorded headers that are needed to decode the body. Of an overlong type, only the character set is kept. */
+export function bodyHeaders(capture: RawCapture): readonly Header[] {
+  const kept: Header[] = [];
+  let leftChars = MAX_BODY_HEADER_CHARS;
+  for (const field of validFields(capture).filter(([name]) => DECODES_BODY.test(name))) {
+    const [name, recorded] = asBytes(field);
+    const isLongType = recorded.length > MAX_BODY_HEADER_CHARS / 2 && name.toLowerCase() === "content-type";
+    const value = isLongType ? shortType(recorded) : recorded;
+    if (name.length + value.length > leftChars) continue;
+    leftChars -= name.length + value.length;
+    kept.push([name, value]);
+  }
+  return kept;
+}
+
+function shortType(type: string): string {
+  const [essence = "", ...parameters] = type.split(";");
+  return [essence, ...parameters.filter((parameter) => /^\s*(?:charset|boundary)=/i.test(parameter))].join(";");
+}
+
+/** The recorded fields that Node can send, other than {@link bodyHeaders}. */
+export function otherFields(capture: RawCapture): readonly Header[] {
+  return validFields(capture)
+    .filter(([name]) => !DECODES_BODY.test(name))
+    .map(asBytes);
 }
 
 /** Node sends each character as one byte, so text beyond Latin-1 is encoded as the UTF-8 that was recorded. */
@@ -81,10 +135,9 @@ function archivedTarget({ url, timestamp }: RawCapture, shown: ShownAs, location
   return archivedPath(shown.collection, `${timestamp}${shown.purpose}_`, target.href);
 }
 
-function ownHeaders(capture: RawCapture, { collection, purpose }: ShownAs): Header[] {
+function ownHeaders(capture: RawCapture, { purpose }: ShownAs): Header[] {
   return [
     ...(isDated(capture.timestamp) ? [["Memento-Datetime", mementoDate(capture.timestamp)] as const] : []),
-    ...mementoLinks(collection, capture),
     ["Content-Security-Policy", purpose === "id" ? "sandbox" : PAGE_POLICY],
     ...(capture.heldBy === undefined ? [] : [["ASFP-Source", capture.heldBy] as const]),
     ["Referrer-Policy", "no-referrer"],
@@ -98,8 +151,8 @@ export function isDated(timestamp: string): boolean {
   return DATED.test(timestamp);
 }
 
-/** The `Link` header of a capture (RFC 7089, 2.2). Omitted if the URL cannot be written in a header. */
-export function mementoLinks(collection: string, { url, timestamp }: Pick<RawCapture, "url" | "timestamp">): Header[] {
+/** The links of a capture (RFC 7089, 2.2), which must have the first. None if the URL cannot be written in a header. */
+function mementoLinks(collection: string, { url, timestamp }: Pick<RawCapture, "url" | "timestamp">): WantedHeader[] {
   const original = URL.parse(url)?.href;
   if (original === undefined) return [];
   const links = [
@@ -111,7 +164,7 @@ export function mementoLinks(collection: string, { url, timestamp }: Pick<RawCap
     const memento = replayPath(collection, timestamp, original);
     links.push(`<${memento}>; rel="memento"; datetime="${mementoDate(timestamp)}"`);
   }
-  return [["Link", links.join(", ")]];
+  return links.map((link, index) => ({ header: ["Link", link], need: index === 0 ? "important" : "optional" }));
 }
 
 /** @param timestamp - 14 digits that are a date */

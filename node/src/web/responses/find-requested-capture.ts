@@ -1,110 +1,94 @@
 /**
- * Finds the capture for a request from an archived page. Pages submit forms, and put numbers into URLs that differ each
- * time. The recorded response to an equivalent request is then used.
+ * Finds the capture for a request of a browser, in every replay mode. A page is shown only for its own URL and request
+ * body. A resource may also get the response to an equivalent request (`replay/equivalent-urls.ts`).
  */
+import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
-import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import type { ListedCapture } from "../pages/calendar-page.ts";
-import { findWithFile } from "./file-address.ts";
+import { isEquivalent, mayBeVolatile, plainUrl } from "../../replay/equivalent-urls.ts";
 import { capturesOf } from "./listed-captures.ts";
 
-export interface PageResourceRequest {
+interface Wanted {
+  /** With the request body, as the index appends it. */
   readonly url: string;
-  /** 14 digits. */
+  /** 1 to 14 digits. */
   readonly timestamp: string;
-  readonly method: string;
-  readonly contentType: string | undefined;
-  readonly body: Uint8Array | undefined;
 }
 
 export interface CaptureLookupServices {
   readonly captures: RawCaptureService;
   readonly cdx: CdxService;
-  readonly pages: PageService;
 }
 
 /** Maximum number of captures of one path that are compared. */
 const MAX_CANDIDATES = "1000";
 /**
- * Maximum total length of their URLs. They are compared on the main thread, and an archived URL may have a million
- * characters.
+ * Maximum total length of the URLs that are compared, on the main thread. An archived URL may have a million characters.
  */
 const MAX_TOTAL_CHARS = 1_000_000;
-/** How much longer the URL of an equivalent request may be. */
-const MAX_EXTRA_CHARS = 1_000;
-/** Cache-busting parameters and JSONP callback names. */
-const VOLATILE_NAME =
-  /^(?:_+|_?(?:t|ts|dc)|cache(?:bust(?:er)?)?|cb|(?:json_?)?callback|jsonp|no_?cache|ord|r|rand(?:om)?|rnd|time(?:stamp)?|uniq(?:ue)?)$/i;
-/** Unix timestamps, random numbers, and function names that libraries generate from them. */
-const VOLATILE_VALUE = /^(?:\d{10,17}|0?\.\d{6,}|[a-z_$]*\d{6,}(?:_\d+)?)$/i;
 
-export async function findRequestedCapture(
-  { captures, cdx, pages }: CaptureLookupServices,
+export function findRequestedCapture(
+  { captures, cdx }: CaptureLookupServices,
   view: View,
-  request: PageResourceRequest,
+  wanted: Wanted & { readonly use: CaptureUse },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
-  const { url, timestamp } = request;
-  const lookupUrl = pages.requestUrl(url, request);
-  const find = (address: string) => captures.nearest(view, timestamp, address, signal);
-  const found = await (lookupUrl === url ? findWithFile(url, find) : find(lookupUrl));
-  if (found !== undefined) return found;
-  const similar = await findSimilarUrl(cdx, view, { lookupUrl, timestamp }, signal);
-  if (similar !== undefined) return find(similar);
-  // Some tools store responses without their requests.
-  return lookupUrl === url ? undefined : find(url);
+  const find = (url: string) => captures.nearest(view, wanted.timestamp, url, signal, wanted.use);
+  return wanted.use === "page" ? find(wanted.url) : findResource({ cdx, find }, view, wanted, signal);
 }
 
-async function findSimilarUrl(
+/** Looks up the URL of a resource, and then its equivalents. */
+export async function findResource<T>(
+  { cdx, find }: { readonly cdx: CdxService; readonly find: (url: string) => Promise<T | undefined> },
+  view: View,
+  wanted: Wanted,
+  signal: AbortSignal,
+): Promise<T | undefined> {
+  const findOther = (url: string | undefined) => (url === undefined ? undefined : find(url));
+  return (
+    (await find(wanted.url)) ??
+    (await findOther(await recordedEquivalent(cdx, view, wanted, signal))) ??
+    findOther(plainUrl(wanted.url))
+  );
+}
+
+/** The equivalent URL whose capture is nearest in time. */
+async function recordedEquivalent(
   cdx: CdxService,
   view: View,
-  { lookupUrl, timestamp }: { readonly lookupUrl: string; readonly timestamp: string },
+  { url, timestamp }: Wanted,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const [path = "", query] = lookupUrl.split(/\?(.*)/s, 2);
-  if (query === undefined) return undefined;
-  const wanted = stableParams(query);
-  if (wanted === stableParams(query, false)) return undefined;
-  const listed = { url: `${path}?*`, fields: "urlkey,timestamp", limit: MAX_CANDIDATES };
-  const candidates = comparable(capturesOf(cdx, view, listed, signal), lookupUrl.length + MAX_EXTRA_CHARS);
-  const distance = (time: string): number => Math.abs(Number(time) - Number(timestamp));
-  let best: Candidate | undefined;
-  for await (const candidate of candidates) {
-    if (stableParams(candidate.query) !== wanted) continue;
-    if (best === undefined || distance(candidate.timestamp) < distance(best.timestamp)) best = candidate;
+  if (!mayBeVolatile(url)) return undefined;
+  const wantedSeconds = epochSecondsOf(earliestTimestamp(timestamp));
+  let best: { readonly url: string; readonly distance: number } | undefined;
+  for await (const recorded of capturesOfPath(cdx, view, url, signal)) {
+    const distance = Math.abs(epochSecondsOf(recorded.timestamp) - wantedSeconds);
+    const isNearer = best === undefined || distance < best.distance;
+    if (isNearer && isEquivalent(url, recorded)) best = { url: recorded.url, distance };
   }
-  return best && `${path}?${best.query}`;
+  return best?.url;
 }
 
-interface Candidate {
-  readonly query: string;
-  readonly timestamp: string;
-}
-
-/** Stops at `MAX_TOTAL_CHARS`. @param longest - maximum length of a URL that is compared */
-async function* comparable(
-  parts: AsyncIterable<readonly ListedCapture[]>,
-  longest: number,
-): AsyncGenerator<Candidate, void> {
+/** The captures of the same path with any query, as far as they may be compared with the URL. */
+async function* capturesOfPath(
+  cdx: CdxService,
+  view: View,
+  url: string,
+  signal: AbortSignal,
+): AsyncGenerator<Wanted, void> {
+  const path = url.slice(0, url.indexOf("?"));
+  const listed = { url: `${path}?*`, fields: "urlkey,timestamp", limit: MAX_CANDIDATES };
   let characters = 0;
-  for await (const part of parts) {
+  for await (const part of capturesOf(cdx, view, listed, signal)) {
     for (const row of part) {
       const { urlkey } = row as unknown as { readonly urlkey: string };
-      characters += urlkey.length;
+      characters += urlkey.length + url.length;
       if (characters > MAX_TOTAL_CHARS) return;
-      const query = urlkey.length > longest ? undefined : urlkey.split(/\?(.*)/s, 2)[1];
-      if (query !== undefined) yield { query, timestamp: row.timestamp };
+      const mark = urlkey.indexOf("?");
+      if (mark !== -1) yield { url: path + urlkey.slice(mark), timestamp: row.timestamp };
     }
   }
-}
-
-/** The parameters that identify the request, sorted. Index keys are lower case. */
-function stableParams(query: string, dropVolatile = true): string {
-  return [...new URLSearchParams(query.toLowerCase())]
-    .filter(([name, value]) => !(dropVolatile && (VOLATILE_NAME.test(name) || VOLATILE_VALUE.test(value))))
-    .map(([name, value]) => `${name}=${value}`)
-    .sort()
-    .join("&");
 }

@@ -4,7 +4,8 @@
  */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { type ArchivedSite, type SiteSpace, siteAddress } from "../../contract/site-host.ts";
-import { type Header, PREFIX, sendableFields } from "./capture-headers.ts";
+import { bodyHeaders, otherFields, PREFIX } from "./capture-headers.ts";
+import { type Header, needed, withinBudget } from "./header-budget.ts";
 
 /**
  * These headers would be wrong for the worker's response, load from the live web, or report to it. The page's own
@@ -13,19 +14,27 @@ import { type Header, PREFIX, sendableFields } from "./capture-headers.ts";
 const OMITTED =
   /^(?:access-control-|connection$|content-encoding$|content-length$|content-range$|content-security-policy|cross-origin-|document-policy|keep-alive$|link$|nel$|origin-agent-cluster$|permissions-policy|refresh$|report|set-cookie|speculation-rules$|strict-transport-security$|transfer-encoding$|x-frame-options$)/i;
 
-export function siteHeaders(capture: RawCapture, space: SiteSpace): readonly Header[] {
-  const { length } = capture;
-  const fields = sendableFields(capture);
-  const kept = fields.filter(([name]) => !OMITTED.test(name));
-  const coding = fields.find(([name]) => name.toLowerCase() === "content-encoding");
-  return [
-    ...kept.map(([name, value]): Header => [PREFIX + name, value]),
-    ...(coding === undefined ? [] : [coding]),
-    ...(coding === undefined && length !== undefined ? [[`${PREFIX}Content-Length`, String(length)] as const] : []),
-    [`${PREFIX}Content-Security-Policy`, sitePolicy(space)],
-    [`${PREFIX}Referrer-Policy`, "strict-origin-when-cross-origin"],
-    [`${PREFIX}X-DNS-Prefetch-Control`, "off"],
-  ];
+/** @param requestedUrl - the worker is told the recorded URL if it differs */
+export function siteHeaders(capture: RawCapture, space: SiteSpace, requestedUrl = capture.url): readonly Header[] {
+  const { length, url } = capture;
+  const ofBody = bodyHeaders(capture);
+  const coding = ofBody.find(([name]) => name.toLowerCase() === "content-encoding");
+  return withinBudget([
+    ...needed("required", prefixed(ofBody)),
+    ...needed("optional", prefixed(otherFields(capture))),
+    ...needed("important", url === requestedUrl ? [] : [["archive-url", encodeURI(url.toWellFormed())]]),
+    ...needed("required", [
+      ...(coding === undefined ? [] : [coding]),
+      ...(coding === undefined && length !== undefined ? [[`${PREFIX}Content-Length`, String(length)] as const] : []),
+      [`${PREFIX}Content-Security-Policy`, sitePolicy(space)],
+      [`${PREFIX}Referrer-Policy`, "strict-origin-when-cross-origin"],
+      [`${PREFIX}X-DNS-Prefetch-Control`, "off"],
+    ]),
+  ]);
+}
+
+function prefixed(fields: readonly Header[]): readonly Header[] {
+  return fields.filter(([name]) => !OMITTED.test(name)).map(([name, value]) => [PREFIX + name, value]);
 }
 
 /**

@@ -5,6 +5,7 @@ import { captureOf, memoryCaptures } from "../../../../test/testkit/memory-captu
 import { pageRecord } from "../../../../test/testkit/warc-builder.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS } from "../../archive/caller.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import { memorySource } from "../../archive/warc/byte-source.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -47,7 +48,8 @@ async function answerTo({ found = captures, deadlineMs = 60_000, untrusted = cre
   const open = { name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] };
   const access = new AccessPolicy([open]);
   const pages = { browsable: async (capture: RawCapture) => capture };
-  const options = { captures: found, pages, access, callerOf: () => ANONYMOUS, untrusted, deadlineMs };
+  const cdx = {} as CdxService;
+  const options = { captures: found, cdx, pages, access, callerOf: () => ANONYMOUS, untrusted, deadlineMs };
   await app.register(captureRoutes, options);
   const answer = await app.inject("/default/2020id_/http://example.com/wanted");
   await app.close();

@@ -10,9 +10,11 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
+import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
+import { fieldOf } from "../../archive/warc/headers.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import { takeSlot } from "../limits/caller-slots.ts";
 import type { UntrustedLimits } from "../limits/untrusted-slots.ts";
@@ -24,16 +26,18 @@ import type { CallerOf } from "../requests/authenticate.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
 import type { SiteHosts } from "../requests/site-request.ts";
 import { replayHeaders } from "../responses/capture-headers.ts";
-import { findWithFile } from "../responses/file-address.ts";
+import { findRequestedCapture } from "../responses/find-requested-capture.ts";
 import { sendMissingPage } from "../responses/missing-page.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies, textReply } from "../responses/schemas.ts";
 import { sendCaptureBody } from "../responses/send-capture.ts";
+import { needsRefreshPage, sendRedirect } from "../responses/send-redirect.ts";
 import { wholeCapture } from "../responses/whole-capture.ts";
 import { redirectToNearest } from "./memento.ts";
 
 export interface CaptureRoutesOptions {
   readonly captures: RawCaptureService;
+  readonly cdx: CdxService;
   readonly pages: Pick<PageService, "browsable">;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
@@ -41,6 +45,8 @@ export interface CaptureRoutesOptions {
   readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
   /** The hosts on which this listener serves archived sites; absent if it serves none. */
   readonly sites?: SiteHosts | undefined;
+  /** Bytes that the headers of a capture may take. Default: what proxies accept. */
+  readonly headerBudgetBytes?: number;
   /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
   readonly deadlineMs: number;
 }
@@ -96,7 +102,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
       // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
       if (purpose === "mp" && options.sites?.areFor(request) === true) {
-        return reply.redirect(pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
+        return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
       }
       return sendCapture(request, reply, { view, collection, timestamp, purpose, slashes: slashes + 2 }, options);
     },
@@ -112,7 +118,8 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     }
     const url = archivedUrl(request.originalUrl, slashes + 2);
     // Opened in its own window, for example from a link: redirect to the reader's view, which needs a login.
-    if (request.headers["sec-fetch-dest"] === "document") return reply.redirect(pagePath(collection, timestamp, url));
+    if (request.headers["sec-fetch-dest"] === "document")
+      return sendRedirect(reply, pagePath(collection, timestamp, url));
     // URLs in the page also carry the ticket.
     const view = {
       ...options.access.view({ kind: "token", grants: { collections: { [collection]: "reader" } } }, collection),
@@ -157,23 +164,29 @@ async function sendCapture(
 ): Promise<FastifyReply> {
   const { captures, pages, deadlineMs } = options;
   const url = archivedUrl(request.originalUrl, slashes);
+  const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
   const open = async () => {
     const signal = deadlineSignal(request, deadlineMs);
-    const find = (address: string) => captures.nearest(view, timestamp, address, signal);
-    if (purpose === "id") return find(url);
-    const found = await findWithFile(url, find);
+    if (purpose === "id") return captures.nearest(view, timestamp, url, signal);
+    const found = await findRequestedCapture(options, view, { url, timestamp, use }, signal);
     const shown = found && wholeCapture(found);
     return shown && pages.browsable(shown, { collection: view.name, purpose }, signal);
   };
   const capture = await open();
   if (capture === undefined) {
-    if (purpose === "mp" || purpose === "if") return sendMissingPage(reply, { collection, timestamp, url });
+    if (use === "page") return sendMissingPage(reply, { collection, timestamp, url });
     throw new HttpProblem("capture-unknown", "this URL is not in the archive");
+  }
+  const headers = replayHeaders(capture, { collection: view.name, purpose }, options.headerBudgetBytes);
+  const isPageRedirect = use === "page" && capture.status >= 300 && capture.status < 400;
+  const target = isPageRedirect ? fieldOf(headers, "location") : undefined;
+  if (target !== undefined && needsRefreshPage(reply, target)) {
+    await capture[Symbol.asyncDispose]();
+    return sendRedirect(reply, target);
   }
   await takeCaptureSlots(request, reply, capture, options);
   setStatus(reply, capture.status);
-  for (const [name, value] of replayHeaders(capture, { collection: view.name, purpose }))
-    appendHeader(reply, name, value);
+  for (const [name, value] of headers) appendHeader(reply, name, value);
   return sendCaptureBody(request, reply, capture, open);
 }
 

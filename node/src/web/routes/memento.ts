@@ -12,13 +12,13 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { CaptureSearch, CaptureSearchService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { COSTLY } from "../limits/limit-untrusted.ts";
 import { archivedUrl } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { isDated, mementoLinks } from "../responses/capture-headers.ts";
+import { isDated, timeGateHeaders } from "../responses/capture-headers.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies, textReply } from "../responses/schemas.ts";
 import { sendText } from "../responses/stream-reply.ts";
@@ -133,11 +133,8 @@ export async function redirectToNearest(
   const found = await captures.nearest(view, wanted, url, deadlineSignal(request, deadlineMs));
   if (found === undefined) throw notHeld(view);
   await found[Symbol.asyncDispose]();
-  for (const [name, value] of mementoLinks(view.name, found)) reply.header(name, value);
-  return reply
-    .code(302)
-    .header("Location", replayPath(view.name, found.timestamp, found.url))
-    .send(null);
+  for (const [name, value] of timeGateHeaders(view.name, found)) reply.header(name, value);
+  return reply.code(302).send(null);
 }
 
 /** 14 digits. */

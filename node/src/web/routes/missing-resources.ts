@@ -27,8 +27,20 @@ const Reply = Type.Object({
     Type.Object({
       url: Type.String({ description: "Address of the resource" }),
       named_by: Type.String({ description: "The page, style or frame that references it" }),
+      status: Type.Optional(Type.Integer({ description: "The recorded status, if its capture is an error or empty" })),
     }),
-    { description: "Those that are not in the collection" },
+    { description: "Those that are not in the collection, or only as errors" },
+  ),
+  substituted: Type.Array(
+    Type.Object({
+      url: Type.String({ description: "Address of the resource" }),
+      status: Type.Optional(Type.Integer({ description: "The recorded error; absent: this address was not captured" })),
+      shown: Type.Object(
+        { url: Type.String({ description: "Its address" }), timestamp: Type.String({ description: "14 digits" }) },
+        { description: "The capture that the page gets" },
+      ),
+    }),
+    { description: "Those that are shown from another capture than the nearest one of their address" },
   ),
   complete: Type.Boolean({ description: "`false`: the page references more resources than were looked up" }),
 });
@@ -53,9 +65,9 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
       const page = { url: withScheme(request.query.url), timestamp: request.query.timestamp ?? NEWEST };
       const found = await lookUpMissing(request, options, view, page);
       if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
-      const { url, timestamp, resources, missing, isCut } = found;
-      const listed = missing.map((resource) => ({ url: resource.url, named_by: resource.namedBy }));
-      return { url, timestamp, resources, missing: listed, complete: !isCut };
+      const { url, timestamp, resources, missing, substituted, isCut } = found;
+      const listed = missing.map(({ namedBy, ...resource }) => ({ ...resource, named_by: namedBy }));
+      return { url, timestamp, resources, missing: listed, substituted: [...substituted], complete: !isCut };
     },
   );
 };

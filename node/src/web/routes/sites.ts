@@ -8,9 +8,9 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ANONYMOUS } from "../../archive/caller.ts";
 import type { OriginService } from "../../archive/captures/captured-origins.ts";
-import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
+import { fieldOf } from "../../archive/warc/headers.ts";
 import { COSTLY } from "../limits/limit-untrusted.ts";
 import { PRIVATE } from "../login/private-responses.ts";
 import { checkPath } from "../pages/paths.ts";
@@ -18,8 +18,9 @@ import { SITE_START_POLICY, SITE_WORKER_SCRIPT, siteStartPage } from "../pages/s
 import { languageOf } from "../requests/language.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
 import { SITE_PATH, type SiteRequest } from "../requests/site-request.ts";
-import { sendableFields } from "../responses/capture-headers.ts";
+import { bodyHeaders } from "../responses/capture-headers.ts";
 import { findRequestedCapture } from "../responses/find-requested-capture.ts";
+import { fitsHeader } from "../responses/header-budget.ts";
 import { type LookUpOptions, lookUpMissing } from "../responses/look-up-missing.ts";
 import { missingPage } from "../responses/missing-page.ts";
 import { HttpProblem } from "../responses/problem.ts";
@@ -71,7 +72,6 @@ const HARMLESS_DOCUMENT = /^(?:application\/pdf|audio\/|image\/(?!svg)|video\/)/
 
 export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, SiteAccessOptions {
   readonly untrusted: CaptureRoutesOptions["untrusted"] & LookUpOptions["untrusted"];
-  readonly cdx: CdxService;
   readonly origins: OriginService;
   readonly pages: PageService;
   readonly missingResources: LookUpOptions["missingResources"];
@@ -156,7 +156,8 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     const view = options.access.view(options.callerOf(request), site.collection);
     const found = await lookUpMissing(request, options, view, { url, timestamp: site.timestamp });
     const check = found && space.archive + checkPath(site.collection, found.timestamp, found.url);
-    return { missing: found?.missing ?? [], complete: found?.isCut === false, check };
+    const substituted = found?.substituted.map((resource) => resource.url) ?? [];
+    return { missing: found?.missing ?? [], substituted, complete: found?.isCut === false, check };
   });
 
   app.all(`${SITE_PATH}capture`, { schema: { querystring: CaptureQuery } }, async (request, reply) => {
@@ -207,10 +208,18 @@ async function sendPart(
   const { collection, timestamp } = site;
   const view = access.view(callerOf(request), collection);
   const body = request.body instanceof Uint8Array ? request.body : undefined;
-  const wantedResource = { url, timestamp, method: request.method, contentType: request.headers["content-type"], body };
+  const lookupUrl = pages.requestUrl(url, {
+    method: request.method,
+    contentType: request.headers["content-type"],
+    body,
+  });
+  const use = isPage ? "page" : "resource";
+  // Some tools store responses without their requests. Only a request without a body cannot have meant another one.
+  const mayLackRequest = !isPage && lookupUrl !== url && (body?.length ?? 0) === 0;
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
-    const recorded = await findRequestedCapture(options, view, wantedResource, signal);
+    const find = (address: string) => findRequestedCapture(options, view, { url: address, timestamp, use }, signal);
+    const recorded = (await find(lookupUrl)) ?? (mayLackRequest ? await find(url) : undefined);
     const found = recorded && wholeCapture(recorded);
     if (found === undefined || !isPage) return found;
     return pages.browsable(
@@ -226,11 +235,11 @@ async function sendPart(
   const target = siteTarget(capture, { site, space, isPage });
   if (target !== undefined) {
     await capture[Symbol.asyncDispose]();
-    return reply.headers({ "archive-status": capture.status, "archive-location": target }).send("");
+    const [inHeader, inBody] = fitsHeader(target) ? [target, ""] : ["", target];
+    return reply.headers({ "archive-status": capture.status, "archive-location": inHeader }).send(inBody);
   }
-  for (const [name, value] of siteHeaders(capture, space)) reply.header(name, value);
+  for (const [name, value] of siteHeaders(capture, space, url)) reply.header(name, value);
   reply.header("archive-status", capture.status);
-  if (capture.url !== url) reply.header("archive-url", encodeURI(capture.url.toWellFormed()));
   reply.code(200);
   return sendCaptureBody(request, reply, capture, open);
 }
@@ -243,22 +252,19 @@ async function sendWithoutWorker(
 ): Promise<FastifyReply> {
   const { site, url } = wantedResource;
   const view = options.access.view(options.callerOf(request), site.collection);
-  const open = () => options.captures.nearest(view, site.timestamp, url, deadlineSignal(request, options.deadlineMs));
-  const capture = await open();
-  const type = capture && fieldOf(capture, "content-type");
   const isDocument = /^(?:embed|object)$/.test(String(request.headers["sec-fetch-dest"]));
+  const wanted = { url, timestamp: site.timestamp, use: "resource" } as const;
+  const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
+  const capture = await open();
+  const type = capture && fieldOf(bodyHeaders(capture), "content-type");
   if (capture === undefined || (isDocument && !HARMLESS_DOCUMENT.test(type ?? ""))) {
     await capture?.[Symbol.asyncDispose]();
     return reply.code(404).send("");
   }
   await takeCaptureSlots(request, reply, capture, options);
-  const coding = fieldOf(capture, "content-encoding");
+  const coding = fieldOf(bodyHeaders(capture), "content-encoding");
   reply.headers({ ...(type && { "content-type": type }), ...(coding && { "content-encoding": coding }) });
   return sendCaptureBody(request, reply, capture, open);
-}
-
-function fieldOf(capture: RawCapture, wanted: string): string | undefined {
-  return sendableFields(capture).find(([name]) => name.toLowerCase() === wanted)?.[1];
 }
 
 function sendMissing(reply: FastifyReply, { site, space, url, isPage }: ResourceRequest): FastifyReply {

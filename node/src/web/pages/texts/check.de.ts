@@ -39,6 +39,11 @@ export const de: typeof en = {
     `Nicht in der Sammlung: ${number(missing)} von ${count(resources, "Ressource", "Ressourcen")} der Seite, ihrer Stile und ihrer Frames.`,
   truncated: "Sie bindet mehr Ressourcen ein, als geprüft wurden.",
   referencedBy: (url) => `Eingebunden von ${url}`,
+  recordedAs: (status) => `Mit Status ${status} aufgenommen`,
+  substituted: "Ressourcen aus anderen Aufnahmen",
+  insteadOfError: (status, date, clock) =>
+    html`Mit Status ${status} aufgenommen. Die Seite zeigt die Aufnahme vom ${date}, ${clock}.`,
+  insteadOfUrl: (url, date) => html`Nicht aufgenommen. Die Seite zeigt ${url}, aufgenommen am ${date}.`,
   fetchFailed: (reason) => html`Einige Ressourcen konnten nicht abgerufen werden: ${reason}`,
   notTried: "Nicht versucht",
   waiting: "Wartet",

@@ -39,6 +39,11 @@ export const en = {
     `Missing from the collection: ${number(missing)} of ${count(resources, "resource", "resources")} that the page, its styles and its frames reference.`,
   truncated: "It references more resources than were checked.",
   referencedBy: (url: string) => `Referenced by ${url}`,
+  recordedAs: (status: number) => `Recorded with status ${status}`,
+  substituted: "Resources from other captures",
+  insteadOfError: (status: number, date: Html, clock: string) =>
+    html`Recorded with status ${status}. The page shows the capture of ${date}, ${clock}.`,
+  insteadOfUrl: (url: string, date: Html) => html`Not captured. The page shows ${url}, captured on ${date}.`,
   fetchFailed: (reason: Html) => html`Some resources could not be fetched: ${reason}`,
   notTried: "Not tried",
   waiting: "Waiting",

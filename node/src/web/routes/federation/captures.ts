@@ -30,14 +30,14 @@ export const captureListRoutes: FastifyPluginAsyncTypebox<CaptureListRoutesOptio
     },
     async (request) => {
       admitSearch(request, options);
-      const { url, audience, near, from, limit } = request.query;
+      const { url, audience, near, use, from, limit } = request.query;
       const collections = readableFor(audience, callerOf(request), access);
       const view = { name: ALL_ARCHIVES, collections, audience: undefined };
       const signal = deadlineSignal(request, DEADLINE_MS);
       if (near === undefined) {
         return { captures: (await captureLists.list(view, url, { from, limit }, signal)).map(message) };
       }
-      const best = await captureLists.best(view, url, near, signal);
+      const best = await captureLists.best(view, url, near, signal, use === "resource" ? use : "page");
       return { captures: best === undefined ? [] : [message(best)] };
     },
   );

@@ -8,6 +8,7 @@ import { pagePath } from "../../pages/paths.ts";
 import { replayPage, type SiteHost } from "../../pages/replay-page.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
+import { sendRedirect } from "../../responses/send-redirect.ts";
 import type { CalendarRequest } from "./calendar.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
@@ -27,7 +28,7 @@ export async function sendFramed(
   const { timestamp, heldBy } = capture;
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
-  if (timestamp !== asked) return reply.redirect(pagePath(collection, timestamp, capture.url));
+  if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, capture.url));
   const beside = await neighbours(options.services.cdx, view, capture, signal);
   const shown = { collection, url: capture.url, timestamp, ...beside };
   const restricted = heldBy === undefined ? await restrictedCollection(view, capture, options, signal) : undefined;

@@ -1,0 +1,157 @@
+/** Which capture a request gets, with rewritten addresses, on the host of a site, and by Memento. */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { configOf, localWebApp, startedArchive, storeFile } from "../../../../test/testkit/archive-in-process.ts";
+import { type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
+import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+
+const SITE = "https://town.example/";
+const TIME = "20240506070809";
+const AT = "2024-05-06T07:08:09Z";
+const EARLIER = "2024-05-06T07:03:00Z";
+const LATER = "2024-05-06T07:13:00Z";
+const YEARS_LATER = "2026-01-01T00:00:00Z";
+const PAGE = '<img src="/retried.png"><img src="/broken.png"><img src="/unchanged.png"><img src="/orphan.png">';
+
+function record(path: string, body: string, status = 200, date = AT) {
+  const type = path.startsWith("checked") ? "text/html" : "text/plain";
+  return warcRecord({
+    uri: SITE + path,
+    date,
+    block: httpResponse({ status, headers: { "Content-Type": type }, body }),
+  });
+}
+
+const RECORDS = [
+  record("topic?t=12", "topic 12"),
+  record("list.html", "first page"),
+  record("list.json", "first page"),
+  record("", "home"),
+  record("search", "empty form"),
+  record("app.js", "script"),
+  record("data?id=7&_=1714979289000", "data"),
+  record("watch?v=aB", "video aB"),
+  record("watch?v=Ab", "video Ab"),
+  record("watch?v=AB", "video AB", 200, LATER),
+  record("retried.png", "failure", 500),
+  record("retried.png", "picture", 200, LATER),
+  record("repaired.png", "failure", 503),
+  record("repaired.png", "picture", 200, YEARS_LATER),
+  record("added.png", "not yet", 404),
+  record("added.png", "picture", 200, YEARS_LATER),
+  record("removed", "page", 200, EARLIER),
+  record("removed", "gone", 404),
+  record("same-second", "failure", 500),
+  record("same-second", "page"),
+  record("same-second", "failure", 502),
+  record("broken.png", "failure", 500),
+  record("unchanged.png", "", 304),
+  warcRecord({
+    type: "revisit",
+    uri: `${SITE}orphan.png`,
+    date: AT,
+    block: "HTTP/1.1 200 OK\r\n\r\n",
+    fields: { "WARC-Payload-Digest": `sha1:${"A".repeat(32)}` },
+  }),
+  record("checked", `${PAGE}<script src="/app.js?v=3"></script><iframe src="/checked.html?v=2"></iframe>`),
+  record("checked.html", "a frame"),
+];
+
+let dir: TempDir;
+let archive: Awaited<ReturnType<typeof startedArchive>>;
+let app: Awaited<ReturnType<typeof localWebApp>>;
+let client: NodeClient;
+
+beforeAll(async () => {
+  dir = await tempDir("requested-capture");
+  const config = configOf(dir.path, [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  archive = await startedArchive(config);
+  app = await localWebApp(archive, config);
+  client = nodeClient(await app.listen({ host: "127.0.0.1", port: 0 }));
+  await storeFile(archive, "default", gzipEach(RECORDS));
+});
+afterAll(async () => {
+  await client?.[Symbol.asyncDispose]();
+  await app?.close();
+  await archive?.stop(AbortSignal.timeout(60_000));
+  await dir?.remove();
+});
+
+const host = `${TIME}---town-example.localhost`;
+const atSite = (kind: string, path: string) =>
+  `/.archivestream/capture?${new URLSearchParams({ for: kind, url: SITE + path })}`;
+
+/** `undefined` if no capture was sent. */
+const MODES: Readonly<Record<string, (kind: string, path: string) => Promise<string | undefined>>> = {
+  rewriting: async (kind, path) => {
+    const { headers, text } = await client.call(`/default/${TIME}${kind === "page" ? "mp" : "oe"}_/${SITE}${path}`);
+    return headers["memento-datetime"] && text;
+  },
+  "site host": async (kind, path) => {
+    const { headers, text } = await client.call(atSite(kind, path), { headers: { host } });
+    return headers["archive-status"] && text;
+  },
+};
+
+describe.each(Object.entries(MODES))("%s", (_mode, get) => {
+  test.each([
+    ["page", "topic?t=13", undefined],
+    ["part", "topic?t=13", undefined],
+    ["page", "list.html?page=2", undefined],
+    ["page", "list.html?v=2", undefined],
+    ["part", "list.json?page=2", undefined],
+    ["page", "?s=covid-19-vaccination", undefined],
+    ["page", "data?id=7&_=1714979299999", undefined],
+    ["part", "data?id=7&_=1714979299999", "data"],
+    ["part", "app.js?v=3", "script"],
+    ["page", "watch?v=aB", "video aB"],
+    ["page", "watch?v=Ab", "video Ab"],
+    ["part", "watch?v=AB", "video AB"],
+    ["part", "retried.png", "picture"],
+    ["page", "retried.png", "failure"],
+    ["part", "repaired.png", "picture"],
+    ["part", "added.png", "not yet"],
+    ["page", "same-second", "page"],
+  ])("the %s %s gets %s", async (kind, path, expected) => {
+    expect(await get(kind, path)).toBe(expected);
+  });
+});
+
+test.each(["page", "part"])("a form that was not recorded gets no other response as a %s", async (kind) => {
+  const headers = { host, "content-type": "application/x-www-form-urlencoded" };
+  const answer = await client.call(atSite(kind, "search"), { method: "POST", headers, body: "q=ferns" });
+  expect(answer.status).toBe(404);
+});
+
+test("resources that bypass the service worker are chosen in the same way", async () => {
+  const answer = await client.call("/retried.png", { headers: { host, "sec-fetch-dest": "image" } });
+  expect(answer.text).toBe("picture");
+});
+
+test.each([
+  ["retried.png", "07:08:09", TIME],
+  ["retried.png", "07:08:10", "20240506071300"],
+  ["repaired.png", "07:08:10", TIME],
+  ["removed", "07:08:10", TIME],
+])("the TimeGate leads for %s at %s to %s", async (path, clock, expected) => {
+  const headers = { "accept-datetime": `Mon, 06 May 2024 ${clock} GMT` };
+  const gate = await client.call(`/default/timegate/${SITE}${path}`, { headers });
+  expect(gate.headers["location"]).toBe(`/default/${expected}id_/${SITE}${path}`);
+});
+
+test("the check of a page counts errors as missing, and names what is shown from other captures", async () => {
+  const { json } = await client.call(`/api/v1/collections/default/missing?url=${SITE}checked`);
+  const by = { named_by: `${SITE}checked` };
+  expect(json).toMatchObject({
+    missing: [
+      { url: `${SITE}broken.png`, status: 500, ...by },
+      { url: `${SITE}unchanged.png`, status: 304, ...by },
+      { url: `${SITE}orphan.png`, ...by },
+      { url: `${SITE}checked.html?v=2`, ...by },
+    ],
+    substituted: [
+      { url: `${SITE}retried.png`, status: 500, shown: { timestamp: "20240506071300" } },
+      { url: `${SITE}app.js?v=3`, shown: { url: `${SITE}app.js` } },
+    ],
+  });
+});
