@@ -16,15 +16,19 @@ const QUIET = [
  * cross-site frame.
  */
 const PARTITIONED_STORAGE = DISABLE_FEATURES_SWITCH.replace("ThirdPartyStoragePartitioning,", "");
-const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost, EXCLUDE *.localhost";
+const THIS_MACHINE = "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost";
 const START_MS = 60_000;
 
 export const hasBrowser = () => runsWithoutError(() => execFileSync("chromium", ["--version"], { stdio: "ignore" }));
 
 /** @param hosts - names that resolve to this machine, and whose certificates are not verified */
-export async function openBrowser(hosts: readonly string[] = []): Promise<Browser> {
+export async function openBrowser(
+  hosts: readonly string[] = [],
+  { resolvesBelowLocalhost = true } = {},
+): Promise<Browser> {
   const executablePath = execFileSync("which", ["chromium"], { encoding: "utf8" }).trim();
-  const rules = [...hosts.map((host) => `MAP ${host} 127.0.0.1`), THIS_MACHINE].join(", ");
+  const belowLocalhost = resolvesBelowLocalhost ? ["EXCLUDE *.localhost"] : [];
+  const rules = [...hosts.map((host) => `MAP ${host} 127.0.0.1`), THIS_MACHINE, ...belowLocalhost].join(", ");
   const args = [
     ...QUIET,
     PARTITIONED_STORAGE,

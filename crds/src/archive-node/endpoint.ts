@@ -34,6 +34,25 @@ const mtls = object(
   },
 );
 
+const publicURL = string(
+  {
+    description:
+      "Address at which readers open the archive, such as `https://archive.example.org`. It is used for OpenID logins, absolute links and notifications, and its host is added to the HTTPRoute. A change restarts the pods.",
+    absent:
+      "`archivedSites.archive`; or else the host of `advertised`, if `gateway.parentRefs` has port 443 and `advertised` another one; or else the address of each request.",
+    cel: [
+      cel({
+        id: "endpoint-public-url-form",
+        rule: "self.matches('^https?://[^/?#@* ]+/?$')",
+        message:
+          "endpoint.publicURL must consist of https:// or http://, a host and optionally a port. A path prefix is not supported: give the archive a host name of its own",
+        reason: "FieldValueInvalid",
+      }),
+    ],
+  },
+  { maxLength: 260 },
+);
+
 export const endpoint = object(
   {
     description: "How the node is reached.",
@@ -56,6 +75,7 @@ export const endpoint = object(
         absent: "The address of its load balancer, if it has one, else the Service's name in the cluster.",
         cel: peerAddressRules("endpoint-advertised", "endpoint.advertised"),
       }),
+      publicURL,
       mtls,
       termination: enumOf(
         {

@@ -10,7 +10,7 @@ const roleRule = object(
     },
     optional: {
       group: string(
-        { description: "Name of a group at the provider.", absent: "All users of the provider." },
+        { description: "Name, path or id of a group at the provider.", absent: "All users of the provider." },
         { minLength: 1, maxLength: 256 },
       ),
       collection: string(
@@ -41,7 +41,7 @@ export const login = object(
     optional: {
       secretRef: reference({
         description:
-          "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. Read at the first login.",
+          "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. The secret is read at each login.",
         absent: "The archive is a public client.",
       }),
       label: string(
@@ -53,7 +53,7 @@ export const login = object(
         { maxLength: 512, pattern: "^openid( .*)?$" },
       ),
       groupsClaim: string(
-        { description: "Claim that lists a user's groups.", absent: "`groups`." },
+        { description: "Claim that lists a user's groups or roles. Dots select a nested claim.", absent: "`groups`." },
         { minLength: 1, maxLength: 128 },
       ),
     },

@@ -1,6 +1,6 @@
 /** Spec of an ArchiveNode: where notifications are sent. */
 import { reference } from "../schema/formats.ts";
-import { atomicList, object, string } from "../schema/structure.ts";
+import { atomicList, enumOf, object, string } from "../schema/structure.ts";
 
 const ADDRESS = { minLength: 3, maxLength: 320, pattern: "^[^\\r\\n]+@[^\\r\\n]+$" } as const;
 
@@ -12,6 +12,12 @@ const webhook = object(
         description:
           "Secret whose key `url` holds the URL of the webhook. Read for each notification. A port other than 443 and 80 needs a rule in `networkPolicy.extraEgress`.",
       }),
+    },
+    optional: {
+      format: enumOf(
+        { description: "Format of the requests.", absent: "That of the service in the URL, or else `JSON`." },
+        ["JSON", "Teams", "Discord", "Slack"],
+      ),
     },
   },
 );
@@ -29,6 +35,15 @@ const email = object(
         minItems: 1,
         maxItems: 16,
       }),
+    },
+    optional: {
+      heloName: string(
+        {
+          description: "Host name with which the pods greet the mail server (`EHLO`).",
+          absent: "The host of `endpoint.publicURL`, or else the domain of `from`.",
+        },
+        { maxLength: 253, pattern: "^[A-Za-z0-9][-.A-Za-z0-9]*$" },
+      ),
     },
   },
 );

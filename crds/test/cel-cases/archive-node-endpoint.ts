@@ -18,6 +18,16 @@ export const ARCHIVE_NODE_ENDPOINT_CASES: Readonly<Record<string, RuleCases>> = 
       { why: "no scheme", spec: endpoint({ advertised: "archive.example" }) },
     ],
   ),
+  "endpoint-public-url-form": node(
+    [
+      { why: "a host", spec: endpoint({ publicURL: "https://archive.example" }) },
+      { why: "a port and a final slash", spec: endpoint({ publicURL: "http://archive.example:8080/" }) },
+    ],
+    [
+      { why: "a path prefix", spec: endpoint({ publicURL: "https://example.org/archive" }) },
+      { why: "no scheme", spec: endpoint({ publicURL: "archive.example" }) },
+    ],
+  ),
   "endpoint-mtls-advertised-https": node(
     [{ why: "https", spec: mtls("Enabled", "https://archive.example:8445") }],
     [{ why: "http", spec: mtls("Enabled", "http://archive.example:8445") }],

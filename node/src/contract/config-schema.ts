@@ -345,7 +345,7 @@ const RoleRuleSchema = Type.Object({
     Type.String({
       minLength: 1,
       maxLength: 256,
-      description: "Name of a group at the provider.",
+      description: "Name, path or id of a group at the provider.",
       "x-absent": "everyone with an account at the provider",
     }),
   ),
@@ -370,7 +370,7 @@ const LoginConfigSchema = Type.Object(
         ...PATH,
         description:
           "Folder with the file `client-secret`, and `ca.crt` if the provider's certificate is not from a public " +
-          "CA. Read at the first login.",
+          "CA. The secret is read at each login.",
         "x-absent": "the archive is a public client",
       }),
     ),
@@ -394,7 +394,7 @@ const LoginConfigSchema = Type.Object(
       Type.String({
         minLength: 1,
         maxLength: 128,
-        description: "Claim that lists the user's groups.",
+        description: "Claim that lists the user's groups or roles. Dots select a nested claim.",
         "x-absent": "`groups`",
       }),
     ),
@@ -513,6 +513,15 @@ export const NodeConfigSchema = Type.Object({
     },
     { description: "`host:port` of each listener." },
   ),
+  publicUrl: Type.Optional(
+    Type.String({
+      maxLength: 260,
+      description:
+        "Address at which readers open the archive, such as `https://archive.example.org`, without a path. It is " +
+        "used for OpenID logins, absolute links and notifications.",
+      "x-absent": "`archivedSites.archive`, or else the address of each request",
+    }),
+  ),
   archivedSites: Type.Optional(
     Type.Object(
       {
@@ -623,6 +632,12 @@ export const NodeConfigSchema = Type.Object({
             "x-absent": "none",
           }),
         ),
+        webhookFormat: Type.Optional(
+          Type.Union([Type.Literal("json"), Type.Literal("teams"), Type.Literal("discord"), Type.Literal("slack")], {
+            description: "Format of the webhook's requests.",
+            "x-absent": "that of the service in the URL, or else `json`",
+          }),
+        ),
         email: Type.Optional(
           Type.Object(
             {
@@ -636,6 +651,15 @@ export const NodeConfigSchema = Type.Object({
                 maxItems: 16,
                 description: "Recipient addresses.",
               }),
+              heloName: Type.Optional(
+                Type.String({
+                  pattern: "^[A-Za-z0-9][-.A-Za-z0-9]*$",
+                  maxLength: 253,
+                  description: "Host name with which the node greets the mail server (`EHLO`).",
+                  "x-absent":
+                    "the first fully qualified name among that of the machine, the host of `publicUrl` and the domain of `from`",
+                }),
+              ),
             },
             { description: "Notifications by e-mail.", "x-absent": "none" },
           ),

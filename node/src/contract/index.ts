@@ -20,6 +20,7 @@ export * from "./node-id.ts";
 export * from "./opensearch.ts";
 export * from "./ports.ts";
 export * from "./primary-assignment.ts";
+export * from "./public-url.ts";
 export * from "./recovery.ts";
 export * from "./redis-url.ts";
 export * from "./replay-path.ts";

@@ -227,6 +227,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     state,
     work,
     nodeId,
+    publicUrl: config.publicUrl,
     services: {
       ...services,
       ...owned,

@@ -202,6 +202,7 @@ async function publicListeners({
     ...parts,
     services,
     work,
+    publicUrl: config.publicUrl,
     nodeId,
     federated: responses.before(
       createReplicaSearch({

@@ -60,6 +60,8 @@ export interface AppOptions {
   readonly tls?: AppTls | undefined;
   /** Which proxies' `X-Forwarded-For` is trusted. Only its last entry is used. A local proxy is one on this machine. */
   readonly forwardedBy?: ForwardedBy;
+  /** The origin at which readers open the archive. Absent: links use the address of each request. */
+  readonly publicUrl?: string | undefined;
   /** Tracks each request, so that a stopping node can let it finish. */
   readonly work?: RunningWork;
   /** Overrides `HTTP_LIMITS`. */
@@ -128,6 +130,7 @@ export function createApp(options: AppOptions): FastifyInstance {
     : Fastify({ ...base, https: { ...http, ...tlsOptions(options.tls) } })) as unknown as FastifyInstance;
   // Without this, Node sends "100 Continue" before the request is checked.
   app.server.on("checkContinue", (request, response) => app.server.emit("request", request, response));
+  app.decorateRequest("publicUrl", options.publicUrl);
   addHooks(app, options);
   limitBodyTime(app, options.bodyMs ?? HTTP_LIMITS.bodyMs);
   return app;

@@ -85,7 +85,7 @@ export interface PublicAppOptions extends AppOptions {
   readonly untrusted: UntrustedLimits;
   /** For a plain HTTP listener: browsers see each archived site on its own host. */
   readonly sites?: SiteHosts;
-  /** `Host` must name this machine, which prevents DNS rebinding. */
+  /** `Host` must name this machine or the public address, which prevents DNS rebinding. */
   readonly isLocalOnly?: boolean;
   /** On the listener that read replicas call. */
   readonly hasReplicas?: boolean;
@@ -190,7 +190,8 @@ async function addApiRoutes(app: FastifyInstance, options: PublicAppOptions): Pr
 
 /** Serves only archived content, on an origin that shares nothing with the API. */
 export async function createReplayApp(options: PublicAppOptions): Promise<FastifyInstance> {
-  const app = createApp(options);
+  // Links stay on the separate host of this listener.
+  const app = createApp({ ...options, publicUrl: undefined });
   const refuseOtherMethods = watchMethods(app);
   addCors(app);
   keepResponsesPrivate(app, options.logins, options.access);
@@ -234,6 +235,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
     ...requested,
     logins,
     openId: options.openId,
+    logger: options.logger,
     services,
     sites,
     primaryOnly,
@@ -285,7 +287,8 @@ async function peerRoutes(app: FastifyInstance, options: PublicAppOptions): Prom
 }
 
 function refuseOtherHosts(app: FastifyInstance): void {
-  app.addHook("onRequest", async ({ headers }) => {
+  app.addHook("onRequest", async ({ headers, publicUrl }) => {
+    if (publicUrl !== undefined && headers.host === new URL(publicUrl).host) return;
     if (!isLocalHost(headers.host)) throw new HttpProblem("bad-request", "Host: use localhost on this port");
   });
 }

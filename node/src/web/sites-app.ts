@@ -9,6 +9,7 @@ import { limitUntrusted } from "./limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "./limits/untrusted-slots.ts";
 import { SITE_PATH } from "./requests/site-request.ts";
 import { siteCallers } from "./routes/site-access.ts";
+import { siteProbeRoutes } from "./routes/site-probe.ts";
 import { type SiteRoutesOptions, siteRoutes } from "./routes/sites.ts";
 
 /** Any path outside `SITE_PATH` is an archived page of the site, and is routed here. */
@@ -35,6 +36,7 @@ export async function createSites(
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
   const sites = createApp({ ...options, listener: `${options.listener}-sites` });
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
+  await sites.register(siteProbeRoutes);
   await sites.register(siteRoutes, captures);
   await sites.ready();
   return {

@@ -25,14 +25,19 @@ export function serviceUrl({ name, namespace }: { readonly name: string; readonl
   return `https://${childNames(name).service}.${namespace}.svc:${PORTS.federation}${BASE_PATH}`;
 }
 
-/**
- * The host of `spec.endpoint.advertised`, as a name or as an IP address without brackets; undefined when it is not set,
- * or is not a URL.
- */
-export function advertisedHost({
-  endpoint,
-}: ArchiveNode["spec"]): { readonly name?: string; readonly address?: string } | undefined {
-  const host = URL.parse(endpoint?.advertised ?? "")?.hostname.replace(/^\[|\]$/g, "");
+/** A name, or an IP address without brackets. */
+interface Host {
+  readonly name?: string;
+  readonly address?: string;
+}
+
+export function advertisedHost({ endpoint }: ArchiveNode["spec"]): Host | undefined {
+  return hostOf(endpoint?.advertised);
+}
+
+/** Undefined when the URL is not set, or is invalid. */
+export function hostOf(url = ""): Host | undefined {
+  const host = URL.parse(url)?.hostname.replace(/^\[|\]$/g, "");
   if (host === undefined) return undefined;
   return /^[\d.]+$|:/.test(host) ? { address: host } : { name: host };
 }

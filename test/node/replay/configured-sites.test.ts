@@ -69,6 +69,23 @@ describe.skipIf(!hasBrowser() || !hasHaproxy())("below a configured domain", { t
     expect(await tab.evaluate("document.cookie")).toBe("");
   });
 
+  test("a browser that cannot resolve the site's host stays with the rewritten page", async () => {
+    const path = `/default/${TIME}/https://www.town.test/start`;
+    // Like Safari, which asks DNS for names below localhost.
+    await using browser = await openBrowser(["archive.test"], { resolvesBelowLocalhost: false });
+    for (const origin of [archive, node.webUrl]) {
+      const tab = await browser.newPage();
+      await tab.goto(`${origin}${path}#part`);
+      const frame = tab.frameLocator("#archived");
+      await frame.locator("a").filter({ hasText: "other" }).waitFor();
+      expect(tab.url()).toBe(`${origin}${path}#part`);
+      await frame.locator("a").click();
+      await frame.locator("h1").filter({ hasText: "the other site" }).waitFor();
+      // The toolbar's script runs.
+      await tab.waitForURL(/other\.test/);
+    }
+  });
+
   test("a domain that shares cookies with the archive is not used, and the node reports that", async () => {
     await using folder = await tempDir("one-domain");
     const archivedSites = { url: "https://*.pages.example.org", archive: "https://archive.example.org" };

@@ -91,6 +91,7 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.goto(`${node.webUrl}/manage`);
     await page.getByRole("button", { name: "Log out", exact: true }).click();
     await page.getByRole("link", { name: "Log out there, too" }).click();
+    await page.waitForURL(/id_token_hint=ey/);
     await page.getByRole("button", { name: "Yes, sign me out" }).click();
     await page.waitForURL(`${node.webUrl}/`);
     expect((await page.goto(`${node.webUrl}/hidden/`))?.status()).toBe(401);

@@ -1261,6 +1261,14 @@ spec:
                         - rule: "!self.startsWith('https://') || self.matches('^https://([^\\\\[\\\\]/?#@:\\\\s]+|\\\\[[0-9A-Fa-f:.]+\\\\])(:([0-9]{1,4}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?(/[^?#\\\\s]*)?$')"
                           message: "endpoint.advertised must consist of https://, a host, and a port if it is not 443: no user, query, fragment or space"
                           reason: FieldValueInvalid
+                    publicURL:
+                      type: string
+                      maxLength: 260
+                      description: "Address at which readers open the archive, such as `https://archive.example.org`. It is used for OpenID logins, absolute links and notifications, and its host is added to the HTTPRoute. A change restarts the pods. Absent: `archivedSites.archive`; or else the host of `advertised`, if `gateway.parentRefs` has port 443 and `advertised` another one; or else the address of each request."
+                      x-kubernetes-validations:
+                        - rule: self.matches('^https?://[^/?#@* ]+/?$')
+                          message: "endpoint.publicURL must consist of https:// or http://, a host and optionally a port. A path prefix is not supported: give the archive a host name of its own"
+                          reason: FieldValueInvalid
                     mtls:
                       type: object
                       description: "A separate port (8445) on which peers authenticate with a client certificate, so that their requests need no session or signature. Peers that cannot reach it use the federation port. Absent: The port is closed."
@@ -1432,7 +1440,7 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 256
-                            description: "Name of a group at the provider. Absent: All users of the provider."
+                            description: "Name, path or id of a group at the provider. Absent: All users of the provider."
                           collection:
                             type: string
                             minLength: 1
@@ -1444,7 +1452,7 @@ spec:
                       required:
                         - name
                       x-kubernetes-map-type: atomic
-                      description: "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. Read at the first login. Absent: The archive is a public client."
+                      description: "Secret with `client-secret`, and optionally `ca.crt` if the provider's certificate is from a private CA. The secret is read at each login. Absent: The archive is a public client."
                       properties:
                         name:
                           type: string
@@ -1466,7 +1474,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 128
-                      description: "Claim that lists a user's groups. Absent: `groups`."
+                      description: "Claim that lists a user's groups or roles. Dots select a nested claim. Absent: `groups`."
                 notifications:
                   type: object
                   description: "Notifications when a crawl ends, fails or is blocked, a backup fails, or a peer is unreachable for five minutes. Absent: None are sent."
@@ -1490,6 +1498,15 @@ spec:
                               maxLength: 253
                               pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               description: Name of the object, in this namespace.
+                        format:
+                          type: string
+                          enum:
+                            - JSON
+                            - Teams
+                            - Discord
+                            - Slack
+                          maxLength: 7
+                          description: "Format of the requests. Absent: That of the service in the URL, or else `JSON`."
                     email:
                       type: object
                       required:
@@ -1529,6 +1546,11 @@ spec:
                             maxLength: 320
                             pattern: ^[^\r\n]+@[^\r\n]+$
                             description: Address.
+                        heloName:
+                          type: string
+                          maxLength: 253
+                          pattern: ^[A-Za-z0-9][-.A-Za-z0-9]*$
+                          description: "Host name with which the pods greet the mail server (`EHLO`). Absent: The host of `endpoint.publicURL`, or else the domain of `from`."
                 search:
                   type: object
                   description: Limits and defaults of federated search.

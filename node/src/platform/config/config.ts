@@ -18,6 +18,7 @@ import {
   RESERVED_COLLECTION_NAMES,
 } from "../../contract/config-schema.ts";
 import { collectionExclusionProblem } from "../../contract/exclusions.ts";
+import { publicUrlProblem } from "../../contract/public-url.ts";
 import { targetCollectionProblem } from "../../contract/source-and-crawl-checks.ts";
 import { crawlProblem } from "./crawl-problem.ts";
 import { dataFiles } from "./data-files.ts";
@@ -25,6 +26,7 @@ import { memberName } from "./env.ts";
 import { StartError } from "./errors.ts";
 import { type FederationOptions, federationOptions, type OfferedFederationOptions } from "./federation-options.ts";
 import { type Member, memberOf } from "./member.ts";
+import { publicOriginOf } from "./public-origin.ts";
 import { allowedValuesAt, coerceToSchema, parseConfigText } from "./read-handwritten.ts";
 
 /** Command line options, which override the file. */
@@ -37,6 +39,7 @@ export interface ServeOptions extends OfferedFederationOptions {
   readonly replay: string | undefined;
   readonly metrics: string | undefined;
   readonly mtls?: string | undefined;
+  readonly publicUrl?: string | undefined;
   /** Seed URLs of a crawl, in addition to the crawls in the file. */
   readonly crawl?: readonly string[] | undefined;
   /** Files with the URL of Redis and with its CA. */
@@ -107,6 +110,7 @@ export async function loadConfig(options: ServeOptions): Promise<LoadedConfig> {
     listen: listenWith(base.listen, options),
     ...crawling(base, options.crawl ?? []),
     ...coordinationOf(options),
+    ...publicOriginOf(base, options.publicUrl),
   };
   const digest = `sha256:${createHash("sha256")
     .update(file?.bytes ?? JSON.stringify(config))
@@ -204,6 +208,8 @@ function checkSemantics(config: NodeConfig, bad: (reason: string) => StartError)
   if (repeated !== undefined) throw bad(`/collections: "${repeated}" is listed twice`);
   const unusable = collectionExclusionProblem(config) ?? targetCollectionProblem(config) ?? crawlProblem(config);
   if (unusable !== undefined) throw bad(`${unusable.path}: ${unusable.problem}`);
+  const ofPublicUrl = publicUrlProblem(config);
+  if (ofPublicUrl !== undefined) throw bad(`${ofPublicUrl.path}: ${ofPublicUrl.problem}`);
   if (config.primary !== undefined && config.files === undefined) {
     throw bad("/files: needed because /primary is set: all members of an archive have the same keys and token");
   }

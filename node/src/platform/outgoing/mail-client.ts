@@ -7,6 +7,8 @@ export interface Mail {
   readonly subject: string;
   /** Plain. */
   readonly text: string;
+  /** Name in the greeting. Absent: that of the machine if it has a dot, or else `[127.0.0.1]`. */
+  readonly heloName: string | undefined;
 }
 
 /** Timeout for an unresponsive server. */
@@ -16,7 +18,7 @@ const SILENCE_MS = 30_000;
  * @param server - `smtps://USER:PASSWORD@HOST`, or `smtp://` for a server that begins without TLS
  * @throws {Error} the server cannot be reached, or rejects the message
  */
-export async function sendMail(server: string, { from, to, subject, text }: Mail): Promise<void> {
+export async function sendMail(server: string, { from, to, subject, text, heloName }: Mail): Promise<void> {
   const { protocol, hostname, port, username, password } = new URL(server);
   const isTls = protocol === "smtps:";
   const user = decodeURIComponent(username);
@@ -24,6 +26,7 @@ export async function sendMail(server: string, { from, to, subject, text }: Mail
     host: hostname.replace(/^\[|\]$/g, ""),
     port: port === "" ? (isTls ? 465 : 587) : Number(port),
     secure: isTls,
+    ...(heloName === undefined ? {} : { name: heloName }),
     // A password never goes out in the clear.
     requireTLS: !isTls && user !== "",
     ...(user === "" ? {} : { auth: { user, pass: decodeURIComponent(password) } }),

@@ -28,6 +28,8 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
       "--replay HOST:PORT": "Archived content only, over plain HTTP.",
       "--metrics HOST:PORT": "Prometheus metrics and probes, over plain HTTP.",
       "--mtls HOST:PORT": "HTTPS for peers that present a client certificate.",
+      "--public-url URL":
+        "The address at which readers open the archive behind a proxy, for logins and links. It cannot have a path.",
       "--trust Public|Private":
         "Who may peer: every archive that proves its key, or only those that were added here. Default: the " +
         "previous setting; in a new folder `Public` with `--seed`, otherwise `Private`.",

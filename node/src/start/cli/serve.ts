@@ -31,6 +31,7 @@ export async function serve(args: readonly string[]): Promise<number> {
       "replay",
       "metrics",
       "mtls",
+      "public-url",
       "trust",
       "advertise",
       "advertise-mtls",
@@ -47,6 +48,7 @@ export async function serve(args: readonly string[]): Promise<number> {
     replay: options.replay,
     metrics: options.metrics,
     mtls: options.mtls,
+    publicUrl: options["public-url"],
     trust: options.trust,
     advertise: options.advertise,
     advertiseMtls: options["advertise-mtls"],
@@ -110,7 +112,8 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger): void {
   // Pods print no login link, because their output goes to logs that more people can read. Their access token is in a
   // Secret.
   if (loaded.embedded && web !== undefined) {
-    const link = `http://${displayAddress(web)}/login?code=${node.logins.newCode()}`;
+    const origin = loaded.config.publicUrl ?? `http://${displayAddress(web)}`;
+    const link = `${origin}/login?code=${node.logins.newCode()}`;
     process.stdout.write(`To log in with a browser, open this link within 10 minutes. It works once:\n  ${link}\n`);
   }
   process.stdout.write(

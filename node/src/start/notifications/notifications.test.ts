@@ -21,7 +21,7 @@ const QUIET: Watched = {
 const ANSWERS: Readonly<Record<string, string>> = { DATA: "354 go on\r\n", QUIT: "221 bye\r\n" };
 
 /** Takes every message. */
-function mailServer(messages: string[]): Server {
+function mailServer(messages: string[], greetings: string[]): Server {
   return createServer((socket) => {
     let text = "";
     let isMessage = false;
@@ -36,6 +36,7 @@ function mailServer(messages: string[]): Server {
         return;
       }
       const command = text.slice(0, 4).toUpperCase();
+      if (command === "EHLO") greetings.push(text.trim());
       text = "";
       isMessage = command === "DATA";
       socket.write(ANSWERS[command] ?? "250 ok\r\n");
@@ -99,7 +100,8 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
       response.writeHead(failures < 0 ? 204 : 503).end();
     });
   });
-  const mail = mailServer(mails);
+  const greetings: string[] = [];
+  const mail = mailServer(mails, greetings);
   const webhookFile = join(folder.path, "webhook");
   const serverFile = join(folder.path, "mail");
   await writeFile(webhookFile, `http://127.0.0.1:${await portOf(web)}/hook\n`);
@@ -108,6 +110,7 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
   const notifications = new Notifications({
     config: {
       name: "library",
+      publicUrl: "https://archive.example.org",
       notifications: { webhookFile, email: { serverFile, from: "archive@example.org", to: ["ann@example.org"] } },
     },
     watched: async () => watched,
@@ -121,7 +124,10 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     watched = { ...QUIET, backup, peers: { peers: [away], addresses: [] } };
     for (let checks = 0; checks < 9; checks += 1) await notifications.check();
     expect(posted).toMatchObject([{ event: "backup-failed", text: "A backup failed: the bucket is full" }]);
+    expect(posted[0]).toHaveProperty("url", "https://archive.example.org/state");
     expect(mails).toHaveLength(1);
+    expect(mails[0]).toContain("https://archive.example.org/state");
+    expect(greetings).toEqual([expect.stringMatching(/^EHLO [a-z0-9-]+\.[a-z]/)]);
     expect(mails[0]).toContain("Subject: Web archive library: A backup failed");
     for (let checks = 0; checks < 3; checks += 1) await notifications.check();
     expect(posted.map(({ event }) => event)).toEqual(["backup-failed", "peer-unreachable"]);

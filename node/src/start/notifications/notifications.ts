@@ -1,13 +1,16 @@
 /** Sends notifications by webhook and e-mail. */
 import { readFile } from "node:fs/promises";
+import { hostname } from "node:os";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { WebClient } from "../../platform/outgoing/web-client.ts";
+import { heloNameOf } from "./helo-name.ts";
 import { type Notice, noticesOf, type Watched } from "./notices.ts";
+import { webhookPayload } from "./webhook-payloads.ts";
 
 export interface NotificationParts {
-  readonly config: Pick<NodeConfig, "name" | "notifications">;
+  readonly config: Pick<NodeConfig, "name" | "notifications" | "publicUrl">;
   readonly watched: () => Promise<Watched>;
   readonly logger: Logger;
   readonly now: () => Date;
@@ -103,10 +106,15 @@ export class Notifications implements Component {
 
   async #post(file: string, { event, text }: Notice): Promise<void> {
     const url = (await readFile(file, "utf8")).trim();
+    // The error of the URL parser would put the secret URL in the log.
+    if (!URL.canParse(url)) throw new Error(`${file} does not hold a URL`);
     // The URL is configured, so it may be in a private network. Redirects are not followed.
     const client = new WebClient({ isNamed: () => true, checksCertificates: true });
     const { config, now } = this.#parts;
-    const body = Buffer.from(JSON.stringify({ event, text, archive: config.name, at: now().toISOString() }));
+    const link = this.#linkTo(event);
+    const message = { event, text, archive: config.name, at: now().toISOString(), ...(link && { url: link }) };
+    const payload = webhookPayload(new URL(url), config.notifications?.webhookFormat, message);
+    const body = Buffer.from(JSON.stringify(payload));
     const headers = { "content-type": "application/json", "content-length": String(body.length) };
     const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(SEND_MS)]);
     try {
@@ -119,13 +127,27 @@ export class Notifications implements Component {
   }
 
   async #mail(
-    { serverFile, from, to }: NonNullable<NonNullable<NodeConfig["notifications"]>["email"]>,
-    { text }: Notice,
+    { serverFile, from, to, heloName }: NonNullable<NonNullable<NodeConfig["notifications"]>["email"]>,
+    { event, text }: Notice,
   ): Promise<void> {
     const server = (await readFile(serverFile, "utf8")).trim();
+    if (!URL.canParse(server)) throw new Error(`${serverFile} does not hold a URL`);
     // Few archives send mail.
     const { sendMail } = await import("../../platform/outgoing/mail-client.ts");
-    const { name } = this.#parts.config;
-    await sendMail(server, { from, to, subject: `Web archive ${name}: ${text.slice(0, 100)}`, text });
+    const { name, publicUrl } = this.#parts.config;
+    const link = this.#linkTo(event);
+    await sendMail(server, {
+      from,
+      to,
+      subject: `Web archive ${name}: ${text.slice(0, 100)}`,
+      text: link === undefined ? text : `${text}\n\n${link}`,
+      heloName: heloName ?? heloNameOf({ machine: hostname(), publicUrl, from }),
+    });
+  }
+
+  /** The page with the details, if the archive knows its public address. */
+  #linkTo(event: Notice["event"]): string | undefined {
+    const { publicUrl } = this.#parts.config;
+    return publicUrl && `${publicUrl}${event.startsWith("crawl-") ? "/crawls" : "/state"}`;
   }
 }

@@ -6,6 +6,7 @@ import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "
 import type { TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
 import { EndedLogins } from "./ended-logins.ts";
+import { LogoutHints } from "./logout-hints.ts";
 import type { Login, PendingLogin, Person } from "./person.ts";
 import { type PersonalToken, PersonalTokens } from "./personal-tokens.ts";
 import { seal, unseal } from "./sealed-text.ts";
@@ -40,6 +41,7 @@ export class Logins {
   readonly tokens: PersonalTokens;
   readonly ended: EndedLogins;
   readonly sites: SiteAccess;
+  readonly logoutHints: LogoutHints;
   readonly #parts: LoginParts;
   /** Codes of login links, and when they expire. */
   readonly #codes = new Map<string, number>();
@@ -48,6 +50,7 @@ export class Logins {
     this.#parts = parts;
     this.tokens = new PersonalTokens(parts.edits, parts.now);
     this.ended = new EndedLogins(parts.edits, { now: parts.now, longestMs: SESSION_MS });
+    this.logoutHints = new LogoutHints(() => this.#key("logout hints"), SESSION_MS / 1000);
     this.sites = new SiteAccess({
       key: (purpose) => this.#key(purpose),
       isValid: (login) => this.#isValid(login),

@@ -5,18 +5,25 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as client from "openid-client";
-import { type Grants, ROLES, type Role } from "../../archive/caller.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { configuredSites, headersOf, WebClient } from "../../platform/outgoing/web-client.ts";
-import type { PendingLogin, Person } from "./person.ts";
+import { clientAuthentications, isClientRejection } from "./client-authentication.ts";
+import { type Claims, decideRoles, type RoleDecision } from "./group-roles.ts";
+import type { PendingLogin } from "./person.ts";
 
 export type OpenIdConfig = NonNullable<NodeConfig["login"]>;
+
+/** The account that a provider has authenticated. */
+export interface Account extends RoleDecision {
+  readonly name: string;
+  readonly identity: string;
+  readonly idToken: string;
+}
 
 /** Responses of a provider are only a few kilobytes. */
 const MAX_RESPONSE_BYTES = 1024 ** 2;
 const DEFAULT_SCOPE = "openid profile email";
-const DEFAULT_GROUPS = "groups";
 const MAX_NAME_CHARS = 100;
 
 export class OpenIdLogin implements Component {
@@ -67,33 +74,34 @@ export class OpenIdLogin implements Component {
 
   /**
    * @param url - the callback URL to which the provider redirected the browser
-   * @returns `undefined` when none of the person's groups has a role here
    * @throws {Error} the provider refused, or the response is not for this login
    */
-  async finish(url: URL, { state, nonce, verifier }: PendingLogin): Promise<Person | undefined> {
+  async finish(url: URL, pending: PendingLogin): Promise<Account> {
     const provider = await this.#configuration();
-    const tokens = await client.authorizationCodeGrant(provider, url, {
-      pkceCodeVerifier: verifier,
-      expectedState: state,
-      expectedNonce: nonce,
-      idTokenExpected: true,
-    });
+    const tokens = await this.#redeemCode(provider.serverMetadata(), url, pending);
     const claims = tokens.claims();
-    if (claims === undefined) throw new Error("the provider sent no ID token");
+    if (claims === undefined || tokens.id_token === undefined) throw new Error("the provider sent no ID token");
     const hasUserInfo = provider.serverMetadata().userinfo_endpoint !== undefined;
     // Providers that keep ID tokens small return groups only from the UserInfo endpoint.
     const userInfo = hasUserInfo ? await client.fetchUserInfo(provider, tokens.access_token, claims.sub) : {};
-    const all: Readonly<Record<string, unknown>> = { ...claims, ...userInfo };
-    const grants = grantsOfGroups(groupsIn(all[this.#config.groupsClaim ?? DEFAULT_GROUPS]), this.#config.roles);
-    const identity = `${claims.iss} ${claims.sub}`;
-    return grants && { name: nameIn(all, claims.sub), identity, grants, hasAccount: true };
+    const all: Claims = { ...claims, ...userInfo };
+    return {
+      name: nameIn(all, claims.sub),
+      identity: `${claims.iss} ${claims.sub}`,
+      idToken: tokens.id_token,
+      ...decideRoles(all, this.#config),
+    };
   }
 
-  /** The provider's logout URL, which also ends the login there; `undefined` if the provider has none. */
-  async logoutUrl(origin: string): Promise<string | undefined> {
+  /**
+   * @param idToken - of the login; Okta refuses a logout without it
+   * @returns the URL that ends the login at the provider; `undefined` if the provider has none
+   */
+  async logoutUrl(origin: string, idToken: string | undefined): Promise<string | undefined> {
     const provider = await this.#configuration();
     if (provider.serverMetadata().end_session_endpoint === undefined) return undefined;
-    return client.buildEndSessionUrl(provider, { post_logout_redirect_uri: `${origin}/` }).href;
+    const hint = idToken === undefined ? {} : { id_token_hint: idToken };
+    return client.buildEndSessionUrl(provider, { post_logout_redirect_uri: `${origin}/`, ...hint }).href;
   }
 
   async start(): Promise<void> {}
@@ -112,24 +120,41 @@ export class OpenIdLogin implements Component {
   }
 
   async #discover(): Promise<client.Configuration> {
-    const { issuer, clientId, credentials } = this.#config;
-    const read = async (name: string) => {
-      if (credentials === undefined) return undefined;
-      return readFile(join(credentials, name), "utf8").catch(() => undefined);
+    const { issuer, clientId } = this.#config;
+    this.#authorities = await this.#readCredential("ca.crt");
+    return client.discovery(new URL(issuer), clientId, undefined, client.None(), {
+      [client.customFetch]: (...args) => this.#fetch(...args),
+      execute: this.#isLocal ? [client.allowInsecureRequests] : [],
+    });
+  }
+
+  /** The secret is read each time, because providers let secrets expire. */
+  async #redeemCode(metadata: client.ServerMetadata, url: URL, { state, nonce, verifier }: PendingLogin) {
+    const secret = (await this.#readCredential("client-secret"))?.trim();
+    const redeemWith = (authentication: client.ClientAuth) => {
+      const provider = new client.Configuration(metadata, this.#config.clientId, secret, authentication);
+      provider[client.customFetch] = (...args) => this.#fetch(...args);
+      if (this.#isLocal) client.allowInsecureRequests(provider);
+      const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce, idTokenExpected: true };
+      return client.authorizationCodeGrant(provider, url, checks);
     };
-    this.#authorities = await read("ca.crt");
-    const secret = (await read("client-secret"))?.trim();
-    const isLocal = issuer.startsWith("http:");
-    return client.discovery(
-      new URL(issuer),
-      clientId,
-      secret,
-      secret === undefined ? client.None() : client.ClientSecretBasic(secret),
-      {
-        [client.customFetch]: (...args) => this.#fetch(...args),
-        execute: isLocal ? [client.allowInsecureRequests] : [],
-      },
-    );
+    const [first, second] = clientAuthentications(secret, metadata.token_endpoint_auth_methods_supported);
+    try {
+      return await redeemWith(first);
+    } catch (error) {
+      if (second === undefined || !isClientRejection(error)) throw error;
+      return redeemWith(second);
+    }
+  }
+
+  get #isLocal(): boolean {
+    return this.#config.issuer.startsWith("http:");
+  }
+
+  async #readCredential(name: string): Promise<string | undefined> {
+    const { credentials } = this.#config;
+    if (credentials === undefined) return undefined;
+    return readFile(join(credentials, name), "utf8").catch(() => undefined);
   }
 
   async #fetch(url: string, { method, headers, body, signal }: client.CustomFetchOptions): Promise<Response> {
@@ -159,31 +184,8 @@ export class OpenIdLogin implements Component {
   }
 }
 
-/** Providers send a single group as a string. */
-function groupsIn(value: unknown): readonly string[] {
-  const groups: readonly unknown[] = Array.isArray(value) ? value : [value];
-  return groups.filter((group) => typeof group === "string");
-}
-
-/** The highest role that any group gives, in the archive and in each collection. */
-export function grantsOfGroups(groups: readonly string[], rules: OpenIdConfig["roles"]): Grants | undefined {
-  const matching = rules.filter(({ group }) => group === undefined || groups.includes(group));
-  if (matching.length === 0) return undefined;
-  let archive: Role | undefined;
-  const collections = new Map<string, Role>();
-  for (const { role, collection } of matching) {
-    if (collection === undefined) archive = higher(archive, role);
-    else collections.set(collection, higher(collections.get(collection), role));
-  }
-  return { archive, collections: Object.fromEntries(collections) };
-}
-
-function higher(one: Role | undefined, other: Role): Role {
-  return one !== undefined && ROLES.indexOf(one) > ROLES.indexOf(other) ? one : other;
-}
-
 /** For the audit log. Some providers let users choose it. */
-function nameIn(claims: Readonly<Record<string, unknown>>, subject: string): string {
+function nameIn(claims: Claims, subject: string): string {
   const names = [claims["preferred_username"], claims["email"], claims["name"]];
   const name = names.find((one): one is string => typeof one === "string" && one.trim() !== "");
   return (name ?? subject).trim().slice(0, MAX_NAME_CHARS);

@@ -11,13 +11,14 @@ import { isLocalHost } from "../requests/site-request.ts";
 export interface Connection {
   readonly protocol: string;
   readonly headers: IncomingHttpHeaders;
+  readonly publicUrl?: string | undefined;
 }
 
 /**
  * `session`: who is logged in. `login`: state of an OpenID login until the provider redirects back. `site`: read access on the host of an
- * archived site.
+ * archived site. `logout`: the ID token for the logout at an OpenID provider.
  */
-type Purpose = "session" | "login" | "site";
+type Purpose = "session" | "login" | "site" | "logout";
 
 /**
  * Whether the connection between the browser and this archive is safe from eavesdropping. A proxy may have terminated
@@ -29,10 +30,11 @@ export function isConfidential(connection: Connection): boolean {
 }
 
 /** Whether one of this archive's own pages sent the request, and not another website. */
-export function isFromOwnPage({ headers }: Connection): boolean {
+export function isFromOwnPage({ headers, publicUrl }: Connection): boolean {
   const site = headers["sec-fetch-site"];
   if (site !== undefined) return site === "same-origin";
-  return headers.origin !== undefined && URL.parse(headers.origin)?.host === headers.host;
+  const { origin, host } = headers;
+  return origin !== undefined && (origin === publicUrl || URL.parse(origin)?.host === host);
 }
 
 export function sealedCookie(connection: Connection, purpose: Purpose, value: string, lifeSeconds: number): string {
@@ -64,17 +66,27 @@ interface Kind {
 function cookieText(connection: Connection, kind: Kind, value: string, lifeSeconds: number): string {
   // Archived sites frame each other, and browsers treat each subdomain of `localhost` as a separate site.
   const scope = kind.purpose === "site" ? "SameSite=None; Partitioned" : "SameSite=Lax";
-  const attributes = `Path=/; HttpOnly; ${scope}; Max-Age=${lifeSeconds}${kind.isSecure ? "; Secure" : ""}`;
+  const attributes = `Path=${pathOf(kind.purpose)}; HttpOnly; ${scope}; Max-Age=${lifeSeconds}${kind.isSecure ? "; Secure" : ""}`;
   return `${nameOf(connection, kind)}=${value}; ${attributes}`;
 }
 
-/** Form submissions carry `Origin`, even where a proxy hides the protocol and the host. */
+/** An ID token is large, so other requests do not carry it. */
+function pathOf(purpose: Purpose): string {
+  return purpose === "logout" ? "/logout" : "/";
+}
+
+/**
+ * Form submissions carry `Origin`, even where a proxy hides the protocol and the host. Without it, the browser is assumed
+ * to be at the public address.
+ */
 function isSecureCookie(connection: Connection): boolean {
-  const { host, origin } = connection.headers;
+  const { host, origin = connection.publicUrl } = connection.headers;
   return protocolOf(connection) === "https" || origin?.startsWith("https:") === true || !isLocalHost(host);
 }
 
 function nameOf({ headers }: Connection, { purpose, isSecure }: Kind): string {
   const port = /:(\d+)$/.exec(headers.host ?? "")?.[1];
-  return `${isSecure ? "__Host-" : ""}archive-${purpose}${port === undefined ? "" : `-${port}`}`;
+  // `__Host-` requires the path `/`.
+  const prefix = pathOf(purpose) === "/" ? "__Host-" : "__Secure-";
+  return `${isSecure ? prefix : ""}archive-${purpose}${port === undefined ? "" : `-${port}`}`;
 }

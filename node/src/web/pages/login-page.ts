@@ -22,6 +22,8 @@ export interface LoginPage {
   readonly isExposed: boolean;
   /** The provider with whose accounts people can log in. */
   readonly provider?: string | undefined;
+  /** Such a login must begin where the provider sends the browser back to, because its state is in a cookie. */
+  readonly publicUrl?: string | undefined;
 }
 
 export function loginPage(page: LoginPage, language: Language): string {
@@ -30,10 +32,10 @@ export function loginPage(page: LoginPage, language: Language): string {
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
-function form({ next, refusal, provider }: LoginPage, language: Language): Html {
+function form({ next, refusal, provider, publicUrl = "" }: LoginPage, language: Language): Html {
   const t = TEXTS[language];
   return html`${errorNotice(refusal && t.errors[refusal])}
-${provider === undefined ? undefined : accounts(provider, next, language)}
+${provider === undefined ? undefined : accounts(provider, `${publicUrl}/login/openid?next=${encodeURIComponent(next)}`, language)}
 <form class="fields" method="post" action="/login">
 <label for="name">${t.name}</label>
 <input id="name" name="name" autocomplete="username" maxlength="100" aria-describedby="name-hint">
@@ -46,9 +48,9 @@ ${provider === undefined ? undefined : accounts(provider, next, language)}
 }
 
 /** A link, because the content security policy keeps forms from redirecting to other sites. */
-function accounts(provider: string, next: string, language: Language): Html {
+function accounts(provider: string, startUrl: string, language: Language): Html {
   const t = TEXTS[language];
-  return html`<p><a href="/login/openid?next=${encodeURIComponent(next)}">${t.withProvider(provider)}</a></p>
+  return html`<p><a href="${startUrl}">${t.withProvider(provider)}</a></p>
 <h2>${t.withToken}</h2>`;
 }
 
@@ -65,4 +67,12 @@ export function loggedOutPage({ isRevoked, provider }: LoggedOutPage, language: 
 ${isRevoked ? undefined : html`<p class="notice">${t.notRevoked}</p>`}
 ${provider === undefined ? undefined : html`<p>${t.stillLoggedIn(provider)} <a href="${ACCOUNT_LOGOUT_PATH}">${t.logOutThere}</a></p>`}`;
   return pageOf({ language, title: t.loggedOut, main, query: "" });
+}
+
+/** The provider has no logout for applications, like Google, or is unreachable. */
+export function stillLoggedInPage(provider: string, language: Language): string {
+  const t = TEXTS[language];
+  const main = html`<h1>${t.logOutYourself(provider)}</h1>
+<p>${t.cannotLogOutThere} ${t.stillLoggedIn(provider)}</p>`;
+  return pageOf({ language, title: t.logOutYourself(provider), main, query: "" });
 }

@@ -10,12 +10,31 @@
     return location.origin === archive ? `https://${site}.${domain}` : undefined;
   };
   const origin = originOfSite();
+  const PROBE_MS = 10_000;
+  /**
+   * Safari may not resolve names below `localhost`, and a configured domain may lack its DNS record or certificate.
+   * Unlike `fetch`, an image delays the `load` event of this page.
+   */
+  const isReachable = () =>
+    new Promise((resolve) => {
+      const probe = new Image();
+      probe.onload = () => resolve(true);
+      probe.onerror = () => resolve(false);
+      probe.src = `${origin}/.archivestream/probe.svg`;
+      setTimeout(() => resolve(false), PROBE_MS);
+    });
+  const parsed = new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve));
+  const showHere = async () => {
+    await parsed;
+    const rest = document.querySelector("template");
+    rest.replaceWith(document.importNode(rest.content, true));
+  };
   // The site's host redirects back here if the browser cannot show the page there.
   if (origin !== undefined && canStay && location.hash !== "#rewritten") {
     const { pathname, search } = new URL(url);
     const path = pathname + search;
     const target = code === undefined ? path : `/.archivestream/enter?${new URLSearchParams({ code, path })}`;
-    location.replace(origin + target + location.hash);
+    void isReachable().then((is) => (is ? location.replace(origin + target + location.hash) : showHere()));
     // Makes the rest of the document inert, so that the page is not loaded here first.
     document.write("<template>");
   }

@@ -2,15 +2,29 @@
 import type { FastifyRequest } from "fastify";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
 
-const HOST = /^[\w.:[\]-]+$/;
+declare module "fastify" {
+  interface FastifyRequest {
+    /** The origin at which readers open the archive, if it is configured. */
+    readonly publicUrl?: string | undefined;
+  }
+}
 
-interface IncomingRequest extends Pick<FastifyRequest, "protocol" | "host"> {
+const HOST = /^[\w.:[\]-]+$/;
+/** Hosts that browsers treat as secure without TLS. */
+const LOOPBACK_HOST = /^(?:(?:.*\.)?localhost\.?|127\.[\d.]+|\[::1\])(?::\d+)?$/i;
+
+interface IncomingRequest extends Pick<FastifyRequest, "protocol" | "host" | "publicUrl"> {
   readonly headers: Readonly<Record<string, unknown>>;
 }
 
-/** Empty if the request has no host that is valid in a link. */
+/** The public address, or else that of the request. Empty if the request has no host that is valid in a link. */
 export function originOf(request: IncomingRequest): string {
-  return HOST.test(request.host) ? `${protocolOf(request)}://${request.host}` : "";
+  const { publicUrl, host, headers } = request;
+  if (publicUrl !== undefined) return publicUrl;
+  if (!HOST.test(host)) return "";
+  // Browsers send this header to other machines only over HTTPS, so it reveals a proxy whose own headers are not trusted.
+  const isBehindTls = headers["sec-fetch-site"] !== undefined && !LOOPBACK_HOST.test(host);
+  return `${isBehindTls ? "https" : protocolOf(request)}://${host}`;
 }
 
 /**

@@ -25,7 +25,7 @@ export interface SiteRequest {
   readonly space: SiteSpace;
 }
 
-/** Browsers resolve all subdomains of localhost to the local machine, regardless of DNS. */
+/** Chromium and Firefox resolve all subdomains of localhost to the local machine, regardless of DNS. */
 const LOCAL_DOMAIN = /^localhost(?::\d{1,5})?$/;
 
 /** Hosts at which a browser reaches its own machine. */
@@ -56,6 +56,11 @@ export class SiteHosts {
   areFor({ headers }: Pick<IncomingMessage, "headers">): boolean {
     if (headers["sec-fetch-dest"] !== "document") return false;
     return this.configured !== undefined || isLocalHost(headers.host);
+  }
+
+  /** All these hosts, as sources of a content security policy. */
+  get policySources(): readonly string[] {
+    return ["http://*.localhost:*", ...(this.configured === undefined ? [] : [`https://*.${this.configured.domain}`])];
   }
 
   /** Whether the host is in a domain for archived sites, even if its label is invalid. */

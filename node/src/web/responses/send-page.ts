@@ -14,12 +14,19 @@ declare module "fastify" {
 /** Options of HTML routes, which are not part of the documented API. */
 export const PAGE_ROUTE = { schema: { hide: true } as object, config: { isPage: true } } as const;
 
-/** @param page - renders the page in the language of the request; a string is sent as it is */
-export function sendPage(reply: FastifyReply, page: string | ((language: Language) => string)): FastifyReply {
+/**
+ * @param page - renders the page in the language of the request; a string is sent as it is
+ * @param imageSources - other hosts from which the page may load images
+ */
+export function sendPage(
+  reply: FastifyReply,
+  page: string | ((language: Language) => string),
+  imageSources: readonly string[] = [],
+): FastifyReply {
   const vary = reply.getHeader("vary");
   return reply
     .headers({
-      "content-security-policy": CONTENT_SECURITY_POLICY,
+      "content-security-policy": CONTENT_SECURITY_POLICY.replace("img-src", ["img-src", ...imageSources].join(" ")),
       // Live sites that a reader visits next get no referrer, but the archive's own forms still send their origin.
       "referrer-policy": "same-origin",
       "cache-control": "private, no-cache",

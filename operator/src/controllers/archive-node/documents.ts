@@ -18,6 +18,7 @@ import {
   type FederationDocument,
   FederationDocumentSchema,
   NodeConfigSchema,
+  publicUrlProblem,
   type TrustDocument,
   TrustDocumentSchema,
   targetCollectionProblem,
@@ -97,6 +98,7 @@ export class DocumentIssuer {
         collectionExclusionProblem(config) ??
         targetCollectionProblem(config) ??
         crawlPatternProblem(config) ??
+        publicUrlProblem(config) ??
         archivedSitesProblem(config);
       if (unusable !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", { document: "config", ...unusable });
     }

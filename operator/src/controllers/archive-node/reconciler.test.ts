@@ -262,6 +262,7 @@ test.each<[ArchiveNode["spec"], string]>([
     },
     "spec.endpoint.archivedSites.url: use a URL",
   ],
+  [{ endpoint: { publicURL: "https://archive.example.org:99999" } }, "spec.endpoint.publicURL: write a URL"],
 ])("an unusable setting is reported before pods get it: %j", async (spec, message) => {
   const world = setUp();
   await expect(world.see({ spec })).rejects.toThrow(TerminalError);

@@ -15,6 +15,8 @@ export const de: typeof en = {
     "Die Abmeldung gilt nur für diesen Browser, weil das Archiv zurzeit keine Änderungen speichern kann. Eine Kopie Ihres Anmelde-Cookies bliebe bis zu 24 Stunden gültig. Um das zu verhindern, melden Sie sich später erneut an und beenden Sie alle Ihre Sitzungen.",
   stillLoggedIn: (provider) => `Bei ${provider} sind Sie möglicherweise noch angemeldet.`,
   logOutThere: "Auch dort abmelden",
+  logOutYourself: (provider) => `Melden Sie sich auf der Website von ${provider} ab`,
+  cannotLogOutThere: "Dieses Archiv konnte Ihre Anmeldung dort nicht beenden.",
   insecure:
     "Diese Seite wurde über unverschlüsseltes HTTP geladen, sodass andere im Netz Ihr Zugriffstoken mitlesen könnten. Verwenden Sie HTTPS oder leiten Sie einen Port auf Ihren Rechner weiter.",
   errors: {
@@ -26,6 +28,8 @@ export const de: typeof en = {
       "Die Anmeldung mit Ihrem Konto ist fehlgeschlagen. Versuchen Sie es erneut. Der Grund steht im Log des Archivs.",
     "login-expired":
       "Diese Anmeldung ist abgelaufen oder wurde in einem anderen Browser begonnen. Versuchen Sie es erneut.",
+    "too-many-groups":
+      "Ihr Konto gehört zu so vielen Gruppen, dass sein Anbieter sie nicht übermittelt hat. Wenden Sie sich an die Administration dieses Archivs.",
     "no-role": "Ihr Konto hat in diesem Archiv keine Rolle. Wenden Sie sich an die Administration.",
   },
 };

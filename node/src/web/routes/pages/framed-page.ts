@@ -31,18 +31,24 @@ export async function sendFramed(
   if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, capture.url));
   const beside = await neighbours(options.services.cdx, view, capture, signal);
   const shown = { collection, url: capture.url, timestamp, ...beside };
+  // The page checks that the browser can reach the site's host.
+  const siteHosts = options.sites?.policySources;
   const restricted = heldBy === undefined ? await restrictedCollection(view, capture, options, signal) : undefined;
   if (restricted !== undefined) {
     const place = options.logins.ticketFor(restricted);
     const site = withCode(await hostOf(restricted, capture, options, signal), restricted, reply.request, options);
-    return sendPage(reply, (language) => replayPage({ ...shown, place, isRestricted: true, site }, language));
+    return sendPage(
+      reply,
+      (language) => replayPage({ ...shown, place, isRestricted: true, site }, language),
+      siteHosts,
+    );
   }
   // A peer may show the page to members of the federation only. Only its public resources are found.
   if (heldBy !== undefined && view.audience === "member") {
     return sendPage(reply, (language) => replayPage({ ...shown, isRestricted: true, site: undefined }, language));
   }
   const site = await hostOf(collection, capture, options, signal);
-  return sendPage(reply, (language) => replayPage({ ...shown, site }, language));
+  return sendPage(reply, (language) => replayPage({ ...shown, site }, language), siteHosts);
 }
 
 /**

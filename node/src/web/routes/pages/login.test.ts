@@ -14,10 +14,11 @@ type Send = PrimaryForwarding["send"];
 
 async function logOut(send: Send, site = "same-origin") {
   const metrics = createHttpMetrics(new Registry());
-  await using replica = createApp({ logger: createLogger("error", "test"), metrics, listener: "web" });
+  const logger = createLogger("error", "test");
+  await using replica = createApp({ logger, metrics, listener: "web" });
   addPrimaryForwarding(replica, { isUnreachable: () => false, queryTimeoutMs: () => 50, send });
   const logins: Pick<Logins, "sessionOf"> = { sessionOf: () => ({ name: "Ada", formToken: "token" }) };
-  await replica.register(loginRoutes, { logins: logins as Logins });
+  await replica.register(loginRoutes, { logins: logins as Logins, logger });
   const headers = { host: "localhost", "sec-fetch-site": site, "content-type": "application/x-www-form-urlencoded" };
   return await replica.inject({ method: "POST", url: "/logout", headers, payload: "form=token" });
 }

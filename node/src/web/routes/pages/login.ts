@@ -6,11 +6,19 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
 import type { Logins } from "../../login/logins.ts";
-import type { OpenIdLogin } from "../../login/openid-login.ts";
+import type { Account, OpenIdLogin } from "../../login/openid-login.ts";
 import type { Person } from "../../login/person.ts";
+import { describeFailure } from "../../login/provider-failure.ts";
 import { deletionCookies, isConfidential } from "../../login/session-cookie.ts";
-import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "../../pages/login-page.ts";
+import {
+  ACCOUNT_LOGOUT_PATH,
+  type LoginError,
+  loggedOutPage,
+  loginPage,
+  stillLoggedInPage,
+} from "../../pages/login-page.ts";
 import { SHARED_PATH } from "../../pages/tokens-page.ts";
 import { checkFormOrigin } from "../../requests/forms.ts";
 import { originOf } from "../../requests/request-origin.ts";
@@ -19,6 +27,8 @@ import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 const CALLBACK_PATH = "/login/callback";
 /** Attempts from one address. */
 const ATTEMPTS_PER_MINUTE = 20;
+const LARGE_ID_TOKEN =
+  "an ID token is too large to keep for the logout at the provider, which may then fail: send fewer groups in it";
 const Query = Type.Object({ code: Type.Optional(Type.String()), next: Type.String({ default: "" }) });
 const Form = Type.Object({
   token: Type.String(),
@@ -28,20 +38,30 @@ const Form = Type.Object({
 
 export interface LoginRoutesOptions {
   readonly logins: Logins;
+  readonly logger: Logger;
   /** Absent: people log in with access tokens only. */
   readonly openId?: OpenIdLogin | undefined;
 }
 
-export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async (app, { logins, openId }) => {
+export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async (app, options) => {
+  const { logins, openId, logger } = options;
   const provider = openId?.label;
   const refuse = (request: FastifyRequest, reply: FastifyReply, next: string, refusal: LoginError) =>
     sendPage(reply.code(403), (language) =>
-      loginPage({ next, refusal, isExposed: !isConfidential(request), provider }, language),
+      loginPage(
+        { next, refusal, isExposed: !isConfidential(request), provider, publicUrl: request.publicUrl },
+        language,
+      ),
     );
-  const enter = (request: FastifyRequest, reply: FastifyReply, person: Person, next: string) => {
+  const enter = (request: FastifyRequest, reply: FastifyReply, person: Person, next: string, idToken?: string) => {
     const cookie = logins.begin(request, person);
     if (cookie === undefined) {
       return refuse(request, reply, next, "tokens-disabled");
+    }
+    if (idToken !== undefined) {
+      const hint = logins.logoutHints.save(request, idToken, cookie.length);
+      reply.header("set-cookie", hint ?? logins.logoutHints.clear(request));
+      if (hint === undefined) logger.warn({ user: person.name, idTokenBytes: idToken.length }, LARGE_ID_TOKEN);
     }
     return reply.header("set-cookie", cookie).header("cache-control", "no-store").redirect(ownPath(next), 303);
   };
@@ -52,7 +72,9 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     const isValid = code !== undefined && logins.useCode(code);
     const isExposed = !isConfidential(request);
     if (code === undefined || isExposed)
-      return sendPage(reply, (language) => loginPage({ next, isExposed, provider }, language));
+      return sendPage(reply, (language) =>
+        loginPage({ next, isExposed, provider, publicUrl: request.publicUrl }, language),
+      );
     if (isValid) return enter(request, reply, { name: "" }, next);
     return refuse(request, reply, next, "link-used");
   });
@@ -124,7 +146,8 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     try {
       return await respond();
     } catch (error) {
-      request.log.warn({ err: error }, "a login with the OpenID provider failed");
+      const fields = { reason: describeFailure(error), redirectUri: callbackUrlOf(request) };
+      logger.warn(fields, "a login with the OpenID provider failed");
       return refuse(request, reply, next, "provider-failed");
     }
   };
@@ -133,8 +156,14 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     sendPage(reply, (language) => loggedOutPage({ isRevoked: true, provider }, language)),
   );
   app.get(ACCOUNT_LOGOUT_PATH, PAGE_ROUTE, async (request, reply) => {
-    const url = await openId.logoutUrl(originOf(request)).catch(() => undefined);
-    return reply.redirect(url ?? "/", 303);
+    const idToken = logins.logoutHints.idTokenOf(request);
+    const url = await openId.logoutUrl(originOf(request), idToken).catch((error: unknown) => {
+      logger.warn({ reason: describeFailure(error) }, "a logout at the OpenID provider failed");
+      return undefined;
+    });
+    if (url === undefined) return sendPage(reply, (language) => stillLoggedInPage(openId.label, language));
+    if (idToken !== undefined) reply.header("set-cookie", logins.logoutHints.clear(request));
+    return reply.header("cache-control", "no-store").redirect(url, 303);
   });
 
   const StartQuery = Type.Object({ next: Type.String({ default: "" }) });
@@ -146,7 +175,7 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
       if (!isConfidential(request))
         return sendPage(reply, (language) => loginPage({ next, isExposed: true }, language));
       return orShowError(request, reply, next, async () => {
-        const { url, pending } = await openId.begin(`${originOf(request)}${CALLBACK_PATH}`, next);
+        const { url, pending } = await openId.begin(callbackUrlOf(request), next);
         const cookie = logins.savePending(request, pending);
         if (cookie === undefined) return refuse(request, reply, next, "tokens-disabled");
         return reply.header("set-cookie", cookie).header("cache-control", "no-store").redirect(url, 303);
@@ -163,13 +192,27 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
       if (pending === undefined) return refuse(request, reply, "", "login-expired");
       reply.header("set-cookie", logins.clearPending(request));
       return orShowError(request, reply, pending.next, async () => {
-        const person = await openId.finish(new URL(request.originalUrl, originOf(request)), pending);
-        if (person !== undefined) return enter(request, reply, person, pending.next);
-        return refuse(request, reply, pending.next, "no-role");
+        const account = await openId.finish(new URL(request.originalUrl, originOf(request)), pending);
+        logMissingRoles(logger, account);
+        const { name, identity, grants, idToken, hasTooManyGroups } = account;
+        if (grants === undefined) {
+          return refuse(request, reply, pending.next, hasTooManyGroups ? "too-many-groups" : "no-role");
+        }
+        return enter(request, reply, { name, identity, grants, hasAccount: true }, pending.next, idToken);
       });
     },
   );
 };
+
+function callbackUrlOf(request: FastifyRequest): string {
+  return `${originOf(request)}${CALLBACK_PATH}`;
+}
+
+function logMissingRoles(logger: Logger, { name, identity, grants, hasTooManyGroups, explanation }: Account): void {
+  const fields = { user: name, identity, ...explanation };
+  if (grants === undefined) logger.warn(fields, "a login got no role");
+  else if (hasTooManyGroups) logger.warn(fields, "a login got only the roles that need no group");
+}
 
 /** @returns the collection, if the token grants nothing but read access to it */
 function sharedBy({ grants }: Person): string | undefined {

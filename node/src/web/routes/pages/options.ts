@@ -1,6 +1,7 @@
 /** Dependencies of the web page routes. */
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices, CaptureSearchService, FederatedSearchService } from "../../../archive/archive.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
 import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { OpenIdLogin } from "../../login/openid-login.ts";
@@ -51,4 +52,5 @@ export interface ConsoleRoutesOptions {
 /** The options of all page routes together. */
 export interface PageRoutesOptions extends ConsoleRoutesOptions, Pick<CheckPagesOptions, "missingResources"> {
   readonly untrusted: Pick<UntrustedLimits, "lookUps" | "packages">;
+  readonly logger: Logger;
 }

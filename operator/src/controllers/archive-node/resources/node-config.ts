@@ -7,12 +7,14 @@ import type { EffectiveNode } from "../effective.ts";
 import { crawlsOf } from "./crawls.ts";
 import { MOUNTS, NOTIFICATION_FILE, OPENSEARCH_CA_FILE, REDIS_FILES } from "./mounts.ts";
 import { hasMtls } from "./ports.ts";
+import { publicUrlOf } from "./public-url.ts";
 
 type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
 type SourceConfig = NonNullable<NodeConfig["sources"]>[number];
 
 /** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
 export function nodeConfig(node: EffectiveNode): NodeConfig {
+  const publicUrl = publicUrlOf(node);
   return {
     schemaVersion: 1,
     name: node.name,
@@ -43,6 +45,7 @@ export function nodeConfig(node: EffectiveNode): NodeConfig {
     // With other types of Service, clients can reach the pods without the Ingress, and could spoof any address in
     // `X-Forwarded-For`.
     ...((node.spec.endpoint?.service?.type ?? "ClusterIP") === "ClusterIP" ? {} : { behindProxy: false }),
+    ...(publicUrl === undefined ? {} : { publicUrl }),
     ...(node.spec.endpoint?.archivedSites === undefined ? {} : { archivedSites: node.spec.endpoint.archivedSites }),
     ...(node.spec.endpoint?.termination === "Proxy" ? { tlsEndsAt: "proxy" as const } : {}),
     files: {
@@ -155,6 +158,8 @@ function loginOf({ spec }: EffectiveNode): Pick<NodeConfig, "login"> {
   return { login: { ...others, clientId: clientID, ...credentials, roles: roles.map((rule) => ({ ...rule })) } };
 }
 
+const WEBHOOK_FORMATS = { JSON: "json", Teams: "teams", Discord: "discord", Slack: "slack" } as const;
+
 function notificationsOf({ spec }: EffectiveNode): Pick<NodeConfig, "notifications"> {
   const { webhook, email } = spec.notifications ?? {};
   if (webhook === undefined && email === undefined) return {};
@@ -162,7 +167,15 @@ function notificationsOf({ spec }: EffectiveNode): Pick<NodeConfig, "notificatio
   return {
     notifications: {
       ...(webhook && { webhookFile: fileOf("webhook") }),
-      ...(email && { email: { serverFile: fileOf("email"), from: email.from, to: [...email.to] } }),
+      ...(webhook?.format && { webhookFormat: WEBHOOK_FORMATS[webhook.format] }),
+      ...(email && {
+        email: {
+          serverFile: fileOf("email"),
+          from: email.from,
+          to: [...email.to],
+          ...(email.heloName && { heloName: email.heloName }),
+        },
+      }),
     },
   };
 }

@@ -37,6 +37,12 @@ test("the configuration names the files of the Secrets that the pods mount", () 
   }
 });
 
+test("the format of the webhook and the name for the mail server reach the pods", () => {
+  const heloName = "out.example.org";
+  const { config } = planned({ webhook: { ...webhook, format: "Teams" }, email: { ...email, heloName } });
+  expect(config.notifications).toMatchObject({ webhookFormat: "teams", email: { heloName } });
+});
+
 test("the ports for mail are open only with e-mail, and an empty field changes nothing", () => {
   expect(planned({ email }).policy).toMatch(/"port":465\}.*"port":587\}/);
   expect(planned({ webhook }).policy).not.toMatch(/"port":(?:465|587)\}/);

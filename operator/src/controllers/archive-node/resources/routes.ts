@@ -7,7 +7,7 @@
 import { PORTS, type PortName } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { type Child, childMetadata } from "../../../cluster/ownership.ts";
-import { advertisedHost } from "../../../cluster/peer-address.ts";
+import { advertisedHost, hostOf } from "../../../cluster/peer-address.ts";
 import type { EffectiveNode } from "../effective.ts";
 
 /** Whether the spec requests routes and names a host for them. */
@@ -21,7 +21,8 @@ export function tlsRoute(node: EffectiveNode): Child {
 
 export function httpRoute(node: EffectiveNode): Child {
   const { url, archive } = node.spec.endpoint?.archivedSites ?? {};
-  const hosts = [archive, url].flatMap((address) => (address === undefined ? [] : [new URL(address).hostname]));
+  const addresses = [node.spec.endpoint?.publicURL, archive, url];
+  const hosts = addresses.flatMap((address) => hostOf(address)?.name ?? []);
   return route(node, "HTTPRoute", { service: childNames(node.name).readService, port: "web", hosts });
 }
 

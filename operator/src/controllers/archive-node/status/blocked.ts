@@ -18,6 +18,7 @@ const FIELDS: readonly (readonly [written: RegExp, field: string])[] = [
   [/^config\.objectStore/, "spec.storage.objectStore"],
   [/^config\.openSearch/, "spec.index.openSearch"],
   [/^config\.crawls/, "spec.crawl"],
+  [/^config\.publicUrl/, "spec.endpoint.publicURL"],
   [/^config\.archivedSites/, "spec.endpoint.archivedSites"],
   // The configuration omits some sources, so their indexes differ from those in the spec.
   [/^config\.sources\[\d+\]/, "spec.ingest[]"],

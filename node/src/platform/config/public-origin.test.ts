@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { publicOriginOf } from "./public-origin.ts";
+
+test("the option wins over the file, and the file over the address for archived sites", () => {
+  const archivedSites = { url: "https://*.pages.example", archive: "https://sites.example" };
+  const file = { publicUrl: "https://file.example/", archivedSites };
+  expect(publicOriginOf(file, "HTTPS://Option.example:443/")).toEqual({ publicUrl: "https://option.example" });
+  expect(publicOriginOf(file, undefined)).toEqual({ publicUrl: "https://file.example" });
+  expect(publicOriginOf({ archivedSites }, undefined)).toEqual({ publicUrl: "https://sites.example" });
+  expect(publicOriginOf({}, undefined)).toEqual({});
+});
+
+test.each([
+  ["https://example.org/archive", "a path prefix is not supported"],
+  ["archive.example.org", "write a URL"],
+  ["ftp://example.org", "write a URL"],
+  ["https://example.org:99999", "write a URL"],
+  ["https://ann@example.org", "leave out the user"],
+  ["https://example.org/?a", "the query"],
+])("%s is refused", (option, message) => {
+  expect(() => publicOriginOf({}, option)).toThrow(message);
+});
