@@ -9,7 +9,7 @@ import {
   LABELS,
   SYNC_POLICY_CONDITIONS,
 } from "@archivestream/crds";
-import { MISSING_REASONS, type MissingReason } from "@archivestream/node/contract";
+import { MISSING_REASONS, type MissingReason, parseHash } from "@archivestream/node/contract";
 import { type Cluster, type Condition, type KubeObject, UserError } from "./cluster.ts";
 import { primaryPod } from "./promote.ts";
 
@@ -43,11 +43,11 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
   policy: "syncpolicy",
   spol: "syncpolicy",
 };
-const HASH = /^[0-9a-f]{64}$/;
 
 /** @param subject - `KIND/NAME`, the name of an ArchiveNode, or the SHA-256 of a file */
 export async function why(cluster: Cluster, subject: string): Promise<readonly Finding[]> {
-  if (HASH.test(subject)) return fileFindings(cluster, subject);
+  const hash = parseHash(subject);
+  if (hash !== undefined) return fileFindings(cluster, hash);
   const [first = "", second] = subject.split("/");
   const word = second === undefined ? "archivenode" : first.toLowerCase().replace(/s$/, "");
   const kind = KINDS[SHORT_NAMES[word] ?? word];

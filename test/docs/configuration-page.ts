@@ -23,8 +23,15 @@ JSON may have comments and trailing commas. Words such as \`Public\` may have an
 
 Without a file, a node has one public collection called \`default\` and the values above. [Options of the command
 line](command-line.md) have precedence over the file. A change takes effect after a restart. Members that the node does
-not know are named in its log and ignored. For an ArchiveNode, the operator writes this file from its
-[spec](archivenode.md).
+not know are named in its log and on the page \`/state\`, and ignored. If such a member resembles a restriction, such as
+\`embrago\` or \`excludes\`, its collection is private until the member is corrected; at the top level, all collections are.
+A rule of \`login.roles\` with an unknown member gives no role. An invalid value stops the node from starting.
+
+For an ArchiveNode, the operator writes this file from its [spec](archivenode.md). These names of the spec also work in
+the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and sizes such as \`10Gi\`; \`ingest\` with \`http\`,
+\`wasapi\` and \`s3\`; \`backup.retention\`; \`login.clientID\`; \`storage.objectStore\`; \`endpoint.archivedSites\`.
+Durations have a unit: \`90s\`, \`12h\`, \`30d\`, \`2 weeks\`. Without \`embargoSeconds\` and \`exclude\`, a collection hides
+nothing.
 
 Secrets are not in the file: it names files and folders that hold them, which the node reads again when they change.`;
 

@@ -35,9 +35,24 @@ export class AccessPolicy {
    * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
    */
   readable(caller: Caller, name: string): CollectionConfig {
-    const collection = this.#named(name);
-    if (!mayRead(caller, collection)) throw refusal(caller, "reader", name);
+    const collection = this.#collections.get(name);
+    if (collection === undefined || !mayRead(caller, collection)) throw this.unreadable(caller, name);
     return collection;
+  }
+
+  /** The error for a name that is not among the collections that the caller may read. */
+  unreadable(caller: Caller, name: string): AccessError {
+    if (this.isRefused(caller, name)) return refusal(caller, "reader", name);
+    return new AccessError("COLLECTION_UNKNOWN", { collection: name });
+  }
+
+  /**
+   * Whether the caller is asked for more rights. If it may not read some collection, that also goes for names that no
+   * collection has: otherwise the error would confirm a guessed name.
+   */
+  isRefused(caller: Caller, name: string): boolean {
+    if (this.isReadable(caller, name) || hasRole(caller, "reader", name)) return false;
+    return this.#list().some((collection) => !mayRead(caller, collection));
   }
 
   /** Whether `readable` would allow it. */

@@ -6,7 +6,7 @@
 
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob, DigestCounts } from "./catalog/blob-row.ts";
-import type { CaptureOfPeer, HeldFile, SameName, WithdrawnCapture } from "./catalog/calls.ts";
+import type { CaptureOfPeer, HeldFile, LocalCapture, SameName } from "./catalog/calls.ts";
 import type { FilesInput } from "./catalog/files-by-time.ts";
 import type { ChecksumService } from "./checksums/checksums.ts";
 import type { CollectionList } from "./collections/collection-list.ts";
@@ -201,8 +201,10 @@ export interface HoldingQueries {
   ): Promise<{ readonly hash: string; readonly size: number } | undefined>;
   /** Those of these hashes that the collection holds. */
   heldOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  /** Those captures whose file any collection holds. Captures without a file are matched by key and time. */
+  heldAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
   /** Those captures that were withdrawn from any collection, with the withdrawn files. */
-  withdrawnAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly WithdrawnCapture[]>;
+  withdrawnAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
   /** Those of these hashes that were withdrawn from the collection and are not held again. */
   withdrawnOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
 }

@@ -1,5 +1,8 @@
 /** The captures that a page withdrawal covers. */
+import { type Bounds, parseDate } from "./date-input.ts";
 import { exclusionProblem } from "./exclusions.ts";
+
+const LEADING_YEAR = /^(?!\d{3,4}(?:199|20\d)\d$)(?:199|20\d)\d/;
 
 /** A URL or URL prefix, and the time range of its captures. */
 export interface AddressInTime {
@@ -32,4 +35,24 @@ export function firstMoment(digits: string): string {
 /** 14 digits. */
 export function lastMoment(digits: string): string {
   return digits.padEnd(14, "9");
+}
+
+/** Whether a date is impossible or ambiguous. Earlier releases stored such dates, and may send them in requests. */
+export function hasInvalidDate({ from, to }: AddressInTime): boolean {
+  return [from, to].some((digits) => digits !== undefined && "cause" in parseDate(digits));
+}
+
+/**
+ * The period that a withdrawal hides. An invalid date covers everything that it can have meant: `201435` was typed as
+ * 2014-3-5 and stands for its whole year. Without a plausible year, that end is open.
+ */
+export function hiddenPeriod(withdrawn: AddressInTime): Bounds {
+  const period: { from?: string; to?: string } = {};
+  for (const bound of ["from", "to"] as const) {
+    const digits = withdrawn[bound] ?? "";
+    // Digits that also end with a year, such as 20052014, may have the day first.
+    const covering = "cause" in parseDate(digits) ? LEADING_YEAR.exec(digits)?.[0] : digits;
+    if (covering !== undefined) period[bound] = covering;
+  }
+  return period;
 }

@@ -166,8 +166,8 @@ function dateFields(text: string): Fields | DateProblem {
 
 /** The digits of the Wayback Machine. Programs fill up a partial timestamp with zeros or nines. */
 function digitFields(digits: string): Fields | DateProblem {
-  const padding = /^(\d{4}(?:\d\d)*?)(?:99)+$|^(\d{4}(?:\d\d)??)0+$/.exec(digits.length === 14 ? digits : "");
-  const typed = padding?.[1] ?? padding?.[2] ?? digits;
+  const unpadded = digits.replace(/(?<=^\d{4}(?:\d\d)*)(?:99)+$/, "").replace(/(?<=^\d{4})0{10}$/, "0101000000");
+  const typed = digits.length === 14 ? unpadded.replace(/(?<=^\d{6})0{8}$/, "01000000") : digits;
   // Six digits with another century have a short year, and ten are seconds since 1970.
   const isOtherNotation = (digits.length === 6 || digits.length === 10) && !/^(?:19|20)/.test(digits);
   if (typed.length % 2 === 1 || isOtherNotation) return { cause: "digits" };

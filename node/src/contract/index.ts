@@ -15,6 +15,7 @@ export * from "./exit-codes.ts";
 export * from "./federation-reports.ts";
 export * from "./federation-url.ts";
 export * from "./file-name.ts";
+export * from "./hash-input.ts";
 export * from "./moves.ts";
 export * from "./node-id.ts";
 export * from "./opensearch.ts";

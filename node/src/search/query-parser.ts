@@ -5,6 +5,7 @@
  */
 import { surt } from "../archive/captures/surt.ts";
 import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
+import { parsePeriod } from "../contract/date-input.ts";
 import type { SearchFilters } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
@@ -33,7 +34,6 @@ const MIN_PREFIX_CHARS = 2;
  */
 const PART = /(-(?!-)|)(?:(host|site|url|title|type|lang|year|tag):)?(?:"([^"]*)"?|([^\s"]+))/giu;
 const WORD_CHARACTER = /[\p{L}\p{N}]/u;
-const YEARS = /^(\d{4})(?:(?:-|\.\.)(\d{4}))?$/;
 
 interface Part {
   readonly negated: boolean;
@@ -82,9 +82,12 @@ function toFilter(part: Part): FacetFilter | undefined {
 }
 
 function toYears(part: Part): { from: number; to: number } {
-  const [, from, to] = YEARS.exec(part.phrase ?? part.word) ?? [];
-  if (part.negated || from === undefined) throw badQuery("write year:2014 or year:2010-2014");
-  return { from: Number(from), to: Number(to ?? from) };
+  const period = parsePeriod(part.phrase ?? part.word);
+  // Whole years only: peers parse the same text, and `2010-12` can mean a month or three years.
+  if (part.negated || "cause" in period || period.from.length > 4 || period.to.length > 4) {
+    throw badQuery("write year:2014 or year:2010-2014, with the earlier year first");
+  }
+  return { from: Number(period.from), to: Number(period.to) };
 }
 
 /** Collects parts in order; `OR` joins the clause before it with the one after. */

@@ -265,6 +265,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
         policies: sync.policies(),
         copies: await sync.list(),
         damaged: sync.damaged.hashes,
+        configProblems: loaded.problems,
       }),
     },
     ...admission(config, work, services.collectionList.all, shared.counter),
@@ -299,9 +300,10 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       free: (...call) => sync.keeping.free(...call),
       freed: async (signal) => freedRows(await sync.keeping.freed(signal)),
       withdraw: (...call) => sync.keeping.withdraw(...call),
-      withdrawPage: async (collection, page) => {
+      withdrawPage: async (collection, page, signal) => {
         if (!routes.access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
-        return services.withdrawnPages.withdraw(collection, page, "");
+        await services.withdrawnPages.withdraw(collection, page, "");
+        return services.withdrawnPages.covered(collection, page, signal);
       },
       identify: async (endpoint, signal) => (await peers.links.identify(endpoint, true, signal)).nodeId,
       crawls: crawls.service,

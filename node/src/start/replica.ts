@@ -218,7 +218,7 @@ async function publicListeners({
       captures: services.captures,
       lists: services.captureLists,
       mayAskAnonymously: () => false,
-      peers: { ask: () => [] },
+      peers: { ask: () => [], shown: async () => [] },
       remote: { open: async () => undefined },
     }),
     siteCaptures: throughPrimary(services.captures, parts.primary),

@@ -1,7 +1,8 @@
 /** Pages withdrawn by URL are hidden from all callers in every response, and shown again when the withdrawal is undone. */
 import { expect, test } from "vitest";
-import { openFolder } from "../../testkit/archive-in-process.ts";
+import { configOf, openFolder, startedArchive, storeFile } from "../../testkit/archive-in-process.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { logIn } from "../../testkit/logged-in.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
@@ -37,10 +38,26 @@ test(
         ...{ captures: 1, isCut: false, addresses: [PERSON] },
         ...{ first: "20140506070809", last: "20140506070809" },
       });
-      const early = await archive.send("POST", PAGES, { address: PERSON, to: "2015", reason: "asked for by Ann" });
+      for (const [from, cause] of [
+        ["201435", "no month 35"],
+        ["1/2/2014", "2014-02-01 or 2014-01-02"],
+      ]) {
+        const refused = await archive.send("POST", PAGES, { address: PERSON, from, reason: "a test" });
+        expect(refused).toMatchObject({
+          status: 400,
+          json: { detail: expect.stringContaining(cause ?? "") as string },
+        });
+      }
+      expect((await archive.get("/api/v1/search?q=sundew&to=1.1.2015")).json).toMatchObject({ total: 0 });
+      expect((await archive.get("/api/v1/search?q=sundew&from=2020-5-6")).json).toMatchObject({ total: 1 });
+      const early = await archive.send("POST", PAGES, {
+        address: PERSON,
+        to: "1 Jan 2015",
+        reason: "asked for by Ann",
+      });
       expect(early).toMatchObject({
         status: 200,
-        json: { address: PERSON, reason: "asked for by Ann", tellReaders: true },
+        json: { address: PERSON, to: "20150101", captures: 1, reason: "asked for by Ann", tellReaders: true },
       });
       expect(await found(archive)).toEqual({ captures: 2, early: 0, late: 1 });
       const whole = await archive.send("POST", PAGES, { address: PERSON, reason: "asked for by Ann" });
@@ -52,8 +69,13 @@ test(
       expect(await found(archive)).toEqual({ captures: 2, early: 0, late: 1 });
     }
     expect(await runCommandInProcess("rebuild", "--data", dir.path)).toMatchObject({ exitCode: 0 });
-    const byCommand = await runCommandInProcess("withdraw-page", OTHER, "--reason", "a test", "--data", dir.path);
+    const byCommand = await runCommandInProcess(
+      "withdraw-page",
+      OTHER,
+      ...["--reason", "a test", "--from", "2014-1-1", "--data", dir.path],
+    );
     expect(byCommand).toMatchObject({ exitCode: 0 });
+    expect(byCommand.stdout).toContain("1 capture hidden, from 2014-01-01 (UTC)");
     await using archive = await openFolder(dir.path);
     await archive.searchable(sha256Of(FILE));
     expect(await found(archive)).toEqual({ captures: 1, early: 0, late: 1 });
@@ -101,8 +123,37 @@ test(
     const listed = await get("/withdraw-page?collection=default");
     expect(listed.text).toContain("&lt;b&gt;privacy&lt;/b&gt;");
     const id = /name="id" value="([^"]+)"/.exec(listed.text)?.[1] ?? "";
+    expect((await get(`/withdraw-page?collection=default&done=${id}`)).text).toContain("This hides 3 captures");
+    expect((await get(`${withdraw}&to=30.2.2014`)).text).toContain("There is no day 30 in 2014-02");
     expect(await send("/withdraw-page/restore", { form, id })).toBe(303);
     expect(await archive.cdx(OTHER)).toHaveLength(1);
+  },
+  DEADLINE_MS,
+);
+
+test(
+  "a stored withdrawal with an impossible date hides all that it can have meant, and is reported",
+  async () => {
+    await using dir = await tempDir("withdrawn-pages");
+    const collections = [{ name: "default", access: "Public" as const, embargoSeconds: 0, exclude: [] }];
+    const earlier = await startedArchive(configOf(dir.path, collections));
+    await storeFile(earlier, "default", FILE);
+    // What earlier releases stored for 2014-3-5 and for 20.05.2014.
+    for (const dates of [
+      { address: PERSON, from: "201435", to: "2014" },
+      { address: OTHER, to: "20052014" },
+    ]) {
+      await earlier.services.withdrawnPages.withdraw("default", { ...dates, reason: "a test", tellReaders: true }, "");
+    }
+    await earlier.stop(AbortSignal.timeout(DEADLINE_MS));
+    await using node = await startArchiveNode({ dataDir: dir.path });
+    await using archive = new NodeArchive(node);
+    expect(await archive.cdx(`${PERSON}*`)).toHaveLength(1);
+    const reported = { problem: expect.stringContaining("impossible") as string };
+    expect((await archive.get(PAGES)).json).toMatchObject({ pages: [reported, reported] });
+    const person = await logIn(node);
+    expect((await person.get("/state")).text).toContain(`Withdrawal of ${PERSON}`);
+    expect((await person.get("/withdraw-page?collection=default")).text).toContain("invalid (2014-35 to 2014)");
   },
   DEADLINE_MS,
 );

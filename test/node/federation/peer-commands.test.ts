@@ -31,11 +31,11 @@ async function tellAll(data: string) {
   const done = async (...args: readonly string[]) =>
     expect(await runCommandInProcess(...args, ...on)).toMatchObject({ exitCode: 0 });
   await done("peer", "add", ADDRESS, "--node-id", PEER);
-  await done("peer", "add", ADDRESS, "--node-id", PEER);
+  await done("peer", "add", ADDRESS, "--node-id", ` ${PEER.toUpperCase()}\n`);
   expect(await peers()).toMatchObject([
     { node_id: PEER, endpoint: BASE, origin: "authored", admission: "approved", trust: "unknown" },
   ]);
-  await done("peer", "block", PEER);
+  await done("peer", "block", PEER.toUpperCase());
   expect(await peers()).toMatchObject([{ node_id: PEER, endpoint: BASE, admission: "blocked" }]);
   const blocked = await runCommandInProcess("peer", "add", ADDRESS, "--node-id", PEER, ...on);
   expect(blocked.exitCode).toBe(1);

@@ -1,8 +1,9 @@
-/** Two real nodes: what an archive withdrew or excluded is not served from the copy of a peer. */
+/** Two real nodes: what an archive withdrew, excluded or restricted is not served from the copy of a peer. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { DEFAULT_LIMITS } from "../../../node/src/contract/config-schema.ts";
+import { logIn } from "../../testkit/logged-in.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { SYNC_TIMEOUT_MS, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -14,15 +15,20 @@ const WITHHELD = { capture: 404, hits: 0 };
 
 afterEach(stopNodes);
 
-test("withdrawn files, withdrawn pages and excluded pages are neither captures nor search results", async () => {
+test("withdrawn, excluded, private and embargoed pages are neither captures nor search results", async () => {
   const sample = (name: string) => sampleFile({ name, pages: 1 });
   const file = sample("file");
   const page = sample("page");
   const excluded = sample("excluded");
   const other = sample("other");
+  const closed = sample("closed");
+  const late = sample("late");
   await using dir = await tempDir("withheld-pages");
   const config = join(dir.path, "config.json");
-  const collections = [{ name: "default", access: "Public", embargoSeconds: 0, exclude: ["excluded.example.org"] }];
+  const collections = [
+    { name: "default", access: "Public", embargoSeconds: 0, exclude: ["excluded.example.org"] },
+    { name: "late", access: "Public", embargo: "100 years" },
+  ];
   const settings = { schemaVersion: 1, name: "own", capabilities: ["store", "search", "index"], logLevel: "info" };
   const listen = { federation: "127.0.0.1:8443" };
   await writeFile(
@@ -34,8 +40,8 @@ test("withdrawn files, withdrawn pages and excluded pages are neither captures n
   await peer.addPeer(own);
   await using archive = new NodeArchive(own.node);
   await using atPeer = new NodeArchive(peer.node);
-  for (const one of [file, page, excluded, other]) await upload(peer, one, `${one.word}.warc.gz`);
-  for (const { sha256 } of [file, page, excluded, other]) await atPeer.searchable(sha256);
+  for (const one of [file, page, excluded, other, closed, late]) await upload(peer, one, `${one.word}.warc.gz`);
+  for (const { sha256 } of [file, page, excluded, other, closed, late]) await atPeer.searchable(sha256);
 
   await using reader = nodeClient(own.node.url, { ca: own.node.caPem });
   const shown = async ({ urls: [url], word }: SampleFile) => {
@@ -44,11 +50,32 @@ test("withdrawn files, withdrawn pages and excluded pages are neither captures n
     return { capture: status, hits: (json as { readonly hits: readonly unknown[] }).hits.length };
   };
   // Only the peer has them so far.
-  for (const one of [file, page, other]) await expect.poll(() => shown(one), SOON).toEqual(SERVED);
+  for (const one of [file, page, other, closed, late]) await expect.poll(() => shown(one), SOON).toEqual(SERVED);
 
   await upload(own, file, "file.warc.gz");
   expect((await archive.withdraw(file.sha256)).status).toBe(204);
   const request = { address: page.urls[0], reason: "a court order", tellReaders: false };
   expect((await archive.send("POST", "/api/v1/collections/default/withdrawn-pages", request)).status).toBe(200);
   expect(await Promise.all([file, page, excluded, other].map(shown))).toEqual([WITHHELD, WITHHELD, WITHHELD, SERVED]);
+
+  // The peer has these files in a public collection of another name.
+  const person = await logIn(own.node);
+  const setAccess = (access: string) => person.send("/collection", "/collection", { name: "theses", access });
+  await setAccess("Public");
+  await archive.upload(closed.bytes, "theses");
+  await archive.upload(late.bytes, "late");
+  expect(await shown(closed)).toEqual(SERVED);
+  await setAccess("Private");
+  expect(await Promise.all([closed, late, other].map(shown))).toEqual([WITHHELD, WITHHELD, SERVED]);
+  for (const path of ["/timemap/link/", "/timegate/", "/web/2026mp_/"]) {
+    expect((await reader.call(`${path}${closed.urls[0]}`)).status, path).toBe(404);
+  }
+  expect((await archive.get(`/memento/2026id_/${closed.urls[0]}`)).status).toBe(200);
+  expect((await archive.get(`/memento/2026id_/${late.urls[0]}`)).status).toBe(404);
+  // One collection that shows the file is enough.
+  await archive.upload(closed.bytes);
+  const inPeersCollection = await reader.call(`/api/v1/search?q=${closed.word}&timeout_ms=10000`);
+  expect(inPeersCollection.json).toMatchObject({
+    hits: [{ sources: expect.arrayContaining([peer.node.nodeId]) as unknown }],
+  });
 });

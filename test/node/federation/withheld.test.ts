@@ -34,6 +34,15 @@ test("a withdrawn file's capture is withheld, even from another file of a peer, 
     const withheld = async () => [...(await search(captures, signal))];
     await storeFile(archive, "default", file);
     expect(await withheld()).toEqual([]);
+    // A peer that does not name the file is matched by URL and time.
+    const closed = config.collections.map((collection) => ({ ...collection, access: "Private" as const }));
+    const whenPrivate = createWithheld(
+      () => closed,
+      holdings,
+      async () => left,
+      { hidden: [] },
+    );
+    expect([...(await whenPrivate([...captures, PAGE], signal))]).toEqual([captures[2], PAGE]);
     await withdrawals.withdraw("default", sha256Of(file), signal);
     expect(await withheld()).toEqual([captures[0], captures[2]]);
     left.add(sha256Of(file));

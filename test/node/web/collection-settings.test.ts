@@ -1,6 +1,7 @@
 /** Collections that users create, describe and restrict in the browser. */
 import { expect, test } from "vitest";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { logIn } from "../../testkit/logged-in.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
@@ -66,6 +67,43 @@ test(
     expect(page).toContain("Theses &lt;b&gt;");
     expect(page).toContain('<p lang="en">Two.</p>');
     expect(page).toContain('href="mailto:a@example.org"');
+  },
+  DEADLINE_MS,
+);
+
+test.skipIf(!hasBrowser())(
+  "no button of the settings page drops the chosen access level, and an old form does not undo it",
+  async () => {
+    await using node = await startArchiveNode();
+    const person = await logIn(node);
+    await person.send("/collection", "/collection", { name: "theses", access: "Public", embargo: "0" });
+    await using browser = await openBrowser();
+    const context = await browser.newContext();
+    const [page, old] = [await context.newPage(), await context.newPage()];
+    const [name = "", value = ""] = person.cookie.split("=");
+    await context.addCookies([{ name, value, url: node.webUrl ?? "" }]);
+    for (const tab of [page, old]) await tab.goto(`${node.webUrl}/collection?name=theses`);
+    const anonymous = async () => (await fetch(`${node.webUrl}/theses/cdx?url=${PAGE}`)).status;
+
+    await page.getByLabel("Readable by").selectOption("Private");
+    await page
+      .getByLabel("Image file")
+      .setInputFiles({ name: "a.png", mimeType: "image/png", buffer: Buffer.from("") });
+    const asked = page.waitForEvent("dialog").then((dialog) => dialog.dismiss());
+    await page.getByRole("button", { name: "Upload image" }).click();
+    await asked;
+    await page.getByLabel("Title", { exact: true }).fill("Theses");
+    page.once("dialog", (dialog) => void dialog.accept());
+    await page.getByRole("button", { name: "Save description" }).click();
+    await page.getByText("Your changes were saved. Readable by: Logged-in users.").waitFor();
+    expect(await anonymous()).toBe(401);
+
+    await old.getByLabel("Contact for readers").fill("a@example.org");
+    await old.getByRole("button", { name: "Save access settings" }).click();
+    await old.getByText("Your changes were saved.").waitFor();
+    expect(await anonymous()).toBe(401);
+    expect(await old.getByLabel("Title", { exact: true }).inputValue()).toBe("Theses");
+    expect(await old.getByLabel("Contact for readers").inputValue()).toBe("a@example.org");
   },
   DEADLINE_MS,
 );

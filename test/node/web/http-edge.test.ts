@@ -101,9 +101,32 @@ test("collections that need the token are listed with the token only", async () 
   expect(await names(bearer)).toEqual(["default", "secret", "peers"]);
 });
 
-test("an unknown collection is reported as unknown", async () => {
-  expectProblem(await client.call("/api/v1/collections/nothing/warcs"), 404, "collection-unknown");
-  expectProblem(await client.call("/nothing/cdx?url=example.org"), 404, "collection-unknown");
+test.each([
+  "/NAME/",
+  "/NAME/2024/http://example.org/",
+  "/NAME/*/http://example.org/",
+  "/NAME/cdx?url=example.org",
+  "/NAME/timemap/link/http://example.org/",
+  "/search?q=a&collection=NAME",
+  "/collection?name=NAME",
+  "/collection/image?name=NAME",
+  "/api/v1/search?q=a&collection=NAME",
+  "/api/v1/search?q=a&collection=NAME&scope=local",
+  "/api/v1/collections/NAME/warcs",
+  "/api/v1/collections/NAME/wacz",
+  "/api/v1/federation/captures/NAME/2024id_/http://example.org/",
+  "/wasapi/v1/webdata?collection=NAME",
+])("%s does not confirm the name of a private collection", async (path) => {
+  const responseFor = async (name: string) => {
+    const { status, text } = await client.call(path.replace("NAME", name), { headers: { accept: "text/html" } });
+    return [status, text.replaceAll(name, "NAME").replace(/<code>[^<]*|"instance":"[^"]*/g, "")];
+  };
+  expect(await responseFor("secret")).toEqual(await responseFor("absent"));
+});
+
+test("an unknown collection is reported as unknown to those who may read all collections", async () => {
+  expectProblem(await client.call("/api/v1/collections/nothing/warcs", { headers: bearer }), 404, "collection-unknown");
+  expectProblem(await client.call("/nothing/cdx?url=example.org", { headers: bearer }), 404, "collection-unknown");
   expectProblem(
     await client.call("/api/v1/collections/nothing/warcs", {
       method: "POST",

@@ -85,7 +85,7 @@ export interface EditsInput {
   readonly descending?: boolean | undefined;
 }
 
-/** Identifies a peer's capture, to check whether this archive withdrew it. */
+/** Identifies a peer's capture, to check whether this archive has or withdrew it. */
 export interface CaptureOfPeer {
   readonly urlkey: string;
   /** 14 digits. */
@@ -94,8 +94,8 @@ export interface CaptureOfPeer {
   readonly file?: string | undefined;
 }
 
-/** A capture from a withdrawn file. A capture that was in several files has one entry for each. */
-export interface WithdrawnCapture {
+/** A peer's capture in a stored or withdrawn file. A capture that was in several files has one entry for each. */
+export interface LocalCapture {
   /** Its index in the input list. */
   readonly place: number;
   readonly collection: string;
@@ -242,7 +242,8 @@ export type CatalogReads = JournalReads & {
    * The captures that were withdrawn from any collection, with their files. Files that were ingested again do not
    * count.
    */
-  readonly withdrawnAmong: (captures: readonly CaptureOfPeer[]) => readonly WithdrawnCapture[];
+  readonly heldAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
+  readonly withdrawnAmong: (captures: readonly CaptureOfPeer[]) => readonly LocalCapture[];
   /** When a file with a capture of this key was last withdrawn from one of these collections, RFC 3339. */
   readonly keyWithdrawnAt: (query: {
     readonly collections: readonly string[];

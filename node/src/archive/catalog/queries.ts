@@ -179,6 +179,26 @@ const WITHDRAWN_CAPTURES = `
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
     ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}`;
 
+/** The same input. Finds those whose file is held and, where the file is not given, those whose key and time are. */
+const HELD_CAPTURES = `
+  SELECT asked.key AS place, n.name AS collection_name, b.hash FROM json_each(?1) asked
+    CROSS JOIN blobs b INDEXED BY blobs_by_hash ON b.hash = asked.value ->> 2 JOIN collections n ON n.id = b.collection
+  UNION
+  SELECT asked.key, n.name, b.hash FROM json_each(?1) asked CROSS JOIN collections n
+    CROSS JOIN captures c ON c.collection = n.id AND c.urlkey = asked.value ->> 0 AND c.timestamp = asked.value ->> 1
+    JOIN blobs b ON b.sequence = c.blob WHERE asked.value ->> 2 IS NULL`;
+
+function localCaptures(database: DatabaseSync, sql: string): CatalogReads["heldAmong"] {
+  return (captures) =>
+    prepared(database, sql)
+      .all(JSON.stringify(captures.map(({ urlkey, timestamp, file }) => [urlkey, Number(timestamp ?? 0), file])))
+      .map(({ place, collection_name: collection, hash }) => ({
+        place: Number(place),
+        collection: String(collection),
+        hash: String(hash),
+      }));
+}
+
 const WITH_KEY = `w.sequence IN (SELECT withdrawal FROM withdrawn_captures WHERE urlkey = :urlkey)
   AND c.name IN (SELECT value FROM json_each(:collections)) ORDER BY w.sequence DESC LIMIT 1`;
 
@@ -200,7 +220,7 @@ function toWithdrawn(row: Record<string, SQLOutputValue>): WithdrawnFile {
 
 function withdrawals(database: DatabaseSync): Pick<
   CatalogReads,
-  "withdrawn" | "withdrawnOf" | "withdrawnAmong" | "keyWithdrawnAt" | "wasWithdrawn" | "withdrawnAfter"
+  "withdrawn" | "withdrawnOf" | "withdrawnAmong" | "heldAmong" | "keyWithdrawnAt" | "wasWithdrawn" | "withdrawnAfter"
 > & {
   readonly withdrawnSince: (collection: string, after: number, limit: number) => readonly WithdrawnFile[];
 } {
@@ -210,14 +230,8 @@ function withdrawals(database: DatabaseSync): Pick<
     withdrawn: ({ collection, hash }) =>
       found("c.name = :collection AND w.hash = :hash ORDER BY w.sequence DESC LIMIT 1", { collection, hash })[0],
     withdrawnOf: among(database, "withdrawn"),
-    withdrawnAmong: (captures) =>
-      prepared(database, WITHDRAWN_CAPTURES)
-        .all(JSON.stringify(captures.map(({ urlkey, timestamp, file }) => [urlkey, Number(timestamp ?? 0), file])))
-        .map(({ place, collection_name: collection, hash }) => ({
-          place: Number(place),
-          collection: String(collection),
-          hash: String(hash),
-        })),
+    withdrawnAmong: localCaptures(database, WITHDRAWN_CAPTURES),
+    heldAmong: localCaptures(database, HELD_CAPTURES),
     keyWithdrawnAt: ({ collections, urlkey }) =>
       found(WITH_KEY, { collections: JSON.stringify(collections), urlkey })[0]?.withdrawnAt,
     wasWithdrawn: (hash) => found("w.hash = :hash LIMIT 1", { hash }).length > 0,

@@ -10,6 +10,8 @@ export interface PageWithdrawalService
   extends Pick<WithdrawnPages, "of" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {
   /** The currently visible captures that a withdrawal would hide. */
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
+  /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
+  covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** What exclusions would hide. */
   previewExcluded(collection: string, exclude: readonly string[], signal: AbortSignal): Promise<HiddenPreview>;
   /**

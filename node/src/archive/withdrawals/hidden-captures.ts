@@ -1,5 +1,5 @@
 /** Determines which captures of a collection are hidden because their URL was withdrawn. Pure. */
-import { type AddressInTime, firstMoment, isPrefix, lastMoment } from "../../contract/address-in-time.ts";
+import { type AddressInTime, firstMoment, hiddenPeriod, isPrefix, lastMoment } from "../../contract/address-in-time.ts";
 import { surt } from "../captures/surt.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
 
@@ -26,7 +26,9 @@ export function excludedCaptures(exclude: readonly string[]): readonly HiddenCap
 }
 
 /** @param withdrawn - without an `addressProblem` */
-export function hiddenCaptures({ address, from, to }: AddressInTime): readonly HiddenCaptures[] {
+export function hiddenCaptures(withdrawn: AddressInTime): readonly HiddenCaptures[] {
+  const { address } = withdrawn;
+  const { from, to } = hiddenPeriod(withdrawn);
   const times = {
     timeFrom: from === undefined ? ALL_TIMES.timeFrom : firstMoment(from),
     timeTo: to === undefined ? ALL_TIMES.timeTo : lastMoment(to),

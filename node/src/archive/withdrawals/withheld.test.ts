@@ -14,7 +14,7 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
   const hidden = hiddenCaptures({ address: "open.example/page", from: "2020" });
   const withheld = createWithheld(
     () => collections,
-    { withdrawnAmong },
+    { withdrawnAmong, heldAmong: async () => [] },
     async () => new Set(),
     { hidden },
   );
@@ -24,6 +24,7 @@ test("captures of peers are hidden if any collection excludes or withdrew them",
     { urlkey: "example,shut,www)/a" },
     { urlkey: "example,open)/", timestamp: "20210101000000" },
     { urlkey: "example,open)/page", timestamp: "20200101000000" },
+    { urlkey: "urn:text:http://open.example/page", timestamp: "20200101000000" },
     // A peer's capture without a timestamp may be the withdrawn one.
     { urlkey: "example,open)/page" },
     { urlkey: "example,open)/page", timestamp: "20190101000000" },
@@ -44,10 +45,27 @@ test("captures of a freed copy are shown, unless they were withdrawn with anothe
   ];
   const withheld = createWithheld(
     () => [],
-    { withdrawnAmong: async () => found },
+    { withdrawnAmong: async () => found, heldAmong: async () => [] },
     async (collection, hashes) => new Set(collection === "web" ? hashes.filter((hash) => hash === left) : []),
     { hidden: [] },
   );
   const captures = ["a", "b", "c"].map((path) => ({ urlkey: `example,open)/${path}`, timestamp: "20200101000000" }));
   expect([...(await withheld(captures, signal))]).toEqual(captures.slice(1));
+});
+
+test("a freed copy keeps the access level and the embargo of its collection", async () => {
+  const collections = [
+    { name: "closed", access: "Private" as const, embargoSeconds: 0, exclude: [] },
+    { name: "late", access: "Public" as const, embargoSeconds: 3_600, exclude: [] },
+  ];
+  const freed = ["closed", "late", "late"].map((collection, place) => ({ place, collection, hash: "a" }));
+  const withheld = createWithheld(
+    () => collections,
+    { withdrawnAmong: async () => freed, heldAmong: async () => [] },
+    async (_collection, hashes) => new Set(hashes),
+    { hidden: [] },
+  );
+  const captures = ["2020", "2999", "2020"].map((year) => ({ urlkey: "example)/", timestamp: `${year}0101000000` }));
+  expect([...(await withheld(captures, signal, "public"))]).toEqual(captures.slice(0, 2));
+  expect([...(await withheld(captures, signal, "member"))]).toEqual([captures[1]]);
 });

@@ -36,7 +36,7 @@ const MAX_TRIES = 3;
 export interface FederatedCapturesDeps {
   readonly captures: RawCaptureService;
   readonly lists: CaptureListService;
-  readonly peers: Pick<PeerCaptureQueries, "ask">;
+  readonly peers: Pick<PeerCaptureQueries, "ask" | "shown">;
   readonly remote: Pick<PeerCaptures, "open">;
   /** Whether the rate limit allows sending another anonymous query to peers. */
   readonly mayAskAnonymously: () => boolean;
@@ -68,11 +68,31 @@ export async function nearestOfTrustedPeers(
   const found = await candidates(deps, audience, wanted, TIMEOUTS_MS.withoutLocal, signal);
   const trusted = found.filter(({ isTrusted }) => isTrusted);
   for (const { nodeId, capture } of bestFirst(trusted, wanted).slice(0, MAX_TRIES)) {
-    const open = async () => (nodeId === undefined ? undefined : deps.remote.open(nodeId, capture, signal));
+    const open = async () => (nodeId === undefined ? undefined : openAtPeer(deps, nodeId, capture, audience, signal));
     const opened = await unlessFailed(open, [], signal);
     if (opened !== undefined) return opened;
   }
   return undefined;
+}
+
+/** The peer serves the capture nearest to the time, which need not be the one that it listed. */
+async function openAtPeer(
+  { remote, peers }: Pick<FederatedCapturesDeps, "peers" | "remote">,
+  nodeId: string,
+  listed: ListedCapture,
+  audience: Audience | undefined = "public",
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  const opened = await remote.open(nodeId, listed, signal);
+  if (opened === undefined || opened.timestamp === listed.timestamp) return opened;
+  let isShown = false;
+  try {
+    const served = [{ timestamp: opened.timestamp }];
+    isShown = (await peers.shown(served, { url: listed.url, audience }, signal)).length > 0;
+    return isShown ? opened : undefined;
+  } finally {
+    if (!isShown) await opened[Symbol.asyncDispose]();
+  }
 }
 
 function mayAsk({ mayAskAnonymously }: FederatedCapturesDeps, { audience }: View): boolean {
@@ -114,7 +134,7 @@ async function nearestOfAll(
   );
   if (own !== undefined && !isExact) found.unshift({ capture: own, nodeId: undefined, isTrusted: true });
   for (const { nodeId, capture } of bestFirst(found, wanted).slice(0, MAX_TRIES)) {
-    const open = nodeId === undefined ? here : () => deps.remote.open(nodeId, capture, signal);
+    const open = nodeId === undefined ? here : () => openAtPeer(deps, nodeId, capture, view.audience, signal);
     const opened = await unlessFailed(open, failures, signal);
     if (opened !== undefined) return opened;
   }

@@ -92,7 +92,7 @@ export class PeerCaptureQueries {
       if (response.status === 200 && Value.Check(CaptureListSchema, response.body)) {
         const captures = response.body.captures.slice(0, limit).map((one) => ({ ...one, status: one.status }));
         const listed = matchingUrl(captures, url);
-        const shown = await this.#withoutWithheld(listed, surt(url), signal);
+        const shown = await this.shown(listed, query, signal);
         const isHidden = near !== undefined && listed.length > 0 && shown.length === 0;
         // The peer's nearest capture is withheld here, but it may have others.
         if (isHidden) return await this.#queryOne(peer, { ...query, asked: others, limit: CAPTURE_LIST.rows }, signal);
@@ -108,18 +108,20 @@ export class PeerCaptureQueries {
     return { peer, nodeId, hasAnswered: false, captures: [] };
   }
 
-  async #withoutWithheld(
-    captures: readonly ListedCapture[],
-    urlkey: string,
+  /** Those captures of a URL that this archive does not withhold from the audience. */
+  async shown<C extends Pick<ListedCapture, "timestamp" | "file">>(
+    captures: readonly C[],
+    { url, audience }: Pick<PeerQuery, "url" | "audience">,
     signal: AbortSignal,
-  ): Promise<readonly ListedCapture[]> {
+  ): Promise<readonly C[]> {
+    const urlkey = surt(url);
     const listed = captures.map((capture) => ({
       capture,
       urlkey,
       timestamp: capture.timestamp,
       file: capture.file,
     }));
-    const withheld = await this.#deps.withheld(listed, signal);
+    const withheld = await this.#deps.withheld(listed, signal, audience);
     return listed.filter((one) => !withheld.has(one)).map(({ capture }) => capture);
   }
 }

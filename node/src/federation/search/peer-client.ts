@@ -102,7 +102,12 @@ export class PeerClient {
       if (validated === undefined) return { status: "incompatible", tookMs: tookMs() };
       const status = statusOfResponse(validated);
       if (status === "timeout") return { status, tookMs: tookMs(), isExcused: true };
-      const leaf = await withoutWithheld(validated.leaf, withheld, deadline.signal);
+      const audience = message.audience === "member" ? "member" : "public";
+      const leaf = await withoutWithheld(
+        validated.leaf,
+        (hits, signal) => withheld(hits, signal, audience),
+        deadline.signal,
+      );
       return { status, leaf, tookMs: tookMs() };
     } catch (error) {
       if (deadline.signal.aborted) return { status: "timeout", tookMs: tookMs() };

@@ -20,6 +20,8 @@ import {
 import { collectionExclusionProblem } from "../../contract/exclusions.ts";
 import { publicUrlProblem } from "../../contract/public-url.ts";
 import { targetCollectionProblem } from "../../contract/source-and-crawl-checks.ts";
+import { withFileNames } from "./archive-node-names.ts";
+import { type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
 import { crawlProblem } from "./crawl-problem.ts";
 import { dataFiles } from "./data-files.ts";
 import { memberName } from "./env.ts";
@@ -57,8 +59,8 @@ export interface LoadedConfig {
    * embedded defaults.
    */
   readonly digest: string;
-  /** Fields of the file that this version does not know, as JSON pointers: misspelt, or of a newer version. */
-  readonly unknownMembers: readonly string[];
+  /** Fields of the file that this version does not know: misspelt, or of a newer version. */
+  readonly problems: readonly ConfigProblem[];
   /**
    * True if the configuration has no `files`: the node generates and renews its own keys, and `trust.json` is directly
    * in the data folder.
@@ -121,7 +123,7 @@ export async function loadConfig(options: ServeOptions): Promise<LoadedConfig> {
     const reason = "--trust: the trust document is managed by the author of the configuration; change it there";
     throw new StartError("BAD_USAGE", { reason });
   }
-  return { config, digest, unknownMembers: file?.unknownMembers ?? [], embedded, federation, member };
+  return { config, digest, problems: file?.problems ?? [], embedded, federation, member };
 }
 
 function listenWith(base: NodeConfig["listen"], options: ServeOptions): NodeConfig["listen"] {
@@ -171,7 +173,7 @@ async function readConfigFile(file: string) {
     const reason = error instanceof Error ? error.message : String(error);
     return Promise.reject(bad(`neither JSON nor YAML: ${reason}`, error));
   });
-  const parsed = coerceToSchema(NodeConfigSchema, written);
+  const parsed = coerceToSchema(NodeConfigSchema, translated(written, bad));
   if (!Value.Check(NodeConfigSchema, parsed)) {
     const [first] = Value.Errors(NodeConfigSchema, parsed);
     const words = allowedValuesAt(NodeConfigSchema, first?.instancePath ?? "");
@@ -179,24 +181,15 @@ async function readConfigFile(file: string) {
     throw bad(`${first?.instancePath || "/"}: ${problem ?? "does not match the schema"}`);
   }
   checkSemantics(parsed, bad);
-  return { config: parsed, bytes, unknownMembers: unknownIn(NodeConfigSchema as unknown as ObjectShape, parsed, "") };
+  return { ...closeUnknownRestrictions(parsed), bytes };
 }
 
-interface ObjectShape {
-  readonly properties?: Readonly<Record<string, ObjectShape>>;
-  readonly items?: ObjectShape;
-}
-
-/** The fields of a value that its schema does not define, at any depth. */
-function unknownIn(shape: ObjectShape | undefined, value: unknown, path: string): string[] {
-  if (Array.isArray(value)) {
-    return value.flatMap((item: unknown, index) => unknownIn(shape?.items, item, `${path}/${index}`));
+function translated(written: unknown, bad: (reason: string, cause: unknown) => StartError): unknown {
+  try {
+    return withFileNames(written);
+  } catch (error) {
+    throw bad(error instanceof Error ? error.message : String(error), error);
   }
-  const { properties } = shape ?? {};
-  if (properties === undefined || typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([name, member]) =>
-    name in properties ? unknownIn(properties[name], member, `${path}/${name}`) : [`${path}/${name}`],
-  );
 }
 
 /** Validation that the schema cannot express. */

@@ -122,6 +122,8 @@ function pageWithdrawalService({ index, withdrawnPages: pages }: Engines): PageW
       const ranges = hiddenCaptures(withdrawn);
       return previewHidden(index, { collection, ranges, before: pages.hiddenIn(collection) }, signal);
     },
+    covered: (collection, withdrawn, signal) =>
+      previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
     previewExcluded: (collection, exclude, signal) => {
       const ranges = excludedCaptures(exclude);
       return previewHidden(index, { collection, ranges, before: pages.hiddenIn(collection) }, signal);
@@ -226,6 +228,7 @@ function holdingQueries({ index, fullText, fileEvents }: Engines): HoldingQuerie
         blob: infoOf(fullText, blob),
       })),
     sample: (collection, from, signal) => index.read("sample", { collection, from }, signal),
+    heldAmong: (captures, signal) => index.read("heldAmong", captures, signal),
     withdrawnAmong: (captures, signal) => index.read("withdrawnAmong", captures, signal),
     withdrawnOf: async (collection, hashes, signal) =>
       new Set(await index.read("withdrawnOf", { collection, hashes }, signal)),

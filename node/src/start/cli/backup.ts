@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { parseHash } from "../../contract/hash-input.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { callRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
@@ -48,12 +48,15 @@ export async function restore(args: readonly string[], io: CommandIo): Promise<n
     const reason = "--backup: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them";
     throw new StartError("BAD_USAGE", { reason });
   }
-  if (selection.archive !== undefined && !isSha256Hex(selection.archive)) {
+  const archive = parseHash(selection.archive ?? "");
+  if (selection.archive !== undefined && archive === undefined) {
     throw new StartError("BAD_USAGE", { reason: "--archive: expected a node id; archive-node backups lists them" });
   }
   const dataDir = dataFolderOf(data);
   const source = from === undefined ? {} : { from: resolve(from) };
-  requireRunning(await callRunningNode(dataDir, "restore-start", { ...selection, ...source }));
+  requireRunning(
+    await callRunningNode(dataDir, "restore-start", { ...selection, ...(archive && { archive }), ...source }),
+  );
   const { state, backup: name, added, withdrawn, failed, message } = await waitForRestore(dataDir, io);
   if (message !== undefined) await print(io.stderr, `archive-node: ${message}\n`);
   if (state === "Failed") return EXIT_CODES.damaged;

@@ -215,7 +215,7 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
       ...DATA,
       ...COLLECTION,
       "--reason TEXT": "Internal note for the archive's staff.",
-      "--from TIME": "Only captures since this year, month or day, such as `2014-05-31`.",
+      "--from TIME": "Only captures since this year, month or day, such as `2014-05-31` or `31 May 2014`.",
       "--to TIME": "Only captures up to this time.",
       "--silent": "Do not tell readers who open the page that it was withdrawn.",
     },

@@ -1,10 +1,9 @@
 /** Changes the identity in a data folder while no node runs there. Each change needs the folder's lock. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { mkdir } from "node:fs/promises";
-import Value from "typebox/value";
 import { lockDataFolder } from "../../archive/storage/data-lock.ts";
 import { recoveryKeyHash } from "../../contract/delegation.ts";
-import { NodeIdSchema } from "../../contract/documents.ts";
+import { parseHash } from "../../contract/hash-input.ts";
 import { IdentityError } from "../../federation/identity/errors.ts";
 import { readKeyFile } from "../../federation/identity/key-files.ts";
 import { localNodeId } from "../../federation/identity/local-identity.ts";
@@ -62,8 +61,8 @@ export async function protectIdentityIn(dataDir: string, keyFile: string): Promi
 export async function recoverIdentityIn(dataDir: string, keyFile: string, lost: string | undefined): Promise<Moved> {
   using _lock = lockDataFolder(dataDir);
   const { keys } = localFilesOf(dataDir);
-  const old = lost ?? (await localNodeId(keys));
-  if (!Value.Check(NodeIdSchema, old)) {
+  const old = parseHash(lost ?? (await localNodeId(keys)) ?? "");
+  if (old === undefined) {
     throw new StartError("BAD_USAGE", { reason: "specify the lost identity with --node-id: 64 hexadecimal digits" });
   }
   const key = await readKey(keyFile);

@@ -2,7 +2,7 @@
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { federationUrl } from "../../contract/federation-url.ts";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { parseHash } from "../../contract/hash-input.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import type { PeerRow } from "../control/reports.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
@@ -26,8 +26,8 @@ export async function peerAdd(args: readonly string[]): Promise<number> {
   if (endpoint === undefined) {
     throw new StartError("BAD_USAGE", { reason: "URL: expected an address such as https://archive.example.org:8443" });
   }
-  const nodeId = values["node-id"];
-  await commandOn(dataDir, "peer-add", { endpoint, ...(nodeId === undefined ? {} : { nodeId: nodeIdOf(nodeId) }) });
+  const nodeId = values["node-id"] === undefined ? undefined : nodeIdOf(values["node-id"]);
+  await commandOn(dataDir, "peer-add", { endpoint, ...(nodeId === undefined ? {} : { nodeId }) });
   process.stdout.write(`peer ${nodeId ?? ""} added\n`);
   return EXIT_CODES.ok;
 }
@@ -56,7 +56,8 @@ export const peerApprove = changePeer("peer-approve");
 export const peerBlock = changePeer("peer-block");
 
 export function nodeIdOf(text: string): string {
-  if (isSha256Hex(text)) return text;
+  const nodeId = parseHash(text);
+  if (nodeId !== undefined) return nodeId;
   throw new StartError("BAD_USAGE", {
     reason: `"${text}" is not a node id: expected 64 characters of 0-9 and a-f, as printed by archive-node identity`,
   });

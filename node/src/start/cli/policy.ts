@@ -1,6 +1,7 @@
 /** `archive-node policy add|list|remove`: what this node copies from which peer. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { PolicyEntry } from "../../contract/documents.ts";
+import { parseDurationMs } from "../../contract/duration-input.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import type { PolicyRow } from "../control/reports.ts";
@@ -11,7 +12,6 @@ import { nodeIdOf } from "./peer.ts";
 import { PolicyWatch } from "./policy-watch.ts";
 import { tableOf } from "./table.ts";
 
-const SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 const MAX_SECONDS = 365 * 86_400;
 const DEFAULT_INTERVAL = "5m";
 const WATCH_MS = 1_000;
@@ -89,8 +89,7 @@ function missingOf({ wanted, missing, problem }: PolicyRow): string {
 }
 
 function secondsOf(text: string): number {
-  const [, count = "", unit = ""] = /^(\d{1,9})([smhd])$/.exec(text) ?? [];
-  const seconds = Number(count) * (SECONDS[unit] ?? 0);
+  const seconds = Math.floor((parseDurationMs(text) ?? 0) / 1_000);
   if (seconds >= 1 && seconds <= MAX_SECONDS) return seconds;
   throw badUsage("--interval: expected a duration such as 10s, 5m, 1h or 1d, at most 365d");
 }

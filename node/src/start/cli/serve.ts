@@ -59,8 +59,13 @@ export async function serve(args: readonly string[]): Promise<number> {
     crawl: lists.crawl,
   });
   const logger = createLogger(loaded.config.logLevel, loaded.config.name);
-  if (loaded.unknownMembers.length > 0) {
-    const members = loaded.unknownMembers;
+  for (const { path, closedCollections: collections, disablesRole } of loaded.problems) {
+    if (disablesRole === true) logger.error({ member: path }, "a login rule with an unknown field gives no role");
+    if (collections.length === 0) continue;
+    logger.error({ member: path, collections }, "an unknown field may be a restriction, so collections are private");
+  }
+  if (loaded.problems.length > 0) {
+    const members = loaded.problems.map(({ path }) => path);
     logger.warn({ members }, "ignoring configuration fields that this version does not know");
   }
   const stop = stopSignal();

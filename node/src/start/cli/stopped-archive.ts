@@ -1,7 +1,7 @@
 /** Opens the archive of a stopped node for one command. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
-import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import type { HiddenPreview, PageWithdrawal, WithdrawnBlob } from "../../archive/services/withdrawal-service.ts";
 import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
@@ -35,8 +35,12 @@ export async function withdrawPageFromStopped(
   dataDir: string,
   collection: string,
   page: PageWithdrawal,
-): Promise<WithdrawnPage> {
-  return withStoppedArchive(dataDir, ({ withdrawnPages }) => withdrawnPages.withdraw(collection, page, ""));
+  signal: AbortSignal,
+): Promise<HiddenPreview> {
+  return withStoppedArchive(dataDir, async ({ withdrawnPages }) => {
+    await withdrawnPages.withdraw(collection, page, "");
+    return withdrawnPages.covered(collection, page, signal);
+  });
 }
 
 /** Opening the archive runs the same recovery as a normal start. */

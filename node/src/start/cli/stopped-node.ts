@@ -73,9 +73,9 @@ async function stoppedNode(dataDir: string): Promise<CommandContext> {
       const { withdrawFromStopped } = await import("./stopped-archive.ts");
       return withdrawFromStopped(dataDir, { collection, hash }, signal);
     },
-    withdrawPage: async (collection, page) => {
+    withdrawPage: async (collection, page, signal) => {
       const { withdrawPageFromStopped } = await import("./stopped-archive.ts");
-      return withdrawPageFromStopped(dataDir, collection, page);
+      return withdrawPageFromStopped(dataDir, collection, page, signal);
     },
     free: async () => {
       throw new Error("only a running node can check which peers keep the file, and none runs on this folder");

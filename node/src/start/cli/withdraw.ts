@@ -3,8 +3,9 @@
  * URL.
  */
 
+import { type Bounds, dateProblemText, parseBounds, writtenDate } from "../../contract/date-input.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { isSha256Hex } from "../../contract/sha256-hex.ts";
+import { parseHash } from "../../contract/hash-input.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import { parseCommandArgs } from "./options.ts";
@@ -35,29 +36,30 @@ export async function withdrawPage(args: readonly string[]): Promise<number> {
   if (reason === undefined) throw new StartError("BAD_USAGE", { reason: "--reason TEXT is missing" });
   const collection = collectionOf(values.collection);
   const [address = ""] = operands;
-  await commandOn(dataFolderOf(values.data), "withdraw-page", {
-    collection,
-    address,
-    reason,
-    tellReaders: !flags.silent,
-    ...timeOf("from", values.from),
-    ...timeOf("to", values.to),
-  });
+  const period = parseBounds(values);
+  if ("cause" in period) throw new StartError("BAD_USAGE", { reason: `--${period.bound}: ${dateProblemText(period)}` });
+  const page = { collection, address, reason, tellReaders: !flags.silent, ...period };
+  const hidden = await commandOn(dataFolderOf(values.data), "withdraw-page", page);
   process.stdout.write(`${address} withdrawn from collection ${collection}\n`);
+  if (hidden === null) return EXIT_CODES.ok;
+  const captures = `${hidden.isCut ? "at least " : ""}${hidden.captures} capture${hidden.captures === 1 ? "" : "s"}`;
+  process.stdout.write(`${captures} hidden${periodText(period)}\n`);
+  if (hidden.captures === 0) {
+    process.stderr.write("archive-node: the collection has no such capture: check the address and the period\n");
+  }
   return EXIT_CODES.ok;
 }
 
-function timeOf<const N extends "from" | "to">(name: N, time: string | undefined): { readonly [K in N]?: string } {
-  if (time === undefined) return {};
-  const digits = time.replaceAll("-", "");
-  if (/^\d{4,14}$/.test(digits)) return { [name]: digits } as { readonly [K in N]: string };
-  throw new StartError("BAD_USAGE", { reason: `--${name}: expected a year, a month or a day, such as 2014-05-31` });
+function periodText({ from, to }: Bounds): string {
+  const ends = [from && `from ${writtenDate(from)}`, to && `to ${writtenDate(to)}`].filter((end) => end !== undefined);
+  return ends.length === 0 ? "" : `, ${ends.join(" ")} (UTC)`;
 }
 
 /** Validates the arguments that identify a stored file. @throws {StartError} `BAD_USAGE` */
-export function fileOf(hash = "", collection?: string): { readonly collection: string; readonly hash: string } {
-  if (!isSha256Hex(hash)) {
-    const reason = `"${hash}" is not a file hash: expected 64 characters of 0-9 and a-f, as shown by uploads and file lists`;
+export function fileOf(typed = "", collection?: string): { readonly collection: string; readonly hash: string } {
+  const hash = parseHash(typed);
+  if (hash === undefined) {
+    const reason = `"${typed}" is not a file hash: expected 64 characters of 0-9 and a-f, as shown by uploads and file lists`;
     throw new StartError("BAD_USAGE", { reason });
   }
   return { collection: collectionOf(collection), hash };

@@ -4,7 +4,7 @@
  */
 import Type, { type Static, type TSchema } from "typebox";
 import { grantsOf, ROLES } from "../../archive/caller.ts";
-import type { PageWithdrawal, WithdrawnBlob, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
+import type { HiddenPreview, PageWithdrawal, WithdrawnBlob } from "../../archive/services/withdrawal-service.ts";
 import type { CrawlService, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
@@ -46,8 +46,8 @@ export interface CommandContext extends BackupContext {
   readonly forget: (nodeId: string) => Promise<void>;
   /** Removes a file from a collection; `undefined` if the collection never held it. Throws `StorageError`. */
   readonly withdraw: (collection: string, hash: string, signal: AbortSignal) => Promise<WithdrawnBlob | undefined>;
-  /** Hides the captures of an address. Throws `StorageError`. */
-  readonly withdrawPage: (collection: string, page: PageWithdrawal) => Promise<WithdrawnPage>;
+  /** Hides the captures of an address, and returns them. Throws `StorageError`. */
+  readonly withdrawPage: (collection: string, page: PageWithdrawal, signal: AbortSignal) => Promise<HiddenPreview>;
   /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
   readonly free: (collection: string, hash: string, signal: AbortSignal) => Promise<readonly string[] | undefined>;
   /** Copies that `free` deleted. */
@@ -149,7 +149,8 @@ export interface CommandResults extends BackupResults {
   readonly "policy-list": readonly PolicyRow[];
   readonly "policy-remove": null;
   readonly withdraw: WithdrawnBlob;
-  readonly "withdraw-page": null;
+  /** `null` from a node of an earlier release. */
+  readonly "withdraw-page": Pick<HiddenPreview, "captures" | "isCut"> | null;
   readonly free: readonly string[];
   readonly freed: readonly FreedRow[];
   /** Its id. */
@@ -201,11 +202,11 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
     if (withdrawn === undefined) throw new ControlError("FILE_UNKNOWN", { collection, hash });
     return withdrawn;
   },
-  "withdraw-page": async ({ withdrawPage }, { collection, ...page }) => {
+  "withdraw-page": async ({ withdrawPage }, { collection, ...page }, signal) => {
     const problem = addressProblem(page);
     if (problem !== undefined) throw new ControlError("BAD_ADDRESS", { problem });
-    await withdrawPage(collection, page);
-    return null;
+    const { captures, isCut } = await withdrawPage(collection, page, signal);
+    return { captures, isCut };
   },
   free: async (context, { collection, hash }, signal) => {
     const holders = await context.free(collection, hash, signal);

@@ -12,7 +12,7 @@ import { CRAWL_TEXTS } from "./crawls-page.ts";
 import { clockOf, FORMATS } from "./formats.ts";
 import { Html, html } from "./html.ts";
 import { type Catalog, inEnglish, type Language } from "./language.ts";
-import { element, LIVE_SCRIPT, pageOf } from "./layout.ts";
+import { element, LIVE_SCRIPT, pageOf, unsavedInputGuard } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
 import { checkPath, checksPath, collectionPath, pagePath } from "./paths.ts";
 import { de } from "./texts/check.de.ts";
@@ -49,7 +49,7 @@ ${comparisonSection(page, language)}${reviewSection(page, language)}
 <p role="status" id="status">${summaryOf(page, language)}</p>
 <div id="live">${page.fetch && fetchedList(page.fetch, language)}${missingList(page, language)}${fetchForm(page, language)}</div></section>
 ${substitutedSection(found, language)}
-${element("script", LIVE_SCRIPT)}`;
+${element("script", LIVE_SCRIPT)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${url}`, main, query: "" });
 }
 

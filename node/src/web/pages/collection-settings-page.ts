@@ -3,11 +3,12 @@
 import type { HiddenPreview } from "../../archive/services/withdrawal-service.ts";
 import type { CollectionDescription, CollectionRules } from "../../contract/collection-settings.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../contract/raster-image.ts";
+import { fieldsOf } from "./collection-fields.ts";
 import { errorNotice, successNotice } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import type { Catalog, Language } from "./language.ts";
-import { pageOf } from "./layout.ts";
+import { pageOf, unsavedInputGuard } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "./paths.ts";
 import { de } from "./texts/collection-settings.de.ts";
@@ -32,7 +33,9 @@ export interface CollectionSettingsPage {
   /** What the typed exclusions would hide. */
   readonly preview?: HiddenPreview;
   readonly error?: SettingsError;
-  readonly isSaved?: boolean;
+  readonly saved?: "settings" | "image" | undefined;
+  /** `fingerprintOf` the fields before the user changed any. */
+  readonly opened: string;
   readonly formToken: string;
 }
 
@@ -55,24 +58,31 @@ export function collectionSettingsPath(name: string): string {
 export function collectionSettingsPage(page: CollectionSettingsPage, language: Language): string {
   const t = TEXTS[language];
   const { name, isNew, owner, isManageable, error } = page;
-  const access = owner === undefined && isManageable ? rulesForm(page, language) : readOnlyRules(page, language);
-  const settings = isNew
-    ? access
-    : html`${descriptionForm(page, language)}${imageForm(page, language)}
-<section aria-labelledby="rules"><h2 id="rules">${t.access.heading}</h2>${access}</section>`;
+  const access = owner === undefined && isManageable ? rulesFields(page, language) : readOnlyRules(page, language);
+  const sections = isNew
+    ? html`<div class="fields">${access}</div>`
+    : html`<input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${page.opened}">
+${descriptionFields(page, language)}
+<section aria-labelledby="rules"><h2 id="rules">${t.access.heading}</h2><div class="fields">${access}</div></section>`;
+  const isUnsaved = page.preview !== undefined || (error !== undefined && !error.kind.startsWith("image-"));
+  // One form, so that each of its buttons saves both the description and the access settings.
   const main = html`<h1>${isNew ? t.newCollection : t.heading(viewLink(name, language))}</h1>
-${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${page.isSaved === true ? successNotice(t.saved) : undefined}
-${settings}`;
+${errorNotice(error && t.errors[error.kind](error.value ?? ""))}${savedNotice(page, language)}
+<form method="post" action="${COLLECTION_SETTINGS_PATH}"${isUnsaved ? html` data-unsaved` : undefined}>${formTokenField(page.formToken)}${sections}</form>
+${isNew ? undefined : html`${imageForm(page, language)}${unsavedInputGuard(language)}`}`;
   return pageOf({ language, title: isNew ? t.newCollection : t.title, main, query: "" });
 }
 
-function descriptionForm(
-  { name, description, isManageable, formToken }: CollectionSettingsPage,
-  language: Language,
-): Html {
+function savedNotice({ saved, rules }: CollectionSettingsPage, language: Language): Html | undefined {
+  if (saved === undefined) return undefined;
+  const t = TEXTS[language];
+  return successNotice(`${saved === "image" ? t.image.saved : t.saved} ${t.access.summary(t.readers[rules.access])}`);
+}
+
+function descriptionFields({ description, isManageable }: CollectionSettingsPage, language: Language): Html {
   const t = TEXTS[language].description;
   return html`<section aria-labelledby="description"><h2 id="description">${t.heading}</h2>
-<form class="fields" method="post" action="${COLLECTION_SETTINGS_PATH}/description">${formTokenField(formToken)}<input type="hidden" name="name" value="${name}">
+<div class="fields">
 <label for="title">${t.title}</label><input id="title" name="title" value="${description.title}" maxlength="200">
 <label for="text">${t.text}</label><textarea id="text" name="text" rows="6" maxlength="10000">${description.text}</textarea>
 <label for="language">${t.language}</label><input id="language" name="language" value="${description.language}" maxlength="35" pattern="[A-Za-z]{2,8}(-[A-Za-z0-9]{1,8})*" aria-describedby="language-hint">
@@ -80,7 +90,7 @@ function descriptionForm(
 <label for="contact">${t.contact}</label><input id="contact" name="contact" value="${description.contact}" maxlength="300" aria-describedby="contact-hint">
 <p class="hint" id="contact-hint">${t.contactHint}</p>
 <label class="tick"><input type="checkbox" name="silent"${description.isSilent === true ? html` checked` : undefined}${isManageable ? undefined : html` disabled`}> ${t.silent}</label>
-<button>${t.save}</button></form></section>`;
+<button name="do" value="save">${t.save}</button></div></section>`;
 }
 
 function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, language: Language): Html {
@@ -97,9 +107,7 @@ function imageForm({ name, imageHash, formToken }: CollectionSettingsPage, langu
 <button>${t.upload}</button></form></section>`;
 }
 
-const DAY_SECONDS = 24 * 3_600;
-
-function rulesForm({ name, isNew, rules, preview, formToken }: CollectionSettingsPage, language: Language): Html {
+function rulesFields({ name, isNew, description, rules, preview }: CollectionSettingsPage, language: Language): Html {
   const { access: t, readers } = TEXTS[language];
   const options = Object.entries(readers).map(
     ([access, text]) =>
@@ -109,17 +117,18 @@ function rulesForm({ name, isNew, rules, preview, formToken }: CollectionSetting
     ? html`<input type="hidden" name="new" value="true"><label for="name">${t.name}</label>
 <input id="name" name="name" value="${name}" required maxlength="63" pattern="[a-z0-9]([\\-_a-z0-9]*[a-z0-9])?" autocapitalize="none" spellcheck="false" aria-describedby="name-hint">
 <p class="hint" id="name-hint">${t.nameHint}</p>`
-    : html`<input type="hidden" name="name" value="${name}">`;
+    : undefined;
+  const fields = fieldsOf({ description, rules });
   const hidden = preview && hiddenCaptures(preview, language);
-  return html`<form class="fields" method="post" action="${COLLECTION_SETTINGS_PATH}">${formTokenField(formToken)}${nameField}
+  return html`${nameField}
 <label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
-<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${rules.networks?.join("\n")}</textarea>
+<label for="networks">${t.networks}</label><textarea id="networks" name="networks" rows="2" spellcheck="false" aria-describedby="networks-hint">${fields.networks}</textarea>
 <p class="hint" id="networks-hint">${t.networksHint}</p>
-<label for="embargo">${t.embargo}</label><input id="embargo" name="embargo" type="number" min="0" max="36500" required value="${Math.round(rules.embargoSeconds / DAY_SECONDS)}">
-<label for="exclude">${t.exclude}</label><textarea id="exclude" name="exclude" rows="5" spellcheck="false" aria-describedby="exclude-hint">${rules.exclude.join("\n")}</textarea>
+<label for="embargo">${t.embargo}</label><input id="embargo" name="embargo" type="number" min="0" max="36500" required value="${fields.embargo}">
+<label for="exclude">${t.exclude}</label><textarea id="exclude" name="exclude" rows="5" spellcheck="false" aria-describedby="exclude-hint">${fields.exclude}</textarea>
 <p class="hint" id="exclude-hint">${t.excludeHint}</p>
 ${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
-<p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p></form>`;
+<p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
 }
 
 function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language: Language): Html {

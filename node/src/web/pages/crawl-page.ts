@@ -20,7 +20,7 @@ import {
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import { inEnglish, type Language } from "./language.ts";
-import { element, LIVE_SCRIPT, pageOf } from "./layout.ts";
+import { element, LIVE_SCRIPT, pageOf, unsavedInputGuard } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
 import { checkPath, checksPath, pagePath } from "./paths.ts";
 
@@ -49,7 +49,7 @@ export function crawlPage(page: CrawlPage, language: Language): string {
 <div id="live"${nextPlace(page)}><p${runningMark(crawl)}>${facts}</p>${controls(page, language)}${links(page, language)}
 <div>${isOneList ? undefined : summary(crawl, language)}</div>
 <div class="crawl-columns">${urlLists(page, language)}</div></div>
-${isOneList ? undefined : crawlSettings(page, language)}${element("script", LIVE_SCRIPT)}`;
+${isOneList ? undefined : crawlSettings(page, language)}${element("script", LIVE_SCRIPT)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${title}`, main, query: "" });
 }
 

@@ -23,6 +23,12 @@ export const SITE_SCRIPT = textOf("./replay-site.js");
 export const UPLOAD_SCRIPT = textOf("./upload.js");
 /** Runs on pages that show work in progress. */
 export const LIVE_SCRIPT = textOf("./live.js");
+const UNSAVED_SCRIPT = textOf("./unsaved.js");
+
+/** For pages with several forms: asks before one of them discards the input of another. */
+export function unsavedInputGuard(language: Language): Html {
+  return html`<script data-question="${LAYOUT_TEXTS[language].unsaved}">${new Html(UNSAVED_SCRIPT)}</script>`;
+}
 
 /** Reads a file in this folder. */
 export function textOf(file: string): string {
@@ -37,7 +43,7 @@ export function digestOf(text: string): string {
 export const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   `style-src ${digestOf(STYLE)}`,
-  `script-src ${[REPLAY_BAR_SCRIPT, SITE_SCRIPT, UPLOAD_SCRIPT, LIVE_SCRIPT].map(digestOf).join(" ")}`,
+  `script-src ${[REPLAY_BAR_SCRIPT, SITE_SCRIPT, UPLOAD_SCRIPT, LIVE_SCRIPT, UNSAVED_SCRIPT].map(digestOf).join(" ")}`,
   "img-src 'self' data:",
   // For the archived page, and for the toolbar's requests after the reader follows a link.
   "frame-src 'self'",

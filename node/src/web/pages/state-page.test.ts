@@ -26,6 +26,8 @@ const HEALTHY: StatePage = {
   undecidedRequests: 0,
   failedCrawls: [],
   unusableSessions: [],
+  configProblems: [],
+  misdatedWithdrawals: [],
   nowMs: Date.parse("2030-01-01T00:00:00Z"),
 };
 const DEAD: Partial<StatePage> = {
@@ -64,6 +66,8 @@ test.each<[string, Partial<StatePage>]>([
   ["Signing key: Expired", { status: { ...HEALTHY.status, delegationNotAfter: "2029-12-31T00:00:00Z" } }],
   ["Withdrawal requests: 2 to decide", { undecidedRequests: 2 }],
   ["Crawl news: No page captured", { failedCrawls: ["news"] }],
+  ["Setting /logLevl: Unknown", { configProblems: [{ path: "/logLevl", closedCollections: [] }] }],
+  ["Withdrawal of a.example: Invalid date", { misdatedWithdrawals: [{ collection: "web", address: "a.example" }] }],
   ["Site login forum: No longer usable", { unusableSessions: ["forum"] }],
 ])("%s is listed once, with a next step", (expected, change) => {
   const items = attentionItems({ ...HEALTHY, ...change }, "en");

@@ -7,6 +7,7 @@ import { STATE_TEXTS, type StateItem, type StatePage } from "./state/archive-sta
 import { commandsFor } from "./state/commands.ts";
 import { copyItems, peerItems } from "./state/federation-items.ts";
 import { backupItems, certificateItems, damagedItems, nodeItems, taskItems } from "./state/node-items.ts";
+import { restrictionItems } from "./state/restriction-items.ts";
 
 interface Section {
   readonly heading: string;
@@ -29,7 +30,11 @@ ${sectionsOf(page, language).map((each) => section(each, language))}`;
 }
 
 export function attentionItems(page: StatePage, language: Language): readonly StateItem[] {
-  const all = [...sectionsOf(page, language).flatMap(({ items }) => items), ...taskItems(page, language)];
+  const all = [
+    ...sectionsOf(page, language).flatMap(({ items }) => items),
+    ...taskItems(page, language),
+    ...restrictionItems(page, language),
+  ];
   return all.filter(({ level }) => level === "attention");
 }
 

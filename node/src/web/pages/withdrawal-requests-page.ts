@@ -1,4 +1,5 @@
 /** Withdrawal requests from peers and to peers. Pure. */
+import { writtenDate } from "../../contract/date-input.ts";
 import type { ReceivedRequest } from "../../federation/withdrawals/received-requests.ts";
 import type { SentRequest } from "../../federation/withdrawals/sent-requests.ts";
 import type { WithdrawalRequest } from "../../protocol/withdrawal-request.ts";
@@ -81,7 +82,10 @@ function sentItem({ request, answer, lastError: trouble, author }: SentRequest, 
 function subject({ file, address, since, until }: WithdrawalRequest, language: Language): Html {
   const t = TEXTS[language];
   if (file !== undefined) return t.file(html`<b class="url">${file}</b>`);
-  const period = since === undefined && until === undefined ? undefined : t.period(since ?? "…", until ?? "…");
+  const period =
+    since === undefined && until === undefined
+      ? undefined
+      : t.period(writtenDate(since ?? "…"), writtenDate(until ?? "…"));
   return joined([t.page(html`<b class="url">${address}</b>`), period], ", ");
 }
 

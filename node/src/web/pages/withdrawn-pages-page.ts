@@ -1,10 +1,18 @@
 /** Withdraws pages by their address: the form, what it would hide, and what is withdrawn already. Pure. */
 import type { HiddenPreview, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
-import { errorNotice, joined, table } from "./elements.ts";
+import { hasInvalidDate, hiddenPeriod } from "../../contract/address-in-time.ts";
+import {
+  type Bounds,
+  type BoundsProblem,
+  MAX_DATE_CHARS,
+  parseBounds,
+  writtenDate,
+} from "../../contract/date-input.ts";
+import { errorNotice, joined, successNotice, table } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
-import { pageOf } from "./layout.ts";
+import { pageOf, unsavedInputGuard } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
 import { calendarPath, viewLink } from "./paths.ts";
 import { askPeersField, reasonField, WITHDRAW_TEXTS } from "./withdraw-page.ts";
@@ -21,7 +29,9 @@ export interface WithdrawnPagesPage {
   readonly typed: TypedAddress;
   /** Absent until an address was given that can be withdrawn. */
   readonly preview: HiddenPreview | undefined;
-  readonly refusal: "url" | "time" | "order" | undefined;
+  readonly refusal: "url" | BoundsProblem | undefined;
+  /** The captures of the withdrawal that was just made. */
+  readonly hidden: HiddenPreview | undefined;
   readonly withdrawn: readonly WithdrawnPage[];
   readonly mayAskPeers: boolean;
   readonly formToken: string;
@@ -35,22 +45,22 @@ export function withdrawnPagesPath(collection: string, address = ""): string {
 }
 
 export function withdrawnPagesPage(page: WithdrawnPagesPage, language: Language): string {
-  const { pages: t, errors } = WITHDRAW_TEXTS[language];
-  const { collection, typed, refusal, preview } = page;
+  const { pages: t } = WITHDRAW_TEXTS[language];
+  const { collection, typed, refusal, preview, hidden } = page;
   const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
-${errorNotice(refusal && errors[refusal])}
+${errorNotice(refusal && refusalText(refusal, language))}${hidden && doneNotice(hidden, language)}
 <form class="fields" action="${WITHDRAWN_PAGES_PATH}"><input type="hidden" name="collection" value="${collection}">
 <label for="address">${t.url}</label>
 <input id="address" name="address" value="${typed.address}" required maxlength="2048" inputmode="url" autocapitalize="none" spellcheck="false" aria-describedby="address-hint">
 <p class="hint" id="address-hint">${t.urlHint}</p>
 <label for="from">${t.from}</label>
-<input id="from" name="from" value="${typed.from}" maxlength="20" aria-describedby="time-hint">
+<input id="from" name="from" value="${typed.from}" maxlength="${MAX_DATE_CHARS}" aria-describedby="time-hint">
 <label for="to">${t.to}</label>
-<input id="to" name="to" value="${typed.to}" maxlength="20" aria-describedby="time-hint">
+<input id="to" name="to" value="${typed.to}" maxlength="${MAX_DATE_CHARS}" aria-describedby="time-hint">
 <p class="hint" id="time-hint">${t.timeHint}</p>
 <button class="minor">${t.preview}</button></form>
 ${preview === undefined ? undefined : withdrawForm(page, preview, language)}
-${withdrawnList(page, language)}`;
+${withdrawnList(page, language)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
@@ -58,7 +68,11 @@ function withdrawForm(page: WithdrawnPagesPage, preview: HiddenPreview, language
   const { pages: t, submit } = WITHDRAW_TEXTS[language];
   const { collection, typed, mayAskPeers, formToken } = page;
   const { heading, list } = hiddenCaptures(preview, language);
+  const period = parseBounds(typed);
+  // Shows what the button withdraws, which differs from the fields above once they are edited again.
+  const understood = "cause" in period ? undefined : t.understood(typed.address, periodOf(period, language));
   return html`<section aria-labelledby="hides"><h2 id="hides">${heading}</h2>
+<p class="facts">${understood}</p>
 ${list}
 <p>${t.effect}</p>
 <form class="fields" method="post" action="${WITHDRAWN_PAGES_PATH}">${formTokenField(formToken)}
@@ -88,7 +102,7 @@ function withdrawnList({ collection, withdrawn, formToken }: WithdrawnPagesPage,
   const { list: t, pages, reason } = WITHDRAW_TEXTS[language];
   const row = (
     page: WithdrawnPage,
-  ) => html`<tr><td class="url">${addressLink(page)}</td><td>${periodOf(page, language)}</td>
+  ) => html`<tr><td class="url">${addressLink(page)}</td><td>${periodCell(page, language)}</td>
 <td>${page.reason}${page.tellReaders ? undefined : html` <span class="facts">${t.silent}</span>`}</td>
 <td>${joined([FORMATS[language].date(page.withdrawnAt), page.author], ", ")}</td>
 <td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}">
@@ -101,13 +115,31 @@ function addressLink({ collection, address }: WithdrawnPage): Html {
   return html`<a href="${calendarPath(collection, address)}">${address}</a>`;
 }
 
-function periodOf({ from, to }: Pick<WithdrawnPage, "from" | "to">, language: Language): string {
-  const t = WITHDRAW_TEXTS[language].list;
-  if (from === undefined && to === undefined) return t.anyTime;
-  if (from === undefined) return t.until(dateOf(to));
-  return to === undefined ? t.since(dateOf(from)) : t.between(dateOf(from), dateOf(to));
+function refusalText(refusal: "url" | BoundsProblem, language: Language): string {
+  const { errors, pages } = WITHDRAW_TEXTS[language];
+  if (refusal === "url") return errors.url;
+  if (refusal.cause === "order") return errors.order;
+  const field = `${pages[refusal.bound]}: `;
+  if (refusal.cause === "month") return field + errors.month(refusal.month);
+  if (refusal.cause === "day") return field + errors.day(refusal.day, refusal.yearMonth);
+  if (refusal.cause === "ambiguous") return field + errors.ambiguous(refusal.dayFirst, refusal.monthFirst);
+  return field + errors[refusal.cause];
 }
 
-function dateOf(digits = ""): string {
-  return [digits.slice(0, 4), digits.slice(4, 6), digits.slice(6, 8)].filter((part) => part !== "").join("-");
+function doneNotice({ captures, isCut }: HiddenPreview, language: Language): Html | undefined {
+  const { done: t, preview, captures: counted } = WITHDRAW_TEXTS[language];
+  if (captures === 0) return errorNotice(t.none);
+  return successNotice(t.hidden(isCut ? preview.moreThan(counted(captures)) : counted(captures)));
+}
+
+function periodCell(page: WithdrawnPage, language: Language): Html {
+  const period = periodOf(hiddenPeriod(page), language);
+  if (!hasInvalidDate(page)) return html`${period}`;
+  return html`${period}<br><strong>${WITHDRAW_TEXTS[language].list.invalid(periodOf(page, language))}</strong>`;
+}
+
+function periodOf({ from, to }: Bounds, language: Language): string {
+  const t = WITHDRAW_TEXTS[language].list;
+  if (from === undefined) return to === undefined ? t.anyTime : t.until(writtenDate(to));
+  return to === undefined ? t.since(writtenDate(from)) : t.between(writtenDate(from), writtenDate(to));
 }

@@ -2,9 +2,10 @@
 import Type, { type Static } from "typebox";
 import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
 import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
-import type { Caller } from "../../archive/caller.ts";
+import { ANONYMOUS, type Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
-import { CollectionName, partialTimestamp } from "../responses/schemas.ts";
+import { CollectionName } from "../responses/schemas.ts";
+import { periodIn, typedDate } from "./typed-date.ts";
 
 export const SearchQuery = Type.Object(
   {
@@ -23,8 +24,8 @@ export const SearchQuery = Type.Object(
     limit: Type.Integer({ minimum: 1, maximum: 100, default: 20, description: "Number of hits" }),
     /** With the largest `limit`, the thousandth hit is the last that can be paged to. */
     offset: Type.Integer({ minimum: 0, maximum: 900, default: 0, description: "Hits to skip" }),
-    from: Type.Optional(partialTimestamp("Only captures from this time on")),
-    to: Type.Optional(partialTimestamp("Only captures up to this time, inclusive")),
+    from: Type.Optional(typedDate("Only captures from this time on")),
+    to: Type.Optional(typedDate("Only captures up to this time, inclusive")),
     snapshot: Type.Optional(
       Type.String({
         maxLength: 64,
@@ -64,7 +65,8 @@ function hasTagFilter(query: string): boolean {
 }
 
 /**
- * Peers may have collections that this archive does not have, so only a local query is refused for them.
+ * Peers may have collections that this archive does not have, so only a local query is refused for them. A collection
+ * that the caller may not read counts as one of these, so that the response does not confirm its name.
  *
  * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
  */
@@ -75,12 +77,12 @@ export function searchRequestOf(
 ): FederatedRequest {
   // Tags exist only in this archive.
   const params = { ...query, scope: hasTagFilter(query.q) ? ("local" as const) : query.scope };
-  const held = params.scope === "local" ? named : named?.filter((name) => access.has(name));
+  const held = params.scope === "local" ? named : named?.filter((name) => access.isReadable(caller, name));
   const readable = held === undefined ? access.allReadable(caller) : held.map((name) => access.readable(caller, name));
   return {
     ...params,
-    from: params.from,
-    to: params.to,
+    from: periodIn("from", params.from)?.from,
+    to: periodIn("to", params.to)?.to,
     collections: readable.map(({ name }) => name),
     timeoutMs,
     named,
@@ -100,9 +102,10 @@ export async function searchArchives(
   signal: AbortSignal,
 ): Promise<FederatedResponse> {
   const result = await federated.search(search, signal);
-  const [first, ...others] = search.named?.filter((name) => !access.has(name)) ?? [];
+  const [first, ...others] = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
   if (first === undefined) return result;
   if (result.coverage.peers.selected === 0 && result.peers.length === 0) {
+    if (search.audience === "public") throw access.unreadable(ANONYMOUS, first);
     throw new AccessError("COLLECTION_UNKNOWN", { collection: first });
   }
   const names = [first, ...others].map((name) => `"${name}"`).join(", ");

@@ -14,11 +14,6 @@ export const ListCursor = Type.String({
   pattern: "^([0-9a-f]{64}|[0-9]{1,15})$",
   description: "`next` of the previous page",
 });
-export const partialTimestamp = (description: string) =>
-  Type.String({
-    pattern: "^[0-9]{4,14}$",
-    description: `${description}: 4 to 14 digits, such as \`2024\` for the whole year`,
-  });
 
 const DamagedRangeSchema = Type.Object({
   offset: Type.Integer({ minimum: 0, description: "First byte" }),

@@ -5,9 +5,10 @@ import type { AccessPolicy } from "../../archive/access.ts";
 import { COSTLY } from "../limits/limit-untrusted.ts";
 import { withScheme } from "../requests/archived-url.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
+import { periodIn, typedDate } from "../requests/typed-date.ts";
 import { type LookUpOptions, lookUpMissing } from "../responses/look-up-missing.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { CollectionName, ProblemReplies, partialTimestamp } from "../responses/schemas.ts";
+import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
 
 export interface MissingResourcesOptions extends LookUpOptions {
   readonly access: AccessPolicy;
@@ -16,7 +17,7 @@ export interface MissingResourcesOptions extends LookUpOptions {
 
 const Query = Type.Object({
   url: Type.String({ minLength: 1, description: "Address of the page" }),
-  timestamp: Type.Optional(partialTimestamp("Use the capture nearest to this time. Default: the newest")),
+  timestamp: Type.Optional(typedDate("Use the capture nearest to this time instead of the newest")),
 });
 
 const Reply = Type.Object({
@@ -62,7 +63,10 @@ export const missingResourcesRoutes: FastifyPluginAsyncTypebox<MissingResourcesO
     },
     async (request) => {
       const view = options.access.view(options.callerOf(request), request.params.collection);
-      const page = { url: withScheme(request.query.url), timestamp: request.query.timestamp ?? NEWEST };
+      const page = {
+        url: withScheme(request.query.url),
+        timestamp: periodIn("timestamp", request.query.timestamp)?.from ?? NEWEST,
+      };
       const found = await lookUpMissing(request, options, view, page);
       if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
       const { url, timestamp, resources, missing, substituted, isCut } = found;

@@ -11,7 +11,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { ANONYMOUS, grantsOf } from "../../archive/caller.ts";
-import { archivedPath } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
 import { labelOrigin } from "../../contract/site-host.ts";
 import { PRIVATE } from "../login/private-responses.ts";
 import type { SiteAccess } from "../login/site-access.ts";
@@ -98,13 +98,14 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
   });
 };
 
-/** Whether the host has a collection that this request may not read. */
+/** Whether the host names a collection that this request may not read, or one that could be such a collection. */
 export function needsCode(
   request: FastifyRequest,
   { site }: SiteRequest,
   { access, callerOf }: Pick<SiteAccessOptions, "access" | "callerOf">,
 ): boolean {
-  return access.has(site.collection) && !access.isReadable(callerOf(request), site.collection);
+  const isOneCollection = site.collection !== ALL_ARCHIVES && site.collection !== access.waybackName;
+  return isOneCollection && access.isRefused(callerOf(request), site.collection);
 }
 
 /** @param path - of the page that the browser wants on this host */
@@ -137,7 +138,8 @@ export function refuseForeignFrame({ headers }: FastifyRequest, own: SiteRequest
  */
 export function refuseForeignParent(own: SiteRequest, parent: string, { access, sites }: FrameOptions): void {
   const { collection } = own.site;
-  if (!access.has(collection) || access.isPublic({ collections: [collection] })) return;
+  if (collection === ALL_ARCHIVES || collection === access.waybackName) return;
+  if (!access.isRefused(ANONYMOUS, collection)) return;
   const from = sites.requested(URL.parse(parent)?.host);
   if (from !== undefined && isSameCollection(own, from)) return;
   throw new HttpProblem("cross-site", "only pages of the same collection may show this page in a frame");

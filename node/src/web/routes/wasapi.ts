@@ -6,6 +6,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type, { type Static } from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobQueries, ListedFile } from "../../archive/archive.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import type { ChecksumService, Checksums } from "../../archive/checksums/checksums.ts";
 import { fileName } from "../../contract/file-name.ts";
 import { crawlOf, wasapiIdOf } from "../../contract/wasapi-ids.ts";
@@ -13,7 +14,7 @@ import { COSTLY } from "../limits/limit-untrusted.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
-import { HttpProblem } from "../responses/problem.ts";
+import { periodIn, typedDate } from "../requests/typed-date.ts";
 import { ProblemReplies } from "../responses/schemas.ts";
 
 export interface WasapiRoutesOptions {
@@ -29,12 +30,7 @@ const PATH = "/wasapi/v1/webdata";
 const MAX_PAGE_SIZE = 1_000;
 /** How long a request waits for checksums that have not been computed yet. */
 const CHECKSUMS_MS = 10_000;
-const Time = Type.Optional(
-  Type.String({
-    pattern: "^\\d{4}(-\\d\\d(-\\d\\d([T ]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(Z|[+-]\\d\\d:?\\d\\d)?)?)?)?$",
-    description: "`2026`, `2026-01-31` or `2026-01-31T12:00:00Z`",
-  }),
-);
+const Time = Type.Optional(typedDate("The start of this period"));
 
 /** @param values - description of the values */
 function listed(values: string) {
@@ -155,21 +151,16 @@ function nameOf(requested: string, readable: readonly { readonly name: string }[
 
 /** A file has only one time here, so crawl time and crawl start are the same. */
 function boundsOf(query: Static<typeof Query>): { readonly from?: number; readonly before?: number } {
-  const after = [query["crawl-time-after"], query["crawl-start-after"]].flatMap(secondsOf);
-  const before = [query["crawl-time-before"], query["crawl-start-before"]].flatMap(secondsOf);
+  const secondsOf = (name: `crawl-${"time" | "start"}-${"after" | "before"}`): readonly number[] => {
+    const period = periodIn(name, query[name]);
+    return period === undefined ? [] : [epochSecondsOf(earliestTimestamp(period.from))];
+  };
+  const after = [...secondsOf("crawl-time-after"), ...secondsOf("crawl-start-after")];
+  const before = [...secondsOf("crawl-time-before"), ...secondsOf("crawl-start-before")];
   return {
     ...(after.length === 0 ? {} : { from: Math.max(...after) }),
     ...(before.length === 0 ? {} : { before: Math.min(...before) }),
   };
-}
-
-/** Times without a zone are UTC. */
-function secondsOf(time: string | undefined): readonly number[] {
-  if (time === undefined) return [];
-  const text = time.replace(" ", "T").replace(/([+-]\d\d)(\d\d)$/, "$1:$2");
-  const timeMs = Date.parse(text.includes("T") && !/(Z|[+-]\d\d:\d\d)$/.test(text) ? `${text}Z` : text);
-  if (Number.isNaN(timeMs)) throw new HttpProblem("bad-query", "there is no such date");
-  return [Math.floor(timeMs / 1_000)];
 }
 
 /** Downloaders save a file under the listed name, so only plain archive file names are listed as they are. */

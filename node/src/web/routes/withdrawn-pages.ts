@@ -6,11 +6,13 @@ import { type AccessPolicy, requireRole } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { PageWithdrawalService, WithdrawnPage } from "../../archive/services/withdrawal-service.ts";
-import { type AddressInTime, addressProblem } from "../../contract/address-in-time.ts";
+import { type AddressInTime, addressProblem, hasInvalidDate } from "../../contract/address-in-time.ts";
+import { type Bounds, dateProblemText, parseBounds } from "../../contract/date-input.ts";
 import { type PageWithdrawal, PageWithdrawalSchema } from "../../contract/page-withdrawal.ts";
 import type { RequestedWithdrawal, SentRequests } from "../../federation/withdrawals/sent-requests.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { requestSignal } from "../requests/request-signal.ts";
+import { typedDate } from "../requests/typed-date.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
 
@@ -37,7 +39,20 @@ const WithdrawnPageSchema = Type.Object({
   ...PageWithdrawalSchema.properties,
   author: Type.String({ description: "Who withdrew it, as given at the login" }),
   withdrawnAt: Type.String({ description: "When it was withdrawn" }),
+  problem: Type.Optional(
+    Type.String({ description: "Set if a date is impossible or ambiguous: what is hidden, and what to do" }),
+  ),
 });
+const Withdrawn = Type.Object({
+  ...WithdrawnPageSchema.properties,
+  captures: Type.Integer({ minimum: 0, description: "Captures in the collection that it hides" }),
+  isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
+});
+const INVALID_DATE =
+  "a date is impossible or ambiguous, so its whole year is hidden, or all times if the year is unclear: withdraw " +
+  "the page with the right dates, then restore this withdrawal";
+const from = Type.Optional(typedDate("Only captures from this time on"));
+const to = Type.Optional(typedDate("Only captures up to this time, inclusive"));
 const AskPeers = Type.Object(
   {
     askPeers: Type.Boolean({
@@ -51,9 +66,11 @@ const AskPeers = Type.Object(
 );
 const Body = Type.Object({
   ...PageWithdrawalSchema.properties,
+  from,
+  to,
   tellReaders: Type.Optional(PageWithdrawalSchema.properties.tellReaders),
 });
-const { address, from, to } = PageWithdrawalSchema.properties;
+const { address } = PageWithdrawalSchema.properties;
 const Preview = Type.Object({
   captures: Type.Integer({ minimum: 0, description: "Currently visible captures that would be hidden" }),
   isCut: Type.Boolean({ description: "Whether there are more" }),
@@ -95,10 +112,9 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
     },
     async (request) => {
       const { name } = access.manageable(callerOf(request), request.params.name);
-      checkAddress(request.query);
       const { first, last, addresses, ...found } = await withdrawnPages.preview(
         name,
-        request.query,
+        withdrawnBy(request.query),
         requestSignal(request),
       );
       return {
@@ -128,7 +144,7 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
         params: Params,
         querystring: AskPeers,
         body: Body,
-        response: { 200: WithdrawnPageSchema, ...ProblemReplies },
+        response: { 200: Withdrawn, ...ProblemReplies },
       },
     },
     async (request) => {
@@ -136,15 +152,17 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
       const { name } = access.manageable(caller, request.params.name);
       // Peers treat the request as coming from the whole archive.
       if (request.query.askPeers) requireRole(caller, "administrator");
-      checkAddress(request.body);
-      const page = await withdrawnPages.withdraw(name, { tellReaders: true, ...request.body }, authorOf(caller));
+      const { reason, tellReaders = true } = request.body;
+      const withdrawal = { ...withdrawnBy(request.body), reason, tellReaders };
+      const page = await withdrawnPages.withdraw(name, withdrawal, authorOf(caller));
       await changes?.record(authorOf(caller), {
         action: "withdraw",
         collection: name,
         subject: `${subjectOf(page)}: ${page.reason}${request.query.askPeers ? PEERS_ASKED : ""}`,
       });
       if (request.query.askPeers) await sentRequests?.send(requestFor(page), authorOf(caller));
-      return pageReply(page);
+      const { captures, isCut } = await withdrawnPages.covered(name, page, requestSignal(request));
+      return { ...pageReply(page), captures, isCut };
     },
   );
 
@@ -170,10 +188,14 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
   );
 };
 
-/** @throws {HttpProblem} `bad-query` */
-export function checkAddress(withdrawn: AddressInTime): void {
-  const problem = addressProblem(withdrawn);
+/** The address and the period as typed, with the dates as digits. @throws {HttpProblem} `bad-query` */
+export function withdrawnBy(typed: AddressInTime): Bounds & { readonly address: string } {
+  const period = parseBounds(typed);
+  if ("cause" in period) throw new HttpProblem("bad-query", `${period.bound}: ${dateProblemText(period)}`);
+  const address = typed.address.trim();
+  const problem = addressProblem({ address });
   if (problem !== undefined) throw new HttpProblem("bad-query", problem);
+  return { address, ...period };
 }
 
 /** The equivalent withdrawal request for peers. */
@@ -191,5 +213,5 @@ export function subjectOf({ address, from, to }: AddressInTime): string {
 }
 
 function pageReply({ collection: _collection, ...page }: WithdrawnPage) {
-  return page;
+  return hasInvalidDate(page) ? { ...page, problem: INVALID_DATE } : page;
 }

@@ -4,7 +4,7 @@ import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/obje
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import { DOCUMENT_FILES, type TrustEntry } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
-import { AllowLists } from "./allow-lists.ts";
+import { AllowLists, parseAllowList } from "./allow-lists.ts";
 
 const NAMESPACE = "archives";
 const A = "a".repeat(64);
@@ -98,4 +98,9 @@ test("what one node keeps for a lost list is not given to another that names it"
   enforced("beta", entry(B));
   expect((await lists.of(node("alpha", "lost"), SIGNAL)).nodeIDs).toEqual([A]);
   expect((await lists.of(node("beta", "lost"), SIGNAL)).nodeIDs).toEqual([B]);
+});
+
+test("an allow list accepts node ids as people paste them, and rejects a shortened one", () => {
+  expect(parseAllowList(`${B.toUpperCase()} # library\r- "${A}"\r\n${B}`)).toEqual({ state: "read", nodeIDs: [A, B] });
+  expect(parseAllowList(`${A}\n${B.slice(1)}`)).toMatchObject({ state: "invalid" });
 });

@@ -2,9 +2,11 @@
  * Reads the allow-list Secrets that ArchiveNodes reference. The last content of a lost list still applies: see
  * `referenced-lists.ts`.
  */
+
 import { type ArchiveNode, SECRET_TYPES } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
+import { parseHash } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
@@ -74,7 +76,6 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
 
 /** Key inside the Secret. */
 export const ALLOW_LIST_KEY = "node-ids";
-const NODE_ID = /^[0-9a-f]{64}$/;
 
 export type AllowList =
   | { readonly state: "read"; readonly nodeIDs: readonly string[] }
@@ -84,11 +85,12 @@ export type AllowList =
 /** One node id per line; `#` starts a comment. */
 export function parseAllowList(text: string): AllowList {
   const nodeIDs = new Set<string>();
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
-    const nodeID = line.replace(/#.*$/, "").trim();
-    if (nodeID === "") continue;
-    if (!NODE_ID.test(nodeID))
-      return { state: "invalid", problem: `line ${index + 1} is not a node id (64 lower-case hexadecimal digits)` };
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+    const typed = line.replace(/#.*$/, "").trim();
+    if (typed === "") continue;
+    const nodeID = parseHash(typed);
+    if (nodeID === undefined)
+      return { state: "invalid", problem: `line ${index + 1} is not a node id (64 hexadecimal digits)` };
     nodeIDs.add(nodeID);
   }
   return { state: "read", nodeIDs: [...nodeIDs].sort() };

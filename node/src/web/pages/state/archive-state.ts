@@ -3,6 +3,7 @@ import type { AdminStatus } from "../../../contract/admin-api.ts";
 import type { FederationDocument, TrustDocument } from "../../../contract/documents.ts";
 import type { AdminDiscoveries, AdminPeers, AdminPolicies } from "../../../contract/federation-reports.ts";
 import type { PolicyLine } from "../../../federation/sync/report.ts";
+import type { ConfigProblem } from "../../../platform/config/config-problems.ts";
 import type { CollectionOwner } from "../collection-settings-page.ts";
 import type { Part } from "../html.ts";
 import type { Catalog } from "../language.ts";
@@ -25,6 +26,7 @@ export interface ArchiveState {
   readonly copies: readonly PolicyLine[];
   /** Hashes of the files that could not be repaired. */
   readonly damaged: readonly string[];
+  readonly configProblems: readonly ConfigProblem[];
 }
 
 export interface StatePage extends ArchiveState {
@@ -36,6 +38,8 @@ export interface StatePage extends ArchiveState {
   readonly failedCrawls: readonly string[];
   /** Names of saved site logins. */
   readonly unusableSessions: readonly string[];
+  /** Withdrawals whose stored dates are impossible or ambiguous. */
+  readonly misdatedWithdrawals: readonly { readonly collection: string; readonly address: string }[];
   readonly nowMs: number;
 }
 

@@ -26,6 +26,7 @@ export const de: typeof en = {
     file: "Bilddatei",
     hint: (size, pixels) =>
       `PNG, JPEG oder WebP, bis ${size} und ${number(pixels)} Pixel je Seite. Die Datei wird unverändert veröffentlicht, samt Metadaten.`,
+    saved: "Die Änderung des Bildes wurde gespeichert.",
     upload: "Bild hochladen",
     remove: "Bild entfernen",
   },

@@ -25,6 +25,7 @@ export const en = {
     file: "Image file",
     hint: (size: string, pixels: number) =>
       `PNG, JPEG or WebP, up to ${size} and ${number(pixels)} pixels per side. The file is published unchanged, including its metadata.`,
+    saved: "The change of the image was saved.",
     upload: "Upload image",
     remove: "Remove image",
   },

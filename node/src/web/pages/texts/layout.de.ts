@@ -9,5 +9,7 @@ export const de: typeof en = {
   search: "Suchen",
   language: "Sprache",
   about: (api) => html`Ein Archiv der ArchiveStream-Föderation. <a href="${api}">API-Beschreibung</a>`,
+  unsaved:
+    "Diese Schaltfläche speichert Ihre Änderungen im anderen Teil der Seite nicht. Fortfahren und sie verwerfen?",
   allArchives: "alle Archive",
 };

@@ -8,5 +8,6 @@ export const en = {
   search: "Search",
   language: "Language",
   about: (api: string) => html`An archive of the ArchiveStream federation. <a href="${api}">API description</a>`,
+  unsaved: "This button does not save your changes in the other part of the page. Continue and discard them?",
   allArchives: "all archives",
 };

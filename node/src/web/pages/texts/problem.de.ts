@@ -16,7 +16,7 @@ export const de: typeof en = {
     },
     login: {
       title: "Anmeldung erforderlich",
-      advice: "Dieser Inhalt ist nicht öffentlich.",
+      advice: "Dieser Inhalt ist nicht öffentlich, oder die Adresse ist falsch.",
     },
     forbidden: {
       title: "Zugriff verweigert",

@@ -15,7 +15,7 @@ export const en = {
     },
     login: {
       title: "Login required",
-      advice: "This content is not public.",
+      advice: "This content is not public, or the address is wrong.",
     },
     forbidden: {
       title: "Access denied",

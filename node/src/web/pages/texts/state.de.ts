@@ -159,6 +159,24 @@ export const de: typeof en = {
       "Prüfen Sie, ob der Operator läuft und die ArchiveNode nicht angehalten ist. Ein eigenes Zertifikat erneuern Sie in seinem Secret.",
     step: html`Die Ursache steht im Log. Wenn Sie ein eigenes Zertifikat verwenden, ersetzen Sie <code>keys/tls.crt</code> und <code>keys/tls.key</code> im Datenordner.`,
   },
+  config: {
+    name: (path) => `Einstellung ${path}`,
+    unknown: "Unbekannt",
+    ignored: "Diese Version kennt die Einstellung nicht, daher ist sie wirkungslos.",
+    roleDisabled:
+      "Sie soll diese Anmelderegel vielleicht einschränken. Bis zur Korrektur vergibt die Regel keine Rolle.",
+    closed: (collections) =>
+      `Sie kann eine falsch geschriebene Beschränkung sein. Bis zur Korrektur sind diese Sammlungen privat: ${collections}.`,
+    step: "Korrigieren oder entfernen Sie sie in der Konfigurationsdatei und starten Sie den Knoten neu.",
+    stepInKubernetes: "Der Pod hat eine ältere Version als der Operator. Erhöhen oder entfernen Sie spec.version.",
+  },
+  misdated: {
+    name: (url) => `Rücknahme von ${url}`,
+    state: "Ungültiges Datum",
+    reason:
+      "Ein gespeichertes Datum ist unmöglich oder mehrdeutig. Sein ganzes Jahr ist ausgeblendet, bei unklarem Jahr jede Zeit.",
+    step: "Seite mit dem richtigen Zeitraum zurückziehen, dann den alten Eintrag wiederherstellen",
+  },
   tasks: {
     requests: "Rücknahmeanfragen",
     undecided: (requests) => `${number(requests)} offen`,

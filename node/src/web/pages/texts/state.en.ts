@@ -151,6 +151,22 @@ export const en = {
       "Check that the operator runs and that the ArchiveNode is not paused. Renew your own certificate in its Secret.",
     step: html`See the log for the cause. If you use your own certificate, replace <code>keys/tls.crt</code> and <code>keys/tls.key</code> in the data folder.`,
   },
+  config: {
+    name: (path: string) => `Setting ${path}`,
+    unknown: "Unknown",
+    ignored: "This version does not know the setting, so it has no effect.",
+    roleDisabled: "It may be meant to limit this login rule, so the rule gives no role until it is corrected.",
+    closed: (collections: string) =>
+      `It may be a mistyped restriction, so these collections are private until it is corrected: ${collections}.`,
+    step: "Correct or remove it in the configuration file, and restart the node.",
+    stepInKubernetes: "The pod runs an older version than the operator. Raise or remove spec.version.",
+  },
+  misdated: {
+    name: (url: string) => `Withdrawal of ${url}`,
+    state: "Invalid date",
+    reason: "A saved date is impossible or ambiguous. Its whole year is hidden, or all times if the year is unclear.",
+    step: "Withdraw the page with the right dates, then restore the old entry",
+  },
   tasks: {
     requests: "Withdrawal requests",
     undecided: (requests: number) => `${number(requests)} to decide`,

@@ -26,8 +26,9 @@ export const de: typeof en = {
     from: "Aufgenommen ab",
     to: "Aufgenommen bis",
     timeHint:
-      "Ein Jahr, Monat oder Tag, etwa 2014 oder 2014-05-31. Bleiben beide leer, werden alle Aufnahmen ausgeblendet, auch künftige.",
+      "Ein Jahr, Monat oder Tag, etwa 2014, 31.5.2014 oder 2014-05-31. Bleiben beide leer, werden alle Aufnahmen ausgeblendet, auch künftige.",
     preview: "Vorschau der ausgeblendeten Aufnahmen",
+    understood: (url, period) => html`URL: <span class="url">${url}</span>. Zeitraum (UTC): ${period}.`,
     effect:
       "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Kopien in anderen Archiven bleiben bestehen.",
     reasonHint: "Für die Mitarbeitenden des Archivs. Nicht öffentlich sichtbar.",
@@ -39,6 +40,10 @@ export const de: typeof en = {
     on: (day) => html`Aufgenommen am ${day}. Erste URLs:`,
     between: (first, last) => html`Aufgenommen zwischen dem ${first} und dem ${last}. Erste URLs:`,
   },
+  done: {
+    hidden: (captures) => `Zurückgezogen. Ausgeblendet: ${captures}.`,
+    none: "Die Rücknahme ist gespeichert, aber die Sammlung hat keine solche Aufnahme. Prüfen Sie URL und Zeitraum.",
+  },
   list: {
     heading: "Zurückgezogene Seiten",
     captured: "Aufgenommen",
@@ -47,6 +52,8 @@ export const de: typeof en = {
     silent: "(ohne Hinweis beim Aufruf)",
     restore: "Wiederherstellen",
     restoreUrl: (url) => `${url} wiederherstellen`,
+    invalid: (period) =>
+      `Die gespeicherten Daten sind ungültig (${period}). Ziehen Sie die Seite mit dem richtigen Zeitraum zurück und stellen Sie dann diesen Eintrag wieder her.`,
     anyTime: "Jederzeit",
     until: (to) => `bis ${to}`,
     since: (from) => `ab ${from}`,
@@ -54,7 +61,14 @@ export const de: typeof en = {
   },
   errors: {
     url: "Geben Sie eine URL oder einen URL-Anfang mit * am Ende ein.",
-    time: "Geben Sie ein Jahr, einen Monat oder einen Tag ein, etwa 2014 oder 2014-05-31.",
+    format: "Geben Sie ein Jahr, einen Monat oder einen Tag ein, etwa 2014 oder 2014-05-31.",
+    "short-year": "Geben Sie das Jahr mit vier Ziffern ein.",
+    digits: "Diese Ziffern sind mehrdeutig. Geben Sie das Datum mit Trennzeichen ein, etwa 2014-05-31.",
+    month: (month) => `Es gibt keinen Monat ${month}. Geben Sie das Datum als Jahr-Monat-Tag ein.`,
+    day: (day, month) => `Es gibt keinen Tag ${day} im Monat ${month}.`,
+    time: "Diese Uhrzeit gibt es nicht.",
+    zone: "Die Zeitzone ist unbekannt. Geben Sie den Abstand zu UTC ein, etwa +02:00.",
+    ambiguous: (one, other) => `Das kann ${one} oder ${other} bedeuten. Geben Sie eines davon ein.`,
     order: "Das Ende des Zeitraums liegt vor seinem Beginn.",
   },
 };

@@ -25,8 +25,9 @@ export const en = {
     from: "Captured from",
     to: "Captured until",
     timeHint:
-      "A year, month or day, such as 2014 or 2014-05-31. Leave both empty to hide all captures, including future ones.",
+      "A year, month or day, such as 2014, 2014-05-31 or 31 May 2014. Leave both empty to hide all captures, including future ones.",
     preview: "Preview hidden captures",
+    understood: (url: string, period: string) => html`URL: <span class="url">${url}</span>. Period (UTC): ${period}.`,
     effect:
       "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Copies in other archives are not affected.",
     reasonHint: "For the staff of this archive. Readers do not see it.",
@@ -38,6 +39,10 @@ export const en = {
     on: (day: Html) => html`Captured on ${day}. First URLs:`,
     between: (first: Html, last: Html) => html`Captured between ${first} and ${last}. First URLs:`,
   },
+  done: {
+    hidden: (captures: string) => `Withdrawn. This hides ${captures}.`,
+    none: "The withdrawal is saved, but the collection has no such capture. Check the URL and the period.",
+  },
   list: {
     heading: "Withdrawn pages",
     captured: "Captured",
@@ -46,6 +51,8 @@ export const en = {
     silent: "(no notice to readers)",
     restore: "Restore",
     restoreUrl: (url: string) => `Restore ${url}`,
+    invalid: (period: string) =>
+      `The saved dates are invalid (${period}). Withdraw the page with the right dates, then restore this entry.`,
     anyTime: "Any time",
     until: (to: string) => `until ${to}`,
     since: (from: string) => `since ${from}`,
@@ -53,7 +60,14 @@ export const en = {
   },
   errors: {
     url: "Enter a URL, or a URL prefix ending in *.",
-    time: "Enter a year, month or day, such as 2014 or 2014-05-31.",
+    format: "Enter a year, month or day, such as 2014 or 2014-05-31.",
+    "short-year": "Enter the year with four digits.",
+    digits: "These digits can mean several dates. Enter the date with separators, such as 2014-05-31.",
+    month: (month: number) => `There is no month ${month}. Enter the date as year-month-day.`,
+    day: (day: number, month: string) => `There is no day ${day} in ${month}.`,
+    time: "There is no such time of day.",
+    zone: "The time zone is unknown. Enter an offset, such as +02:00.",
+    ambiguous: (one: string, other: string) => `This can mean ${one} or ${other}. Enter one of these.`,
     order: "The end of the period is before its start.",
   },
 };

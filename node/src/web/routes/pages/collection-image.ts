@@ -58,7 +58,7 @@ export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<CollectionSett
     const author = authorOf(callerOf(request));
     await images.save(name, { type: checked.type, bytes }, author);
     await record(author, name, `image of ${name}`);
-    return reply.redirect(savedPath(name), 303);
+    return reply.redirect(savedPath(name, "image"), 303);
   });
 
   app.post(`${COLLECTION_IMAGE_PATH}/remove`, form, async (request, reply) => {
@@ -66,7 +66,7 @@ export const collectionImageFormRoutes: FastifyPluginAsyncTypebox<CollectionSett
     const author = authorOf(callerOf(request));
     await images.remove(name, author);
     await record(author, name, `image of ${name} removed`);
-    return reply.redirect(savedPath(name), 303);
+    return reply.redirect(savedPath(name, "image"), 303);
   });
 };
 

@@ -1,6 +1,7 @@
 /** `/state`: the status of the archive, and everything that needs action. */
 import type { FastifyPluginAsync } from "fastify";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { hasInvalidDate } from "../../../contract/address-in-time.ts";
 import { hasFailed } from "../../../contract/crawl-requests.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { CollectionOwner } from "../../pages/collection-settings-page.ts";
@@ -14,7 +15,7 @@ import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests.ts";
 
 export interface StatePageOptions extends Pick<WithdrawalRequestPagesOptions, "withdrawalRequests"> {
   readonly logins: Logins;
-  readonly services: Pick<ArchiveServices, "blobs" | "collectionList">;
+  readonly services: Pick<ArchiveServices, "blobs" | "collectionList" | "withdrawnPages">;
   readonly crawls: CrawlPagesOptions["crawls"];
   readonly owner: CollectionOwner;
   readonly archiveState: () => Promise<ArchiveState>;
@@ -57,6 +58,9 @@ export async function readState(options: StatePageOptions, signal: AbortSignal):
       ...scheduled.filter(hasFailed).map(({ seed }) => seed),
     ],
     unusableSessions: sessions.filter(({ condition }) => condition !== "usable").map(({ name }) => name),
+    misdatedWithdrawals: options.services.collectionList
+      .all()
+      .flatMap(({ name }) => options.services.withdrawnPages.of(name).filter(hasInvalidDate)),
     nowMs: Date.now(),
   };
 }

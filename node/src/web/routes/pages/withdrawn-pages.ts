@@ -4,8 +4,9 @@ import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
-import type { PageWithdrawal, PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import { addressProblem } from "../../../contract/address-in-time.ts";
+import { MAX_DATE_CHARS, parseBounds } from "../../../contract/date-input.ts";
 import type { Logins } from "../../login/logins.ts";
 import {
   type TypedAddress,
@@ -16,10 +17,9 @@ import {
 } from "../../pages/withdrawn-pages-page.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
-import { HttpProblem } from "../../responses/problem.ts";
 import { CollectionName } from "../../responses/schemas.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
-import { PEERS_ASKED, requestFor, subjectOf } from "../withdrawn-pages.ts";
+import { PEERS_ASKED, requestFor, subjectOf, withdrawnBy } from "../withdrawn-pages.ts";
 import { withSession } from "./with-session.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests.ts";
 
@@ -31,13 +31,15 @@ export interface WithdrawnPagesOptions extends Pick<WithdrawalRequestPagesOption
   readonly changes: AuditLogService;
 }
 
-const typedTime = Type.String({ default: "", maxLength: 20 });
+const typedTime = Type.String({ default: "", maxLength: MAX_DATE_CHARS });
 const Typed = Type.Object({
   collection: CollectionName,
   address: Type.String({ default: "", maxLength: 2048 }),
   from: typedTime,
   to: typedTime,
 });
+/** `done`: the id of the withdrawal that was just made. */
+const Query = Type.Object({ ...Typed.properties, done: Type.Optional(Type.String({ maxLength: 64 })) });
 const Form = Type.Object({
   ...Typed.properties,
   reason: Type.String({ minLength: 1, maxLength: 500 }),
@@ -54,21 +56,23 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
 
   app.get(
     WITHDRAWN_PAGES_PATH,
-    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Typed } },
+    { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: Query } },
     async (request, reply) =>
       withSession(request, reply, logins, async ({ formToken }) => {
         const caller = callerOf(request);
         const { name: collection } = access.manageable(caller, request.query.collection);
         const typed = request.query;
-        const requested = typed.address === "" ? undefined : withdrawnBy(typed);
-        const refusal = requested && refusalOf(requested);
+        const signal = requestSignal(request);
+        const refusal = typed.address === "" ? undefined : refusalOf(typed);
         const preview =
-          requested === undefined || refusal !== undefined
+          typed.address === "" || refusal !== undefined
             ? undefined
-            : await withdrawnPages.preview(collection, requested, requestSignal(request));
+            : await withdrawnPages.preview(collection, withdrawnBy(typed), signal);
         const withdrawn = withdrawnPages.of(collection);
+        const done = withdrawn.find(({ id }) => id === typed.done);
+        const hidden = done && (await withdrawnPages.covered(collection, done, signal));
         const mayAskPeers = hasRole(caller, "administrator");
-        const page = { collection, typed, preview, refusal, withdrawn, mayAskPeers, formToken };
+        const page = { collection, typed, preview, refusal, hidden, withdrawn, mayAskPeers, formToken };
         return sendPage(reply, (language) => withdrawnPagesPage(page, language));
       }),
   );
@@ -83,15 +87,13 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
       // Peers treat the request as coming from the whole archive.
       if (ask !== undefined) requireRole(caller, "administrator");
       const requested = withdrawnBy(request.body);
-      const problem =
-        refusalOf(requested) === "time" ? "from, to: write a year, month or day" : addressProblem(requested);
-      if (problem !== undefined) throw new HttpProblem("bad-query", problem);
       const author = authorOf(caller);
-      await withdrawnPages.withdraw(collection, { ...requested, reason, tellReaders: tell !== undefined }, author);
+      const withdrawal = { ...requested, reason, tellReaders: tell !== undefined };
+      const { id } = await withdrawnPages.withdraw(collection, withdrawal, author);
       const subject = `${subjectOf(requested)}: ${reason}${ask === undefined ? "" : PEERS_ASKED}`;
       await changes.record(author, { action: "withdraw", collection, subject });
       if (ask !== undefined) await withdrawalRequests.sent.send(requestFor({ ...requested, reason }), author);
-      return reply.redirect(withdrawnPagesPath(collection), 303);
+      return reply.redirect(`${withdrawnPagesPath(collection)}&done=${id}`, 303);
     },
   );
 
@@ -111,23 +113,8 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
   );
 };
 
-type Withdrawn = Pick<PageWithdrawal, "address" | "from" | "to">;
-
-/** The input of the form, without the separators in its times. */
-function withdrawnBy({ address, from, to }: TypedAddress): Withdrawn {
-  return { address: address.trim(), ...boundOf("from", from), ...boundOf("to", to) };
-}
-
-function boundOf<const N extends "from" | "to">(name: N, typed: string): { readonly [K in N]?: string } {
-  const digits = typed.replace(/[\s./:-]/g, "");
-  return digits === "" ? {} : ({ [name]: digits } as { readonly [K in N]: string });
-}
-
-/** Year first. Months above 12 are rejected, because they come from dates such as 31.05.2014. */
-const TIME = /^\d{4}(?:(?:0[1-9]|1[0-2])(?:\d\d){0,4})?$/;
-
-function refusalOf(requested: Withdrawn): WithdrawnPagesPage["refusal"] {
-  if ([requested.from, requested.to].some((time) => time !== undefined && !TIME.test(time))) return "time";
-  if (addressProblem({ address: requested.address }) !== undefined) return "url";
-  return addressProblem(requested) === undefined ? undefined : "order";
+function refusalOf(typed: TypedAddress): WithdrawnPagesPage["refusal"] {
+  const period = parseBounds(typed);
+  if ("cause" in period) return period;
+  return addressProblem({ address: typed.address.trim() }) === undefined ? undefined : "url";
 }

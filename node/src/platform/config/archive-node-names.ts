@@ -1,0 +1,136 @@
+/**
+ * Translates settings that are written as in an ArchiveNode, such as `embargo: 30d`, to the names and units of the
+ * configuration file. What cannot be translated stays as it is, for validation to reject or report. Pure.
+ */
+import { parseDurationMs } from "../../contract/duration-input.ts";
+
+type Members = Record<string, unknown>;
+/** @throws {RangeError} with what to write instead */
+type Convert = (value: unknown) => unknown;
+
+interface Translation {
+  /** JSON pointer of the objects that have the member; `*` is each item of a list. */
+  readonly in: string;
+  /** Paths below these objects. */
+  readonly from: string;
+  readonly to: string;
+  readonly convert?: Convert;
+}
+
+const BYTE_UNITS = new Map(
+  ["k", "m", "g", "t"].flatMap((prefix, at) => [
+    [prefix, 1_000 ** (at + 1)],
+    [`${prefix}i`, 1_024 ** (at + 1)],
+  ]),
+);
+
+function milliseconds(value: unknown): number {
+  const ms = parseDurationMs(String(value));
+  if (ms === undefined) throw new RangeError("write a duration with its unit, such as 30d, 12h or 90s");
+  return ms;
+}
+
+const seconds: Convert = (value) => Math.ceil(milliseconds(value) / 1_000);
+
+/** Converts a Kubernetes quantity, such as `10Gi`. */
+const bytes: Convert = (value) => {
+  const [, count, unit = ""] = /^(\d{1,15}(?:\.\d{1,9})?) ?([kmgt]i?)b?$/i.exec(String(value)) ?? [];
+  return count === undefined ? value : Math.ceil(Number(count) * (BYTE_UNITS.get(unit.toLowerCase()) ?? 1));
+};
+
+/** Applied in this order. */
+const TRANSLATIONS: readonly Translation[] = [
+  { in: "/collections/*", from: "embargo", to: "embargoSeconds", convert: seconds },
+  { in: "", from: "crawl", to: "crawls" },
+  { in: "/crawls/*", from: "politeness/delay", to: "delayMs", convert: milliseconds },
+  { in: "/crawls/*", from: "politeness/perHost", to: "perHost" },
+  { in: "/crawls/*", from: "limits/duration", to: "limits/seconds", convert: seconds },
+  { in: "/crawls/*", from: "limits/bytes", to: "limits/bytes", convert: bytes },
+  { in: "/crawls/*", from: "hostLimits/bytes", to: "hostLimits/bytes", convert: bytes },
+  { in: "", from: "ingest", to: "sources" },
+  { in: "/sources/*", from: "http/urls", to: "from/urls" },
+  { in: "/sources/*", from: "wasapi/url", to: "from/wasapi" },
+  { in: "/sources/*", from: "wasapi/sourceCollection", to: "from/sourceCollection" },
+  { in: "/sources/*", from: "s3/endpoint", to: "from/s3" },
+  ...["bucket", "prefix", "region", "addressing"].map((name) => ({
+    in: "/sources/*",
+    from: `s3/${name}`,
+    to: `from/${name}`,
+  })),
+  { in: "/backup", from: "retention/copies", to: "copies" },
+  { in: "/backup", from: "retention/age", to: "ageSeconds", convert: seconds },
+  { in: "/login", from: "clientID", to: "clientId" },
+  { in: "", from: "storage/objectStore", to: "objectStore" },
+  { in: "", from: "endpoint/archivedSites", to: "archivedSites" },
+];
+
+/**
+ * If a setting has both names, the longer embargo applies. Of other settings, that with the file's name applies, and the
+ * other one stays as an unknown member.
+ *
+ * @throws {RangeError} for a value that cannot be converted; the message begins with its JSON pointer
+ */
+export function withFileNames(written: unknown): unknown {
+  // Also separates the objects that YAML aliases share.
+  const config: unknown = JSON.parse(JSON.stringify(written ?? null));
+  for (const translation of TRANSLATIONS) {
+    for (const [pointer, object] of objectsAt(config, translation.in)) translate(object, translation, pointer);
+  }
+  for (const [, collection] of objectsAt(config, "/collections/*")) {
+    for (const [name, value] of Object.entries({ embargoSeconds: 0, exclude: [] })) {
+      if (!(name in collection)) collection[name] = value;
+    }
+  }
+  return config;
+}
+
+function translate(object: Members, { from, to, convert = (value) => value }: Translation, pointer: string): void {
+  const written = valueAt(object, from);
+  if (written === undefined) return;
+  const other = from === to ? undefined : valueAt(object, to);
+  const isEmbargo = to === "embargoSeconds";
+  if (other !== undefined && !isEmbargo) return;
+  let value: unknown;
+  try {
+    value = convert(written);
+  } catch (error) {
+    throw new RangeError(`${pointer}/${from}: ${error instanceof Error ? error.message : ""}`, { cause: error });
+  }
+  remove(object, from);
+  // An invalid `embargoSeconds` stays, so that it is rejected.
+  const isOtherKept = other !== undefined && !(Number(other) <= Number(value));
+  if (!isOtherKept) set(object, to, value);
+}
+
+function isMembers(value: unknown): value is Members {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function objectsAt(config: unknown, pointer: string): readonly (readonly [pointer: string, object: Members])[] {
+  const [, name, each] = pointer.split("/");
+  const value = name === undefined ? config : valueAt(config, name);
+  if (each === undefined) return isMembers(value) ? [[pointer, value]] : [];
+  const items: readonly unknown[] = Array.isArray(value) ? value : [];
+  return items.flatMap((item, at) => (isMembers(item) ? [[`/${name}/${at}`, item] as const] : []));
+}
+
+function valueAt(object: unknown, path: string): unknown {
+  return path.split("/").reduce((value, name) => (isMembers(value) ? value[name] : undefined), object);
+}
+
+/** Also removes a parent that becomes empty. */
+function remove(object: Members, path: string): void {
+  const [name = "", inner] = path.split("/");
+  const parent = object[name];
+  if (inner !== undefined && isMembers(parent)) {
+    Reflect.deleteProperty(parent, inner);
+    if (Object.keys(parent).length > 0) return;
+  }
+  Reflect.deleteProperty(object, name);
+}
+
+function set(object: Members, path: string, value: unknown): void {
+  const [name = "", inner] = path.split("/");
+  const parent = object[name];
+  object[name] = inner === undefined ? value : { ...(isMembers(parent) ? parent : {}), [inner]: value };
+}

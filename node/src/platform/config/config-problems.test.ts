@@ -1,0 +1,83 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { embeddedConfig, loadConfig } from "./config.ts";
+
+const WEB = { name: "web", access: "Public" };
+
+async function loaded(members: object) {
+  await using dir = await tempDir("config-problems");
+  const config = join(dir.path, "config.json");
+  await writeFile(config, JSON.stringify({ ...embeddedConfig(dir.path), collections: [WEB], ...members }));
+  const unset = { data: undefined, listen: undefined, web: undefined, replay: undefined, metrics: undefined };
+  return await loadConfig({ ...unset, config });
+}
+
+test.each([
+  [{ embargo: "30d" }, 2_592_000],
+  [{ embargo: "720h", embargoSeconds: 0 }, 2_592_000],
+  [{ embargo: "1h30m", embargoSeconds: 86_400 }, 86_400],
+  [{ embargo: "2 weeks" }, 1_209_600],
+  [{ embargo: 0 }, 0],
+])("the embargo of %j is %i seconds", async (members, embargoSeconds) => {
+  const { config, problems } = await loaded({ collections: [{ ...WEB, ...members }] });
+  expect([config.collections, problems]).toEqual([[{ ...WEB, embargoSeconds, exclude: [] }], []]);
+});
+
+test.each([
+  ...[30, "30", "6M", "30 dyas", "", null, true].map((embargo) => ({ embargo })),
+  { embargo: "1d", embargoSeconds: "soon" },
+  { access: "Privat" },
+])("the node does not start with %j", async (members) => {
+  await expect(loaded({ collections: [{ ...WEB, ...members }] })).rejects.toThrow(/\/collections\/0\/(embargo|access)/);
+});
+
+test("other settings are accepted as an ArchiveNode has them", async () => {
+  const limits = { duration: "2h", bytes: "1Gi" };
+  const { config, problems } = await loaded({
+    capabilities: ["store", "crawl"],
+    crawl: [
+      {
+        name: "town",
+        collection: "web",
+        seeds: ["https://example.org/"],
+        politeness: { delay: "2s", perHost: 3 },
+        limits,
+      },
+    ],
+    ingest: [{ name: "old", collection: "web", http: { urls: ["https://example.org/a.warc"] } }],
+    backup: { destination: "/backup", retention: { copies: 3, age: "24h" } },
+  });
+  expect(problems).toEqual([]);
+  expect(config).toMatchObject({
+    crawls: [{ collection: "web", delayMs: 2_000, perHost: 3, limits: { seconds: 7_200, bytes: 1024 ** 3 } }],
+    sources: [{ from: { urls: ["https://example.org/a.warc"] } }],
+    backup: { copies: 3, ageSeconds: 86_400 },
+  });
+});
+
+test.each([
+  [{ embrago: 30 }, "Private"],
+  [{ embargo_days: 30 }, "Private"],
+  [{ excludes: ["example.org"] }, "Private"],
+  [{ acess: "Private" }, "Private"],
+  [{ delay: "30d" }, "Private"],
+  [{ title: "Our town" }, "Public"],
+])("a collection with the unknown member %j is %s", async (members, access) => {
+  const collections = [
+    { ...WEB, name: "other" },
+    { ...WEB, networks: ["192.0.2.0/24"], ...members },
+  ];
+  const { config, problems } = await loaded({ collections });
+  expect(config.collections.map((one) => one.access)).toEqual(["Public", access]);
+  expect(config.collections[1]?.networks).toHaveLength(access === "Private" ? 0 : 1);
+  expect(problems.map(({ path }) => path)).toEqual([`/collections/1/${Object.keys(members).join()}`]);
+});
+
+test("a wrongly indented restriction closes all collections, and a mistyped login rule gives no role", async () => {
+  const intact = { group: "staff", role: "reader" };
+  const login = { issuer: "https://id.example", clientID: "a", roles: [{ grup: "it", role: "administrator" }, intact] };
+  const { config } = await loaded({ embargo: "30d", login });
+  expect([config.collections[0]?.access, config.login?.roles]).toEqual(["Private", [intact]]);
+});
