@@ -104,8 +104,8 @@ export const CrawlConfigSchema = Type.Object({
     Type.String({
       ...PATH,
       description:
-        "Text file with additional seed URLs, one per line, optionally compressed with gzip. Empty lines and " +
-        "lines that start with `#` are ignored.",
+        "File with additional seed URLs: text, CSV or a bookmark export, optionally compressed with gzip. See " +
+        "[Lists of URLs](../guides/crawl.md#lists-of-urls).",
       "x-absent": "none",
     }),
   ),

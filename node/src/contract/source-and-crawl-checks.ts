@@ -39,7 +39,10 @@ function entryProblem(entry: CrawlConfig | SourceConfig, collections: readonly s
   const found = "seeds" in entry ? (seedsProblem(entry) ?? headersProblem(entry)) : undefined;
   if (found !== undefined) return found;
   const [at, urls] = urlsOf(entry);
-  const unusable = urls.findIndex((url) => !isWebAddress(url));
+  const isList = at === "seeds" || at === "from/urls";
+  const unusable = urls.findIndex(
+    (url) => !isWebAddress(isList && STARTS_WITH_HOST.test(url) ? `https://${url}` : url),
+  );
   // The URL is not quoted because it may contain a password.
   return unusable === -1
     ? undefined
@@ -112,6 +115,9 @@ function urlsOf(entry: CrawlConfig | SourceConfig): readonly [string, readonly s
   if ("s3" in entry.from) return ["from/s3", [entry.from.s3]];
   return ["from/wasapi", "wasapi" in entry.from ? [entry.from.wasapi] : []];
 }
+
+/** Lists of URLs may omit the scheme. */
+const STARTS_WITH_HOST = /^(?:[^\s:/@.]+(?:\.[^\s:/@.]+)+|localhost)(?::\d+)?(?:[/?]|$)/;
 
 function isWebAddress(text: string): boolean {
   const url = URL.parse(text);

@@ -14,8 +14,10 @@ const Sites = Type.Array(Type.String({ minLength: 1, maxLength: 255 }), { maxIte
 export const SharedCrawlSchema = Type.Object({
   /** When the run after this one is to begin, epoch milliseconds; empty before the first one, `once` without a schedule. */
   round: Type.String({ maxLength: 32 }),
-  /** Sites that the node has crawled in this run. */
+  /** Sites that the node has crawled in this run, and whose files are in its archive. */
   done: Sites,
+  /** Those of `done` from which it got nothing, so that another node should try. Absent: it does not try such sites of others. */
+  failed: Type.Optional(Sites),
   /** Sites that it is crawling. */
   open: Sites,
   /** False when a limit of its crawl is reached. */

@@ -1,4 +1,6 @@
 /** Crawls that a user starts with `archive-node crawl`, with and without a running node. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -94,4 +96,22 @@ test("what cannot be crawled is refused with a reason", async () => {
   expect(await refusal("http://127.0.0.1:1/", "--collection", "maps")).toContain('no collection "maps"');
   expect(await refusal("http://127.0.0.1:1/", "--scope", "all")).toContain("page, prefix, host, domain");
   expect(await refusal("http://127.0.0.1:1/")).toContain("unreachable");
+});
+
+test("the command archives a list as a spreadsheet saves it, and says what it skipped", async () => {
+  await using site = await herbarium();
+  await using node = await startArchiveNode();
+  await using folder = await tempDir("listed-crawl");
+  const file = join(folder.path, "sites.csv");
+  const rows = [
+    "Title;URL",
+    `Ferns;${new URL(site.url).host}/ferns.html`,
+    `Moss;"${site.url}/moss.html"`,
+    "Lichen;soon",
+  ];
+  await writeFile(file, `\ufeff${rows.join("\r\n")}`, "utf16le");
+  const ended = await runNodeCommand("crawl", "--list", file, "--data", node.dataDir);
+  expect(ended.stderr).toMatch(/2 URLs understood, 1 skipped.*line 4: "Lichen;soon" \(not a URL\).*finished: 2 pages/s);
+  expect(ended.stdout).toContain(`${site.url}/ferns.html`);
+  expect(ended.exitCode).toBe(0);
 });

@@ -7,9 +7,10 @@ import type { SavedCookie, SessionState } from "../sessions/session-state.ts";
 import type { CrawlReport } from "./crawl-report.ts";
 
 /**
- * `waiting`: its first run is not due yet. `elsewhere`: it is shared, and this node has no part of it yet. `finished`:
- * nothing is left to fetch. `unreachable`: nothing could be fetched. `stopped`: a user stopped it. `paused`: a user
- * suspended it, and it keeps its queue. The others name the limit that ended it.
+ * `waiting`: its first run is not due yet. `elsewhere`: it is shared, and what is left belongs to peers. `finished`:
+ * nothing is left to fetch, and everything is in the archive. `unreachable`: it ended without a page, or with errors
+ * only. `stopped`: a user stopped it. `paused`: a user suspended it, and it keeps its queue. The others name the limit
+ * that ended it.
  */
 export type CrawlState =
   | "waiting"
@@ -34,6 +35,8 @@ export interface CrawlProgress {
   readonly begunMs: number;
   /** When that run ended, epoch milliseconds; absent until then. */
   readonly endedMs?: number;
+  /** How many seed URLs the run has; absent in runs that earlier versions stored. */
+  readonly seeds?: number;
   /** Pages fetched, excluding their resources. */
   readonly pages: number;
   /** Bytes received. */
@@ -45,10 +48,14 @@ export interface CrawlProgress {
   readonly report: CrawlReport;
   /** When the first seed was fetched, RFC 3339; absent while it was not. */
   readonly seedDate?: string;
+  /** The first seed with the scheme that worked; absent while it was not fetched. */
+  readonly seedUrl?: string;
   /** Why the browser last failed to render a page; absent if it never did. */
   readonly trouble?: string;
   /** This node's part of a shared crawl; absent for others. */
   readonly sites?: Omit<SharedCrawl, "round">;
+  /** Sites of a shared crawl that no node has stored yet; absent if there are none. */
+  readonly sitesLeft?: number;
 }
 
 export interface CrawlTask extends CrawlConfig {

@@ -3,6 +3,7 @@ import { type CrawlProgress, hasEnded } from "./crawl-calls.ts";
 import type { CrawlChange, CrawlSettings, CrawlStatus } from "./crawl-service.ts";
 import { nextRunMs, withExclusions, withSchedule } from "./crawl-settings.ts";
 import { CrawlError } from "./errors.ts";
+import { firstSeedUrls } from "./seed-list.ts";
 
 export interface CrawlEntry {
   readonly settings: CrawlSettings;
@@ -89,12 +90,18 @@ export function applyChange(entry: CrawlEntry, change: CrawlChange, nowMs: numbe
 }
 
 export function statusOf({ settings, progress, isOver, isPaused, nextMs }: CrawlEntry): CrawlStatus {
-  const { name: _name, sites: _sites, seedDate, ...counts } = progress ?? { ...NOT_STARTED, name: settings.name };
+  const {
+    name: _name,
+    sites: _sites,
+    seedDate,
+    seedUrl,
+    ...counts
+  } = progress ?? { ...NOT_STARTED, name: settings.name };
   const isSuspended = isPaused && !isOver && counts.state !== "running";
   return {
     ...counts,
     id: settings.name,
-    seed: settings.seeds[0] ?? "",
+    seed: seedUrl ?? firstSeedUrls(settings)[0] ?? "",
     collection: settings.collection,
     settings,
     state: isSuspended ? "paused" : counts.state === "paused" ? "waiting" : counts.state,

@@ -26,6 +26,7 @@ const ProblemKindSchema = Type.Union([
   Type.Literal("pattern"),
   Type.Literal("host-limit"),
   Type.Literal("no-url"),
+  Type.Literal("not-stored"),
 ]);
 export type ProblemKind = Static<typeof ProblemKindSchema>;
 
@@ -35,6 +36,20 @@ const TrapKindSchema = Type.Union([
   Type.Literal("repeating-path"),
 ]);
 export type TrapKind = Static<typeof TrapKindSchema>;
+
+/** Limits that leave URLs out without ending the crawl. */
+const OMISSION_TEXTS = {
+  depth: "page at the maximum depth",
+  "list-entries": "sitemap, feed or robots.txt with too many entries",
+  "list-unread": "sitemap or feed that is missing, damaged or too large",
+  "page-links": "page or style sheet with too many links",
+  "page-unread": "page or style sheet that is too large or too deeply nested to be read to its end",
+  "long-url": "document with links that are too long",
+  nesting: "frame, style sheet or sitemap index that is nested too deeply",
+  "queue-full": "document whose links did not fit into the queue",
+  truncated: "response that was truncated",
+} as const;
+export type OmissionKind = keyof typeof OMISSION_TEXTS;
 
 export const CrawlReportSchema = Type.Object({
   captured: Type.Integer({ minimum: 0, description: "Pages that were captured, excluding those with a problem." }),
@@ -62,6 +77,17 @@ export const CrawlReportSchema = Type.Object({
     }),
     { maxItems: MAX_TRAPS, description: "Crawler traps that were avoided." },
   ),
+  omissions: Type.Optional(
+    Type.Array(
+      Type.Object({
+        kind: Type.Unsafe<OmissionKind>(Type.String()),
+        documents: Count,
+        links: Type.Integer({ minimum: 0, description: "Links that were not followed, as far as they were counted." }),
+        example: Type.String({ description: "URL of one of the documents." }),
+      }),
+      { description: "What limits of the crawler left out. Absent if they left out nothing." },
+    ),
+  ),
 });
 export type CrawlReport = Static<typeof CrawlReportSchema>;
 
@@ -83,6 +109,7 @@ const PROBLEM_TEXTS: Readonly<Record<ProblemKind, string>> = {
   pattern: "excluded by a pattern",
   "host-limit": "skipped because its host reached its limit",
   "no-url": "seed that is not a URL",
+  "not-stored": "fetched, but could not be stored",
 };
 const TRAP_TEXTS: Readonly<Record<TrapKind, string>> = {
   "session-ids": "links that differ only in a session id",
@@ -100,12 +127,17 @@ export interface ReportLine {
 }
 
 /** The human-readable report, most frequent problems first. */
-export function reportLines({ problems, traps }: CrawlReport): readonly ReportLine[] {
+export function reportLines({ problems, traps, omissions = [] }: CrawlReport): readonly ReportLine[] {
   return [
     ...problems.map(({ kind, count, examples }) => ({
       text: `${count} × ${PROBLEM_TEXTS[kind]}`,
       example: examples[0]?.url,
       detail: examples[0]?.detail,
+    })),
+    ...omissions.map(({ kind, documents, links, example }) => ({
+      text: `${documents} × ${OMISSION_TEXTS[kind]}`,
+      example,
+      detail: links === 0 ? undefined : `${links} links not followed in all`,
     })),
     ...traps.map(({ kind, place, example }) => ({
       text: `${TRAP_TEXTS[kind]}: ${place}`,

@@ -26,7 +26,9 @@ import {
   type Target,
 } from "./frontier.ts";
 import type { HostThrottle } from "./host-throttle.ts";
+import { MAX_LINKS } from "./link-set.ts";
 import { hasMoved } from "./moved-site.ts";
+import { type Omission, unread } from "./omissions.ts";
 import { PageFetcher } from "./page-fetcher.ts";
 import {
   decodedBody,
@@ -40,7 +42,7 @@ import {
 import { isLogin, isLoginUrl, isLogoutUrl } from "./page-problems.ts";
 import type { PageReader } from "./page-reader.ts";
 import { crawlInfo, recordsOf, renderedRecords } from "./records.ts";
-import { crawlHeaders, crawlHeadersWithLogin, robotNameOf } from "./request-headers.ts";
+import { crawlHeaders, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "./request-headers.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
 import { crawlableUrl, Scope } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";
@@ -81,6 +83,8 @@ export class CrawlRun {
   readonly #hosts: Set<string>;
   /** Hosts whose sitemaps were already tried. */
   readonly #sitemapHosts = new Set<string>();
+  /** Seeds, with `https`, that are also tried with `http`. */
+  readonly #withoutScheme: ReadonlySet<string>;
   readonly #scope: Scope;
   readonly #following: FollowRules;
   readonly #isExcluded: (url: string) => boolean;
@@ -97,7 +101,8 @@ export class CrawlRun {
   constructor(config: CrawlTask, parts: RunParts) {
     this.#config = config;
     this.#parts = parts;
-    const seeds = seedListOf(config).urls;
+    const { urls: seeds, withoutScheme } = seedListOf(config);
+    this.#withoutScheme = hasSecrets(config) ? new Set() : withoutScheme;
     const named = new Set(seeds.flatMap((seed) => configuredSites(new URL(seed))));
     const baseHeaders = crawlHeaders(config, seeds);
     this.#secrets = config.login === undefined ? undefined : secretsOf(config.login);
@@ -164,8 +169,14 @@ export class CrawlRun {
       await this.#browser?.close();
       await this.#fetcher.close();
       await Promise.allSettled(running);
-      await this.#writer.finish();
+      await this.finishFile();
     }
+  }
+
+  /** Makes everything that was fetched so far available to the archive. @throws file system errors */
+  async finishFile(): Promise<void> {
+    await this.#writer.finish();
+    this.#parts.frontier.noteFile(this.#writer.open);
   }
 
   /**
@@ -204,7 +215,7 @@ export class CrawlRun {
     if (run.bytes >= limits.bytes) return "byte-limit";
     if (this.#parts.nowMs() >= run.begunMs + run.pausedMs + limits.seconds * 1_000) return "time-limit";
     if (this.#hosts.size > 0) return undefined;
-    return this.#parts.frontier.count("fetched") === 0 ? "unreachable" : "finished";
+    return this.#parts.frontier.hasPage ? "finished" : "unreachable";
   }
 
   #readyHost(): string | undefined {
@@ -287,23 +298,36 @@ export class CrawlRun {
     error: unknown,
   ): void {
     const { frontier, turns } = this.#parts;
-    const refusal = error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN" ? error.details.reason : undefined;
-    const retryAfterMs = error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0;
-    const isGivenUp = turns.failed(host, Math.max(pauseMs, retryAfterMs)) || refusal !== undefined;
-    const detail = refusal ?? (error instanceof Error ? error.message : String(error));
+    const other = this.#otherScheme(target, error);
+    // A site without HTTPS has not failed yet.
+    if (other?.startsWith("http:") === true && frontier.retryAs(target, other, 0)) {
+      turns.postponed(host, pauseMs);
+      this.#hosts.add(host);
+      return;
+    }
+    const { detail, isRefused, retryAfterMs } = failureOf(error);
+    const isGivenUp = turns.failed(host, Math.max(pauseMs, retryAfterMs)) || isRefused;
     const problem: Problem = { kind: "unreachable", detail };
     if (isGivenUp) frontier.giveUp(host, "failed", problem);
     if (isGivenUp || isLastAttempt(target)) {
       this.#giveUp(target, problem);
     } else {
-      frontier.requeue(target, 1);
+      if (other === undefined || !frontier.retryAs(target, other, 1)) frontier.requeue(target, 1);
       this.#hosts.add(host);
     }
   }
 
+  /** Each attempt at a seed without a scheme tries HTTPS, and then HTTP. */
+  #otherScheme({ url, hops }: QueuedTarget, error: unknown): string | undefined {
+    if (!(error instanceof PeerError && error.code === "UNREACHABLE")) return undefined;
+    const secure = url.replace(/^http:/, "https:");
+    if (hops > 0 || !this.#withoutScheme.has(secure)) return undefined;
+    return url === secure ? url.replace(/^https:/, "http:") : secure;
+  }
+
   /** A sitemap URL that was only guessed is not reported as missing. */
   #giveUp(target: QueuedTarget, problem: Problem): void {
-    if (target.origin === "sitemap") this.#settle(target, "absent");
+    if (target.origin === "sitemap") this.#settle(target, "absent", { omissions: missingList(target) });
     else this.#settle(target, "failed", { problem });
   }
 
@@ -312,15 +336,15 @@ export class CrawlRun {
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following);
     if (found.isMissing) {
-      this.#settle(target, "absent", { bytes: page.body.size });
+      this.#settle(target, "absent", { bytes: page.body.size, omissions: missingList(target) });
       return;
     }
     const isInterstitial = this.#isInterstitial(page, target, found);
     if (!isInterstitial) await this.#record(page);
-    const rendered = await this.#render(page, target, found);
-    this.#recordResult(page, target, rendered, isInterstitial);
+    const recordedIn = isInterstitial ? undefined : this.#writer.open?.name;
+    this.#recordResult(page, target, await this.#render(page, target, found), recordedIn);
     const isOld = this.#parts.nowMs() - this.#fileSinceMs > FILE_AGE_MS;
-    if (isOld || (this.#writer.open?.size ?? 0) > FILE_BYTES) await this.#writer.finish();
+    if (isOld || (this.#writer.open?.size ?? 0) > FILE_BYTES) await this.finishFile();
   }
 
   /**
@@ -334,11 +358,12 @@ export class CrawlRun {
     return jar.header(page.url) !== page.cookies;
   }
 
-  /** Records a page's links. @param isInterstitial - the page itself is not archived */
-  #recordResult(page: FetchedPage, target: QueuedTarget, found: Rendered, isInterstitial: boolean): void {
+  /** Records a page's links. @param recordedIn - name of its file; `undefined`: the page itself is not archived */
+  #recordResult(page: FetchedPage, target: QueuedTarget, found: Rendered, recordedIn: string | undefined): void {
     const { fate, redirect, problem, fingerprint, repeatingLink } = found;
     const seed = found.seed !== undefined && this.#hasMoved(page.url, found.seed) ? found.seed : undefined;
-    const links = [...found.links, ...this.#sitemaps(target, found)];
+    const sitemaps = this.#sitemaps(target, found);
+    const links = [...found.links, ...sitemaps];
     const payload = { digest: sha1Field(page.payloadSha1), date: page.date.toISOString() };
     const detail = `status ${page.status}`;
     const reported = typeof problem === "string" ? { kind: problem, detail } : problem;
@@ -352,12 +377,21 @@ export class CrawlRun {
       repeatingLink,
       bytes: page.body.size + found.bytes,
       loaded: found.loaded,
-      payload: page.isCut || isInterstitial ? undefined : payload,
+      payload: page.isCut || recordedIn === undefined ? undefined : payload,
+      recordedIn,
+      tooDeep: found.tooDeep,
+      omissions: [...found.omissions, ...this.#omissions(page, sitemaps)],
     });
     if (seed !== undefined) this.#scope.add(seed);
     for (const { url } of redirect?.target === undefined ? links : [...links, redirect.target]) {
       this.#hosts.add(new URL(url).host);
     }
+  }
+
+  /** @param sitemaps - those that are queued with this page */
+  #omissions({ url, isCut }: FetchedPage, sitemaps: readonly Target[]): readonly Omission[] {
+    const ofRobots = sitemaps.length === 0 ? undefined : this.#rules.known(url)?.omissions;
+    return [...(ofRobots ?? []), ...unread("truncated", isCut)];
   }
 
   /** Whether the site no longer accepts the saved session. */
@@ -389,6 +423,7 @@ export class CrawlRun {
       level: 0,
       hops: 0,
       origin: "sitemap",
+      isListed: named?.includes(sitemap),
     }));
   }
 
@@ -417,6 +452,7 @@ export class CrawlRun {
     return {
       ...plain,
       links: [...found.links, ...followed(pages, target, this.#following)],
+      omissions: [...found.omissions, ...unread("page-links", rendered.links.length >= MAX_LINKS)],
       bytes,
       loaded: rendered.loaded.flatMap(({ url, status, mime, payload }) =>
         payload === undefined ? [] : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) },
@@ -509,6 +545,17 @@ function problemAfterRendering(
   if (hasPasswordField && isLogin(url, { title, text, passwordFields: 1, fields: 1 })) return "login";
   return before === "needs-scripts" || before === "empty" || before === "login" ? undefined : before;
 }
+
+function failureOf(error: unknown): { detail: string; isRefused: boolean; retryAfterMs: number } {
+  const refusal = error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN" ? error.details.reason : undefined;
+  return {
+    detail: refusal ?? (error instanceof Error ? error.message : String(error)),
+    isRefused: refusal !== undefined,
+    retryAfterMs: error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0,
+  };
+}
+
+const missingList = ({ isListed }: Target) => unread("list-unread", isListed === true);
 
 const isLastAttempt = ({ attempts }: QueuedTarget): boolean => attempts + 1 >= MAX_ATTEMPTS;
 

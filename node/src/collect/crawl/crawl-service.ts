@@ -8,7 +8,7 @@ import type { UrlListing, UrlQuery } from "./frontier-urls.ts";
 import type { SeedPreview } from "./scope-preview.ts";
 
 export interface CrawlRequest {
-  /** Start URL. */
+  /** Start URL. Without a scheme, HTTPS is tried and then HTTP. */
   readonly seed: string;
   readonly moreSeeds?: readonly string[] | undefined;
   /** Which links are followed; defaults to `Page` (none). */

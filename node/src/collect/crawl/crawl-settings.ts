@@ -4,6 +4,7 @@ import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../.
 import { isSinglePage, REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
 import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { patternProblem } from "../../platform/config/url-patterns.ts";
+import { asWritten, readUrlFields } from "../../platform/url-lists/url-list.ts";
 import type { CrawlRequest, CrawlSettings } from "./crawl-service.ts";
 import { CrawlError } from "./errors.ts";
 import { crawlableUrl } from "./scope.ts";
@@ -20,7 +21,7 @@ export function settingsOf(
   nowMs: number,
 ): CrawlSettings {
   const { seed, moreSeeds = [], scope = "Page", browser = false, depth, session, networks, limits } = request;
-  const seeds = [...new Set([seed, ...moreSeeds].map(seedUrl))];
+  const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
     throw invalid(`enter at most ${REQUEST_LIMITS.seeds} URLs, or use seedsFile in the configuration`);
   }
@@ -76,8 +77,10 @@ export function nextRunMs({ schedule }: Pick<CrawlConfig, "schedule">, nowMs: nu
   return schedule === undefined || scheduleProblem(schedule) !== undefined ? undefined : nextTimeMs(schedule, nowMs);
 }
 
-function seedUrl(seed: string): string {
-  const url = crawlableUrl(seed);
-  if (url === undefined) throw new CrawlError("SEED_UNUSABLE", { seed });
-  return url;
+/** Seeds without a scheme stay without one, so that each run tries both. */
+function seedsIn(field: string): readonly string[] {
+  const { urls, skipped } = readUrlFields([field]);
+  const unusable = skipped[0]?.text ?? urls.find(({ url }) => crawlableUrl(url) === undefined)?.url;
+  if (unusable !== undefined) throw new CrawlError("SEED_UNUSABLE", { seed: unusable });
+  return urls.map(asWritten);
 }

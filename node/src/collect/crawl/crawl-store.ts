@@ -64,9 +64,10 @@ function summaryOf({ report, trouble, ...progress }: CrawlProgress): CrawlProgre
   const traps = report.traps
     .slice(0, SUMMARY.traps)
     .map((trap) => ({ ...trap, place: short(trap.place), example: short(trap.example) }));
+  const omissions = report.omissions?.map((omission) => ({ ...omission, example: short(omission.example) }));
   return {
     ...progress,
-    report: { ...report, problems, traps },
+    report: { ...report, problems, traps, ...(omissions === undefined ? {} : { omissions }) },
     ...(trouble === undefined ? {} : { trouble: short(trouble) }),
   };
 }

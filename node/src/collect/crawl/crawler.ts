@@ -21,8 +21,8 @@ import { FRONTIER_FILE, Frontier, type Run, type Target } from "./frontier.ts";
 import { HostThrottle } from "./host-throttle.ts";
 import { PageReader } from "./page-reader.ts";
 import { siteOf } from "./scope.ts";
-import { firstSeed, seedListOf, seedsDefinition } from "./seed-list.ts";
-import { finishedFiles, recoverOpenFiles } from "./warc-writer.ts";
+import { firstSeedUrls, seedListOf, seedsDefinition } from "./seed-list.ts";
+import { finishedFiles, recoverOpenFiles, rejectedFiles } from "./warc-writer.ts";
 
 export interface CrawlerParts {
   /** Contains one folder per crawl. */
@@ -47,6 +47,10 @@ interface OpenCrawl {
   readonly frontier: Frontier;
   running: RunningCrawl | undefined;
   trouble: string | undefined;
+  /** No run left its file open: neither in an earlier process, nor because the volume failed. */
+  isRecovered: boolean;
+  /** Sites of a shared crawl whose records were all in finished files at the last poll. */
+  closedSites: ReadonlySet<string>;
 }
 
 /** Folder for temporary files, next to the crawl folders; no crawl can have this name. */
@@ -89,6 +93,7 @@ export class Crawler {
     const names = new Set(crawls.map(({ name }) => name));
     // Read before the files are listed: a crawl that ends in between still counts as running, so it is polled again.
     const progress = crawls.flatMap((config) => this.#progress(config));
+    for (const one of progress) await this.#closeSites(one);
     const files = await this.#collectFiles(names, new Set(kept));
     const nowMs = this.#parts.nowMs();
     const due = crawls.flatMap((config) => (waitsForSession(config) ? [] : (this.#dueMs(config, nowMs) ?? [])));
@@ -106,6 +111,16 @@ export class Crawler {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await Promise.all([...this.#crawls.values()].flatMap(({ running }) => running?.ended ?? []));
     for (const { frontier } of this.#crawls.values()) frontier.close();
+  }
+
+  /** Peers never crawl a site that is reported as done, so its records must not stay in an open file. */
+  async #closeSites({ name, sites }: CrawlProgress): Promise<void> {
+    const crawl = this.#crawls.get(name);
+    if (crawl === undefined || sites === undefined) return;
+    if (sites.done.some((site) => !crawl.closedSites.has(site))) await crawl.running?.run.finishFile();
+    // A run that has just failed may have left its file open.
+    if (this.#failure !== undefined) throw this.#failure as Error;
+    crawl.closedSites = new Set(sites.done);
   }
 
   /** Finds the finished files. Closes crawls that have none and are not wanted now, and removes those that are not kept. */
@@ -133,6 +148,7 @@ export class Crawler {
   async #follow(config: CrawlTask): Promise<void> {
     const crawl = await this.#open(config.name);
     const { frontier } = crawl;
+    await takeBackRejected(crawl);
     await applyExclusions(config, crawl);
     if (config.isStopped === true) return stop(config, crawl, this.#parts.nowMs());
     if (config.isPaused === true) return pause(crawl, this.#parts.nowMs());
@@ -140,10 +156,10 @@ export class Crawler {
     const { take = [] } = config;
     if (take.length > 0) {
       const seeds = seedListOf(config).urls.filter((url) => take.includes(siteOf(url)));
-      frontier.extend(seeds.map(seedTarget));
+      frontier.extend(seeds.map((url) => ({ ...seedTarget(url), site: siteOf(url) })));
       crawl.running?.run.extended();
     }
-    if (crawl.running === undefined) this.#continue(config, crawl);
+    if (crawl.running === undefined && crawl.isRecovered) this.#continue(config, crawl);
   }
 
   #continue(config: CrawlTask, crawl: OpenCrawl): void {
@@ -170,11 +186,8 @@ export class Crawler {
     }
     if (!isDue && frontier.run !== undefined) return true;
     if (config.isFull === true) frontier.forgetPayloads();
-    const isWhole = isDue && config.share === undefined;
-    const { urls, unusable } = isWhole ? seedListOf(config) : { urls: [], unusable: [] };
-    frontier.begin(definitionOf(config), nowMs, urls.map(seedTarget), unusable);
-    // The seeds of a shared crawl come with the sites that this node takes.
-    if (isDue && !isWhole) frontier.end("elsewhere", nowMs);
+    if (isDue) begin(config, frontier, nowMs);
+    else frontier.begin(definitionOf(config), nowMs, []);
     return true;
   }
 
@@ -193,10 +206,14 @@ export class Crawler {
     let haltedAs: CrawlState = "stopped";
     const ended = run
       .run(AbortSignal.any([this.#lifetime.signal, stopping.signal]))
-      .then((state) => frontier.end(state, this.#parts.nowMs()))
+      .then((state) => {
+        // A lost file may have put URLs back into the queue while the run was ending.
+        if (!EXTENDABLE.has(state) || frontier.hosts.length === 0) frontier.end(state, this.#parts.nowMs());
+      })
       .catch((error: unknown) => {
         if (this.#lifetime.signal.aborted) return;
-        if (stopping.signal.aborted) frontier.end(haltedAs, this.#parts.nowMs());
+        crawl.isRecovered = frontier.run?.file === undefined;
+        if (stopping.signal.aborted && crawl.isRecovered) frontier.end(haltedAs, this.#parts.nowMs());
         else this.#failure ??= error;
       })
       .finally(() => {
@@ -235,14 +252,9 @@ export class Crawler {
   }
 
   async #open(name: string): Promise<OpenCrawl> {
-    const before = this.#crawls.get(name);
-    if (before !== undefined) return before;
-    const folder = join(this.#parts.folder, name);
-    mkdirSync(folder, { recursive: true });
-    const frontier = new Frontier(join(folder, FRONTIER_FILE));
-    await recoverOpenFiles(folder, frontier.run?.file);
-    const crawl: OpenCrawl = { folder, frontier, running: undefined, trouble: undefined };
+    const crawl = this.#crawls.get(name) ?? openCrawl(join(this.#parts.folder, name));
     this.#crawls.set(name, crawl);
+    if (!crawl.isRecovered) await recover(crawl);
     return crawl;
   }
 
@@ -255,8 +267,11 @@ export class Crawler {
     if (frontier === undefined || run === undefined || isOfEarlierRound(run, config)) return [];
     const { state, begunMs, haltedMs, pages, bytes } = run;
     const report = frontier.report();
-    const seed = firstSeed(config);
-    const seedDate = seed === undefined ? undefined : frontier.payload(seed)?.date;
+    // HTTP comes second, and often only redirects.
+    const [seed] = firstSeedUrls(config).flatMap((seedUrl) => {
+      const seedDate = frontier.payload(seedUrl)?.date;
+      return seedDate === undefined || Date.parse(seedDate) < begunMs ? [] : { seedUrl, seedDate };
+    });
     return [
       {
         name,
@@ -268,11 +283,42 @@ export class Crawler {
         excluded: report.excluded,
         failed: report.failed,
         report,
-        ...(seedDate === undefined || Date.parse(seedDate) < begunMs ? {} : { seedDate }),
+        ...seed,
+        ...(run.seeds === undefined ? {} : { seeds: run.seeds }),
         ...(trouble === undefined ? {} : { trouble }),
         ...(config.share === undefined ? {} : { sites: sitesOf(config, frontier, state) }),
       },
     ];
+  }
+}
+
+function begin(config: CrawlTask, frontier: Frontier, nowMs: number): void {
+  // The seeds of a shared crawl come with the sites that this node takes.
+  const seeds = config.share === undefined ? seedListOf(config) : undefined;
+  frontier.begin(definitionOf(config), nowMs, seeds?.urls.map(seedTarget) ?? [], seeds);
+  if (seeds === undefined) frontier.end("elsewhere", nowMs);
+  else if (seeds.urls.length === 0) frontier.end("unreachable", nowMs);
+}
+
+function openCrawl(folder: string): OpenCrawl {
+  mkdirSync(folder, { recursive: true });
+  const frontier = new Frontier(join(folder, FRONTIER_FILE));
+  return { folder, frontier, running: undefined, trouble: undefined, isRecovered: false, closedSites: new Set() };
+}
+
+async function recover(crawl: OpenCrawl): Promise<void> {
+  const { folder, frontier } = crawl;
+  const noted = frontier.run?.file;
+  if (!(await recoverOpenFiles(folder, noted)) && noted !== undefined) frontier.loseFile(noted.name);
+  frontier.noteFile(undefined);
+  crawl.isRecovered = true;
+}
+
+async function takeBackRejected({ folder, frontier, running }: OpenCrawl): Promise<void> {
+  for (const { name, path } of await rejectedFiles(folder)) {
+    frontier.loseFile(name);
+    running?.run.extended();
+    rmSync(path);
   }
 }
 
@@ -301,17 +347,19 @@ function pause({ frontier, running }: OpenCrawl, nowMs: number): void {
 
 const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, hops: 0 });
 
-/** This node's part of a shared crawl. Work left undone because of a limit is not passed to other nodes. */
+/** This node's part of a shared crawl. Sites that a limit cut short are not passed to other nodes, unless nothing of them was fetched. */
 function sitesOf(config: CrawlConfig, frontier: Frontier, state: CrawlState): NonNullable<CrawlProgress["sites"]> {
   const begun = new Set(frontier.seeds);
   const sites = new Set(seedListOf(config).urls.flatMap((url) => (begun.has(url) ? siteOf(url) : [])));
   const takesMore = state === "running" || EXTENDABLE.has(state);
   const unfinished = new Set(takesMore ? frontier.unfinishedHosts.map((host) => siteOf(`http://${host}`)) : []);
-  return {
-    done: [...sites].filter((site) => !unfinished.has(site)),
-    open: [...sites].filter((site) => unfinished.has(site)),
-    takes_more: takesMore,
-  };
+  // Pages of a site need resources from other hosts.
+  const isOpen = (site: string) => unfinished.has(site) || (takesMore && frontier.hasUrls(site, "waiting", "running"));
+  const done = [...sites].filter((site) => !isOpen(site));
+  const failed = done.filter(
+    (site) => frontier.hasUrls(site, "failed", "waiting") && !frontier.hasUrls(site, "fetched"),
+  );
+  return { done, failed, open: [...sites].filter(isOpen), takes_more: takesMore };
 }
 
 /** The settings whose change restarts a crawl. */

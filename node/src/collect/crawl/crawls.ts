@@ -1,9 +1,6 @@
 /** The crawl component: manages the crawl thread and adds finished files to the archive. */
 
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { open } from "node:fs/promises";
-import { basename } from "node:path";
 import type { IntakeService } from "../../archive/archive.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
 import type { CollectionConfig, CrawlConfig, NodeConfig } from "../../contract/config-schema.ts";
@@ -24,6 +21,7 @@ import {
   type CrawlTask,
   waitsForSession,
 } from "./crawl-calls.ts";
+import { storeCrawlFile } from "./crawl-files.ts";
 import type { CrawlService } from "./crawl-service.ts";
 import { CrawlStore } from "./crawl-store.ts";
 import { CrawlUrls } from "./crawl-urls.ts";
@@ -40,7 +38,7 @@ export interface CrawlsParts {
   readonly intake: IntakeService;
   /** Stores the crawls that users start. */
   readonly edits: Pick<EditService, "write" | "list">;
-  readonly sharing: Pick<SharedCrawls, "pollPeers" | "shares" | "applyProgress" | "pauseMs">;
+  readonly sharing: Pick<SharedCrawls, "pollPeers" | "shares" | "applyProgress" | "overall" | "pauseMs">;
   readonly metrics: CrawlMetrics;
   readonly state: NodeState;
   readonly logger: Logger;
@@ -175,6 +173,8 @@ class Poller {
   /** A crawl or a session changed since the last poll began. */
   #isChanged = false;
   #lingersUntilMs = 0;
+  /** The last progress whose files are all in the archive. */
+  #stored: readonly CrawlProgress[] = [];
 
   constructor(parts: PollerParts, crawls: readonly CrawlConfig[], signal: AbortSignal) {
     this.#parts = parts;
@@ -184,7 +184,7 @@ class Poller {
 
   /** @returns how long to wait until the next poll, milliseconds; `undefined`: none is needed */
   async poll(): Promise<number | undefined> {
-    const { intake, requested, sharing, metrics, logger } = this.#parts;
+    const { intake, requested, sharing } = this.#parts;
     const isChanged = this.#isChanged;
     this.#isChanged = false;
     await sharing.pollPeers(this.#signal);
@@ -192,7 +192,10 @@ class Poller {
     const wanted = await requested.tasks();
     // The remaining work belongs to peers.
     const isIdle = this.#thread === undefined && shares.size === 0 && wanted.length === 0;
-    if (isIdle && !isChanged && Date.now() < this.#dueMs) return this.#pauseMs();
+    if (isIdle && !isChanged && Date.now() < this.#dueMs) {
+      await this.#publish();
+      return this.#pauseMs();
+    }
     this.#thread ??= this.#openThread();
     const configured = await Promise.all(
       this.#crawls.map(async (crawl) => ({
@@ -208,12 +211,12 @@ class Poller {
     const crawls = [...configured, ...requestedTasks];
     const polled = await this.#thread.call("poll", { crawls, kept: await requested.kept() }, this.#signal);
     await this.#noteLogins(polled, crawls);
+    // Nobody learns of progress, neither users nor peers, before its files are in the archive.
+    if (!(await this.#store(polled))) return 0;
+    this.#stored = polled.crawls;
     sharing.applyProgress(polled.crawls);
-    logStateChanges(polled, this.#states, logger);
-    // Names of other crawls are never used again, and each would be a time series.
-    metrics.set(polled.crawls.filter(({ name }) => this.#crawls.some((crawl) => crawl.name === name)));
-    for (const { collection, path } of polled.files) await ingestCrawlFile(path, collection, intake);
-    const isAwaited = await requested.applyProgress(polled.crawls);
+    const isAwaited = await this.#publish();
+    this.#stored = polled.crawls.filter(({ name }) => this.#isConfigured(name));
     if (isAwaited) this.#lingersUntilMs = Date.now() + LINGER_MS;
     if (polled.crawls.some((crawl) => crawl.state === "running") || sharing.shares().size > 0) {
       // Crawls wait while the volume is nearly full, which must be reported.
@@ -227,6 +230,33 @@ class Poller {
     await this.close();
     this.#dueMs = polled.nextMs ?? Number.POSITIVE_INFINITY;
     return this.#pauseMs();
+  }
+
+  /** @returns false if the archive rejected a file, which takes back some of the progress */
+  async #store({ files }: CrawlPollResult): Promise<boolean> {
+    const { intake, logger } = this.#parts;
+    let areStored = true;
+    for (const { collection, path } of files) {
+      const refusal = await storeCrawlFile(path, collection, intake);
+      if (refusal === undefined) continue;
+      logger.error({ err: refusal, path }, "a file of a crawl was rejected; its URLs are fetched again");
+      areStored = false;
+    }
+    return areStored;
+  }
+
+  /** @returns whether a user probably waits for a crawl */
+  #publish(): Promise<boolean> {
+    const { requested, sharing, metrics, logger } = this.#parts;
+    const crawls = this.#stored.map((progress) => sharing.overall(progress));
+    logStateChanges(crawls, this.#states, logger);
+    // Names of other crawls are never used again, and each would be a time series.
+    metrics.set(crawls.filter(({ name }) => this.#isConfigured(name)));
+    return requested.applyProgress(crawls);
+  }
+
+  #isConfigured(name: string): boolean {
+    return this.#crawls.some((crawl) => crawl.name === name);
   }
 
   /** Crawls that had to wait may begin. */
@@ -279,32 +309,18 @@ class Poller {
 }
 
 function logStateChanges(
-  { crawls }: CrawlPollResult,
+  crawls: readonly CrawlProgress[],
   states: Map<string, CrawlProgress["state"]>,
   logger: Logger,
 ): void {
-  for (const { name, state, pages, bytes, excluded, failed, report, trouble } of crawls) {
+  for (const { name, state, seeds, pages, bytes, excluded, failed, report, trouble } of crawls) {
     if (states.get(name) === state) continue;
     states.set(name, state);
     const problems = Object.fromEntries(report.problems.map(({ kind, count }) => [kind, count]));
-    const { traps } = report;
-    logger.info({ crawl: name, state, pages, bytes, excluded, failed, problems, traps, trouble }, "crawl");
+    const { traps, omissions } = report;
+    logger.info(
+      { crawl: name, state, pages, bytes, excluded, failed, problems, traps, omissions, seeds, trouble },
+      "crawl",
+    );
   }
-}
-
-/** Flushes a finished file and moves it into the archive. @throws {IngestError} {StorageError} */
-export async function ingestCrawlFile(path: string, collection: string, intake: IntakeService): Promise<void> {
-  // On a full volume the file would be lost, because the archive keeps nothing that it cannot index.
-  await intake.checkRoom(0);
-  const hash = createHash("sha256");
-  let size = 0;
-  {
-    await using file = await open(path, "r+");
-    for await (const chunk of file.createReadStream({ autoClose: false }) as AsyncIterable<Buffer>) {
-      hash.update(chunk);
-      size += chunk.length;
-    }
-    await file.sync();
-  }
-  await intake.take({ path, hash: hash.digest("hex"), size }, { collection, filename: basename(path) });
 }

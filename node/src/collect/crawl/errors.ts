@@ -41,7 +41,7 @@ const MESSAGES: { readonly [C in CrawlErrorCode]: (details: CrawlErrorDetails[C]
   CHANGE_REFUSED: ({ reason }) => reason,
   PREVIEWS_BUSY: ({ running }) => `${running} previews are in progress: try again in a moment`,
   SESSION_UNREADABLE: ({ reason }) =>
-    `the session cannot be read: ${reason}; provide a cookies.txt or a Playwright storage state`,
+    `the session cannot be read: ${reason}; provide a cookies.txt, cookies as JSON, or a Cookie header with its site`,
   SESSION_UNKNOWN: ({ name }) => `there is no saved session "${name}"; see archive-node session list`,
   SESSION_MISNAMED: ({ name }) =>
     `"${name}" is not a valid session name: use up to 63 lower-case letters, digits and "-"`,

@@ -1,7 +1,15 @@
 /** Records a crawl's findings in its database: page problems and crawler traps. */
 import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
-import { type CrawlReport, MAX_EXAMPLES, MAX_TRAPS, type ProblemKind, type TrapKind } from "./crawl-report.ts";
+import {
+  type CrawlReport,
+  MAX_EXAMPLES,
+  MAX_TRAPS,
+  type OmissionKind,
+  type ProblemKind,
+  type TrapKind,
+} from "./crawl-report.ts";
+import type { Omission } from "./omissions.ts";
 import { LONGEST_SERIES, longestSeries, shapeOf } from "./page-fingerprint.ts";
 
 export const FINDINGS_SCHEMA = `
@@ -26,7 +34,9 @@ export class Findings {
   }
 
   clear(): void {
-    this.#database.exec("DELETE FROM problems; DELETE FROM traps; DELETE FROM likenesses; DELETE FROM series");
+    this.#database.exec(
+      "DELETE FROM problems; DELETE FROM traps; DELETE FROM likenesses; DELETE FROM series; DELETE FROM omissions",
+    );
   }
 
   countProblems(kind: ProblemKind, count: number): void {
@@ -34,6 +44,17 @@ export class Findings {
       this.#database,
       "INSERT INTO problems VALUES (:kind, :count) ON CONFLICT (kind) DO UPDATE SET count = count + excluded.count",
     ).run({ kind, count });
+  }
+
+  /** @param url - of the document */
+  recordOmissions(url: string, omissions: readonly Omission[]): void {
+    for (const [kind, all] of Map.groupBy(omissions, (omission) => omission.kind)) {
+      prepared(
+        this.#database,
+        `INSERT INTO omissions VALUES (:kind, :url, 1, :links)
+         ON CONFLICT (kind) DO UPDATE SET documents = documents + 1, links = links + excluded.links`,
+      ).run({ kind, url, links: all.reduce((sum, { links }) => sum + links, 0) });
+    }
   }
 
   /**
@@ -87,12 +108,24 @@ export class Findings {
   }
 
   report(counts: Pick<CrawlReport, "captured" | "failed" | "excluded">): CrawlReport {
-    const kinds = prepared(this.#database, "SELECT kind, count FROM problems ORDER BY count DESC, kind").all();
+    const kinds = prepared(
+      this.#database,
+      "SELECT kind, count FROM problems WHERE count > 0 ORDER BY count DESC, kind",
+    ).all();
     const traps = prepared(this.#database, "SELECT * FROM traps ORDER BY skipped DESC, kind, place LIMIT ?").all(
       MAX_TRAPS,
     );
+    const omissions = prepared(this.#database, "SELECT * FROM omissions ORDER BY kind")
+      .all()
+      .map((row) => ({
+        kind: row["kind"] as OmissionKind,
+        documents: Number(row["documents"]),
+        links: Number(row["links"]),
+        example: String(row["example"]),
+      }));
     return {
       ...counts,
+      ...(omissions.length === 0 ? {} : { omissions }),
       problems: kinds.map((row) => {
         const kind = row["kind"] as ProblemKind;
         return { kind, count: Number(row["count"]), examples: this.#examples(kind) };

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { openForReading } from "../../archive/storage/database.ts";
 import type { ProblemKind } from "./crawl-report.ts";
-import { FRONTIER_VERSION } from "./frontier.ts";
+import { LISTABLE_VERSION } from "./frontier.ts";
 
 /**
  * `problems`: failed, an error status, or something other than the page was returned. `all`: every URL that was found.
@@ -58,7 +58,7 @@ export function listUrls(file: string, { list, after, limit }: UrlQuery): UrlLis
   if (!existsSync(file)) return undefined;
   using database = openForReading(file);
   // The crawl thread may still be creating or migrating it.
-  if (database.prepare("PRAGMA user_version").get()?.["user_version"] !== FRONTIER_VERSION) return undefined;
+  if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < LISTABLE_VERSION) return undefined;
   const { where, isNewestFirst } = LISTS[list];
   const order = isNewestFirst ? "id < ? ORDER BY id DESC" : "id > ? ORDER BY id";
   const rows = database

@@ -191,5 +191,6 @@ test("sites cannot fill the volume with links", async () => {
     if (visits < 1_000) frontier.settle(settled(target, { links }));
   }
   expect(visits).toBe(51);
+  expect(frontier.report().omissions).toMatchObject([{ kind: "queue-full", documents: 46, links: 460 }]);
   frontier.close();
 });

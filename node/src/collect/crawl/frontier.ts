@@ -9,7 +9,9 @@ import { inTransaction, type Migration, openForWriting, prepared } from "../../a
 import type { CrawlState } from "./crawl-calls.ts";
 import type { CrawlReport } from "./crawl-report.ts";
 import { FINDINGS_SCHEMA, Findings, type Problem } from "./findings.ts";
+import { type Omission, omitted } from "./omissions.ts";
 import { isSuspect } from "./page-fingerprint.ts";
+import type { SeedList } from "./seed-list.ts";
 import type { OpenFile } from "./warc-writer.ts";
 
 const MIGRATIONS: readonly Migration[] = [
@@ -59,10 +61,20 @@ const MIGRATIONS: readonly Migration[] = [
    ALTER TABLE urls ADD COLUMN bytes INTEGER;
    ALTER TABLE urls ADD COLUMN date TEXT;
    CREATE INDEX error_urls ON urls (id) WHERE status >= 400`,
+  // `site`: the site of a shared crawl for which a URL is needed. `file`: the file with its records. `listed`: a sitemap
+  // that was named, not guessed.
+  `ALTER TABLE urls ADD COLUMN site TEXT;
+   ALTER TABLE urls ADD COLUMN file TEXT;
+   ALTER TABLE urls ADD COLUMN listed INTEGER;
+   ALTER TABLE run ADD COLUMN seeds INTEGER;
+   CREATE INDEX sites ON urls (site, state) WHERE site IS NOT NULL;
+   CREATE TABLE omissions (
+     kind TEXT PRIMARY KEY, example TEXT NOT NULL, documents INTEGER NOT NULL, links INTEGER NOT NULL
+   ) WITHOUT ROWID`,
 ];
 
-/** `user_version` of a database that has all migrations. */
-export const FRONTIER_VERSION = MIGRATIONS.length;
+/** `user_version` from which on a database has the columns of URL lists. Those of ended crawls are not migrated. */
+export const LISTABLE_VERSION = 7;
 /** In the folder of a crawl. */
 export const FRONTIER_FILE = "frontier.db";
 /** A URL is given up after this many attempts. */
@@ -93,6 +105,10 @@ export interface Target {
   readonly hops: number;
   /** `sitemap`: guessed, not linked. `entry`: of a feed that is a seed; captured once, also by later runs. */
   readonly origin?: "sitemap" | "entry" | undefined;
+  /** A sitemap that robots.txt or an index names, so it should exist. */
+  readonly isListed?: boolean | undefined;
+  /** In a shared crawl, the site whose seed led to it. Its host may belong to another one. */
+  readonly site?: string | undefined;
 }
 
 export interface QueuedTarget extends Target {
@@ -113,6 +129,8 @@ export interface Run {
   /** Duration of its past pauses, which does not count towards the time limit. */
   readonly pausedMs: number;
   readonly state: CrawlState;
+  /** How many seeds it began with, or has taken. */
+  readonly seeds: number | undefined;
   /** Pages captured, excluding resources and pages with a problem. */
   readonly pages: number;
   /** Pages that count towards the limit. */
@@ -165,6 +183,11 @@ export interface Settled {
   readonly loaded: readonly Loaded[];
   /** Contains all records of the settled URL. */
   readonly file: OpenFile | undefined;
+  /** Name of the file that got its response, which may have been finished since. */
+  readonly recordedIn?: string | undefined;
+  readonly omissions?: readonly Omission[];
+  /** Links beyond the maximum depth. */
+  readonly tooDeep?: readonly string[];
   /** Where a seed redirected to; links are then followed from there too. */
   readonly seed: string | undefined;
   readonly problem: Problem | undefined;
@@ -173,6 +196,8 @@ export interface Settled {
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }
+
+type SkippedSeeds = Pick<SeedList, "unusable" | "moreUnusable">;
 
 export class Frontier {
   readonly #database: DatabaseSync;
@@ -212,6 +237,7 @@ export class Frontier {
       haltedMs: row["halted_ms"] === null ? undefined : Number(row["halted_ms"]),
       pausedMs: Number(row["paused_ms"]),
       state,
+      seeds: row["seeds"] === null ? undefined : Number(row["seeds"]),
       pages: Number(row["pages"]),
       visited: Number(row["visited"]) + Math.floor(Number(row["repeated"]) / REPEATED_PAGES),
       bytes: Number(row["bytes"]),
@@ -223,9 +249,9 @@ export class Frontier {
    * Forgets the previous run, but not which payloads the archive has.
    *
    * @param seeds - none: the run only waits
-   * @param unusable - seeds that are not web URLs
+   * @param skipped - seeds that are not web URLs
    */
-  begin(definition: string, nowMs: number, seeds: readonly Target[], unusable: readonly string[] = []): void {
+  begin(definition: string, nowMs: number, seeds: readonly Target[], skipped?: SkippedSeeds): void {
     const state: CrawlState = seeds.length === 0 ? "waiting" : "running";
     inTransaction(this.#database, () => {
       this.#database.exec("DELETE FROM urls; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run");
@@ -234,7 +260,7 @@ export class Frontier {
         .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, :definition, :nowMs, :state)")
         .run({ definition, nowMs, state });
       this.#addSeeds(seeds);
-      this.#recordUnusable(unusable);
+      if (skipped !== undefined) this.#recordUnusable(skipped);
     });
   }
 
@@ -302,6 +328,79 @@ export class Frontier {
     return rows.map((row) => String(row["host"]));
   }
 
+  /** Whether a site of a shared crawl has URLs in one of these states, on any host. */
+  hasUrls(site: string, ...states: readonly (FetchResult | "waiting" | "running")[]): boolean {
+    const exists = prepared(this.#database, "SELECT 1 FROM urls WHERE site = :site AND state = :state");
+    return states.some((state) => exists.get({ site, state }) !== undefined);
+  }
+
+  /** Whether the run got any page, as opposed to errors, redirects and resources. */
+  get hasPage(): boolean {
+    const page = `SELECT 1 FROM urls WHERE (state = 'fetched' OR problem = 'not-shown') AND level = 0
+                  AND origin IS NOT 'sitemap' AND sent IS NULL AND coalesce(status, 200) < 400`;
+    return prepared(this.#database, page).get() !== undefined;
+  }
+
+  /** Records which file is open, after one was finished. */
+  noteFile(file: OpenFile | undefined): void {
+    prepared(this.#database, "UPDATE run SET file = :file, file_bytes = :size").run({
+      file: file?.name ?? null,
+      size: file?.size ?? null,
+    });
+  }
+
+  /**
+   * Takes back everything that was recorded in a file which did not reach the archive. Its URLs are fetched again if the
+   * run can continue and they have attempts left; otherwise they fail.
+   */
+  loseFile(file: string): void {
+    const state = this.run?.state;
+    const continues = state === "running" || state === "paused" || state === "finished" || state === "unreachable";
+    inTransaction(this.#database, () => {
+      const rows = this.#database.prepare("SELECT * FROM urls WHERE file = ? ORDER BY date IS NULL, date").all(file);
+      // Revisit records must not refer to its payloads, which include those that a browser loaded.
+      for (const table of ["payloads", "originals"]) {
+        this.#database.prepare(`DELETE FROM ${table} WHERE date >= ?`).run(rows[0]?.["date"] ?? "");
+      }
+      for (const row of rows) this.#takeBack(row, continues && Number(row["attempts"]) + 1 < MAX_ATTEMPTS);
+      if (continues && state !== "paused" && rows.length > 0) this.reopen();
+    });
+  }
+
+  #takeBack(row: Readonly<Record<string, unknown>>, isRetried: boolean): void {
+    const { level, origin, sent, problem } = row;
+    const id = Number(row["id"]);
+    const pages = level === 0 && origin !== "sitemap" && sent === null ? 1 : 0;
+    prepared(
+      this.#database,
+      "UPDATE run SET pages = max(0, pages - :captured), visited = max(0, visited - :pages)",
+    ).run({
+      pages,
+      captured: problem === null ? pages : 0,
+    });
+    prepared(this.#database, "UPDATE hosts SET pages = pages - :pages WHERE host = :host").run({
+      pages,
+      host: String(row["host"]),
+    });
+    prepared(this.#database, "DELETE FROM entries WHERE key = ?").run(String(row["key"]));
+    if (problem !== null) this.#findings.countProblems(problem as Problem["kind"], -1);
+    prepared(
+      this.#database,
+      `UPDATE urls SET state = :state, attempts = attempts + 1, file = NULL, problem = NULL, detail = NULL, status = NULL,
+       bytes = NULL, date = NULL WHERE id = :id`,
+    ).run({ id, state: isRetried ? "waiting" : "failed" });
+    if (!isRetried) this.#recordProblem(id, { kind: "not-stored" });
+  }
+
+  /** Requeues a seed with its other scheme. @returns false if the run already has that URL */
+  retryAs({ id }: QueuedTarget, url: string, attempts: 0 | 1): boolean {
+    const { changes } = prepared(
+      this.#database,
+      "UPDATE OR IGNORE urls SET key = :key, state = 'waiting', attempts = attempts + :attempts WHERE id = :id",
+    ).run({ key: withoutSession(url), attempts, id });
+    return changes > 0;
+  }
+
   /** How many URLs ended in each way. */
   count(fate: FetchResult): number {
     return Number(this.#database.prepare("SELECT count(*) AS n FROM urls WHERE state = ?").get(fate)?.["n"]);
@@ -343,6 +442,8 @@ export class Frontier {
       chain: Number(row["chain"]),
       repeats: Number(row["repeats"]),
       origin: (row["origin"] ?? undefined) as Target["origin"],
+      isListed: row["listed"] === 1 ? true : undefined,
+      site: (row["site"] ?? undefined) as Target["site"],
     };
   }
 
@@ -394,25 +495,26 @@ export class Frontier {
   }
 
   settle(settled: Settled): void {
-    const { target, links, redirect } = settled;
+    const { target, redirect } = settled;
     inTransaction(this.#database, () => {
       this.#recordResponse(settled);
       const isRepeated = this.#isRepeated(settled);
       this.#count(settled, isRepeated && isSuspect(target.url));
       this.#remember(settled);
-      this.#addLinks(links, isRepeated ? target.chain + 1 : 0);
+      this.#addLinks(settled, isRepeated ? target.chain + 1 : 0);
       const isLoop = redirect !== undefined && this.#follow(target, redirect) === "loop";
       const problem = isLoop ? LOOP : settled.problem;
       if (problem !== undefined) this.#recordProblem(target.id, problem);
     });
   }
 
-  #recordResponse({ target, fate, redirect, status, bytes, payload }: Settled): void {
+  #recordResponse({ target, fate, redirect, status, bytes, payload, recordedIn }: Settled): void {
     prepared(
       this.#database,
-      "UPDATE urls SET state = :fate, sent = :sent, status = :status, bytes = :bytes, date = :date WHERE id = :id",
+      "UPDATE urls SET state = :fate, sent = :sent, status = :status, bytes = :bytes, date = :date, file = :file WHERE id = :id",
     ).run({
       id: target.id,
+      file: recordedIn ?? null,
       fate,
       sent: redirect === undefined ? null : digestOf(redirect.sentCookies),
       status: status ?? null,
@@ -421,12 +523,12 @@ export class Frontier {
     });
   }
 
-  #remember({ target, fate, seed, payload, loaded, repeatingLink }: Settled): void {
+  #remember({ target, fate, seed, payload, loaded, repeatingLink, file }: Settled): void {
     if (seed !== undefined) prepared(this.#database, "INSERT OR IGNORE INTO seeds VALUES (?)").run(seed);
     if (payload !== undefined) this.#keepPayload(target.url, payload);
     for (const one of loaded) {
       this.#keepPayload(one.url, one.payload);
-      if (one.isComplete) this.#recordFetched(one, target);
+      if (one.isComplete) this.#recordFetched(one, target, file);
     }
     if (target.origin === "entry" && fate === "fetched") {
       prepared(this.#database, "INSERT OR IGNORE INTO entries VALUES (?)").run(withoutSession(target.url));
@@ -436,12 +538,12 @@ export class Frontier {
     }
   }
 
-  #recordFetched({ url, status, payload }: Loaded, { depth, level }: Target): void {
+  #recordFetched({ url, status, payload }: Loaded, { depth, level, site }: Target, file: OpenFile | undefined): void {
     prepared(
       this.#database,
-      `INSERT INTO urls (key, host, depth, level, state, status, date)
-       VALUES (:key, :host, :depth, :level, 'fetched', :status, :date)
-       ON CONFLICT DO UPDATE SET state = 'fetched', status = excluded.status, date = excluded.date
+      `INSERT INTO urls (key, host, depth, level, state, status, date, file, site)
+       VALUES (:key, :host, :depth, :level, 'fetched', :status, :date, :file, :site)
+       ON CONFLICT DO UPDATE SET state = 'fetched', status = excluded.status, date = excluded.date, file = excluded.file
        WHERE state = 'waiting' AND level > 0`,
     ).run({
       key: withoutSession(url),
@@ -450,6 +552,8 @@ export class Frontier {
       level: level + 1,
       status: status ?? null,
       date: payload.date,
+      file: file?.name ?? null,
+      site: site ?? null,
     });
   }
 
@@ -500,40 +604,53 @@ export class Frontier {
     this.#database.close();
   }
 
-  #recordUnusable(seeds: readonly string[]): void {
+  #recordUnusable({ unusable, moreUnusable }: SkippedSeeds): void {
     const note = prepared(
       this.#database,
-      "INSERT OR IGNORE INTO urls (key, host, depth, level, state, problem) VALUES (?, '', 0, 0, 'failed', 'no-url')",
+      `INSERT OR IGNORE INTO urls (key, host, depth, level, state, problem, detail)
+       VALUES (:key, '', 0, 0, 'failed', 'no-url', :reason)`,
     );
-    let count = 0;
-    for (const seed of seeds) count += Number(note.run(seed.slice(0, MAX_DETAIL_CHARS)).changes);
-    if (count > 0) this.#findings.countProblems("no-url", count);
+    for (const { text, reason } of unusable) note.run({ key: text.slice(0, MAX_DETAIL_CHARS), reason });
+    this.#findings.countProblems("no-url", unusable.length + moreUnusable);
   }
 
   #addSeeds(seeds: readonly Target[]): void {
     const seed = this.#database.prepare("INSERT OR IGNORE INTO seeds VALUES (?)");
-    for (const { url } of seeds) seed.run(url);
+    let added = 0;
+    for (const { url } of seeds) added += Number(seed.run(url).changes);
+    this.#database.prepare("UPDATE run SET seeds = coalesce(seeds, 0) + ?").run(added);
     this.#add(seeds);
   }
 
-  #addLinks(links: readonly Target[], chain: number): void {
+  #addLinks({ target, links, omissions = [], tooDeep = [] }: Settled, chain: number): void {
     const row = prepared(this.#database, "SELECT url_chars FROM run").get();
-    if (Number(row?.["url_chars"] ?? 0) < this.#maxUrlChars) this.#add(links, chain);
+    const hasRoom = Number(row?.["url_chars"] ?? 0) < this.#maxUrlChars;
+    if (hasRoom) this.#add(links, chain, target.site);
+    this.#findings.recordOmissions(target.url, [
+      ...omissions,
+      ...omitted("depth", this.#countUnknown(tooDeep)),
+      ...omitted("queue-full", hasRoom ? 0 : this.#countUnknown(links.map(({ url }) => url))),
+    ]);
+  }
+
+  #countUnknown(urls: readonly string[]): number {
+    const known = prepared(this.#database, "SELECT 1 FROM urls WHERE key = ?");
+    return urls.filter((url) => known.get(withoutSession(url)) === undefined).length;
   }
 
   /** @param chain - number of consecutive duplicate pages, up to the one with these links */
-  #add(targets: readonly Target[], chain = 0): void {
+  #add(targets: readonly Target[], chain = 0, site?: string): void {
     const add = prepared(
       this.#database,
-      `INSERT OR IGNORE INTO urls (key, host, depth, level, hops, origin, chain)
-       VALUES (:key, :host, :depth, :level, :hops, :origin, :chain)`,
+      `INSERT OR IGNORE INTO urls (key, host, depth, level, hops, origin, chain, listed, site)
+       VALUES (:key, :host, :depth, :level, :hops, :origin, :chain, :listed, :site)`,
     );
     let chars = 0;
     for (const target of targets.filter((one) => this.#isWanted(one, chain))) {
-      const { url, depth, level, hops, origin } = target;
+      const { url, depth, level, hops } = target;
       const key = withoutSession(url);
       const { host } = new URL(url);
-      const { changes } = add.run({ key, host, depth, level, hops, origin: origin ?? null, chain });
+      const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, site) });
       if (changes > 0) chars += key.length;
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
@@ -563,6 +680,10 @@ export class Frontier {
     ).run({ url, key, maxRepeats: MAX_REPEATS, sent: digestOf(nextCookies) });
     return changes === 0 && key === withoutSession(from) ? "loop" : undefined;
   }
+}
+
+function optionalColumns({ origin, isListed, site }: Target, inheritedSite: string | undefined) {
+  return { origin: origin ?? null, listed: isListed === true ? 1 : null, site: site ?? inheritedSite ?? null };
 }
 
 const LOOP: Problem = { kind: "redirect-loop" };

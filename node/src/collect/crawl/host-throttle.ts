@@ -38,9 +38,14 @@ export class HostThrottle {
   }
 
   succeeded(host: string, delayMs: number): void {
+    this.postponed(host, delayMs);
+    this.#of(host).failures = 0;
+  }
+
+  /** Ends a turn that says nothing about whether the host works. */
+  postponed(host: string, delayMs: number): void {
     const state = this.#of(host);
     state.running -= 1;
-    state.failures = 0;
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + delayMs);
   }
 

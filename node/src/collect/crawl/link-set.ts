@@ -1,5 +1,6 @@
 /** Links of one kind, each once, in the order of the document. */
-import { crawlableUrl, repeatingUrl } from "./scope.ts";
+import { type Omission, omitted } from "./omissions.ts";
+import { crawlableUrl, isTooLong, repeatingUrl } from "./scope.ts";
 
 /** A page with more links is a generated list. */
 export const MAX_LINKS = 10_000;
@@ -10,6 +11,8 @@ export class LinkSet {
   readonly #maxLinks: number;
   readonly #links = new Set<string>();
   #chars = 0;
+  #surplus = 0;
+  #tooLong = 0;
 
   /** The first link that was left out because parts of its path repeat. */
   repeating: string | undefined;
@@ -20,13 +23,25 @@ export class LinkSet {
 
   add(link: string, base: string): void {
     const isFull = this.#links.size >= this.#maxLinks || this.#chars >= this.#maxLinks * LINK_CHARS;
-    if (isFull || link.startsWith("#")) return;
+    if (link.startsWith("#")) return;
+    if (isFull) {
+      // Not resolved, because there may be millions.
+      if (!this.#links.has(link)) this.#surplus += 1;
+      return;
+    }
     const url = crawlableUrl(link.trim(), base);
-    if (url === undefined) this.repeating ??= repeatingUrl(link.trim(), base);
-    else if (!this.#links.has(url)) {
+    if (url === undefined) {
+      if (isTooLong(link.trim(), base)) this.#tooLong += 1;
+      this.repeating ??= repeatingUrl(link.trim(), base);
+    } else if (!this.#links.has(url)) {
       this.#links.add(url);
       this.#chars += url.length;
     }
+  }
+
+  /** @param kind - for links that did not fit */
+  omissions(kind: Omission["kind"]): readonly Omission[] {
+    return [...omitted(kind, this.#surplus), ...omitted("long-url", this.#tooLong)];
   }
 
   get list(): readonly string[] {

@@ -3,6 +3,7 @@ import { Parser } from "htmlparser2";
 import { encodeAs } from "../../search/text/charset.ts";
 import { lazyAddress } from "./lazy-attributes.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
+import { type Omission, unread } from "./omissions.ts";
 import { ContentReader, type PageContent } from "./page-content.ts";
 import { crawlableUrl } from "./scope.ts";
 import { scriptRedirect } from "./script-redirects.ts";
@@ -31,6 +32,7 @@ export interface HtmlPage extends PageLinks {
   readonly needsBrowser: boolean;
   /** A link to a page in whose path parts repeat, such as `/a/b/a/b/a/b/a/b`. */
   readonly repeatingLink: string | undefined;
+  readonly omissions: readonly Omission[];
 }
 
 /** Maximum nesting depth. The parser scans all open elements for each end tag; real pages do not nest this deep. */
@@ -145,6 +147,11 @@ class HtmlReader {
       content,
       needsBrowser: this.#needsBrowser,
       repeatingLink: this.#pages.repeating,
+      omissions: [
+        ...this.#pages.omissions("page-links"),
+        ...this.#embedded.omissions("page-links"),
+        ...unread("page-unread", this.#depth > MAX_DEPTH),
+      ],
     };
   }
 
@@ -198,11 +205,16 @@ class HtmlReader {
 }
 
 /** What a style sheet loads. @param url - of the style sheet */
-export function styleLinks(css: string, url: string): readonly string[] {
+export function readStyle(css: string, url: string): Pick<HtmlPage, "embedded" | "omissions"> {
   const links = new LinkSet();
-  for (const link of styleUrls(css)) links.add(link, url);
-  return links.list;
+  const urls = styleUrls(css);
+  for (const link of urls) links.add(link, url);
+  const omissions = [...links.omissions("page-links"), ...unread("page-links", urls.length >= MAX_LINKS)];
+  return { embedded: links.list, omissions };
 }
+
+/** The same without what is left out. */
+export const styleLinks = (css: string, url: string): readonly string[] => readStyle(css, url).embedded;
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 

@@ -51,3 +51,13 @@ test("the type of a page without Content-Type is sniffed as in browsers", async 
   expect(await linksIn('see <a href="/ferns">', [])).toEqual([]);
   expect(await linksIn('<p><a href="/ferns">ferns</a>', [["content-type", "text/plain"]])).toEqual([]);
 });
+
+test.each(["text/html", "text/plain", "application/octet-stream"])("a feed is recognised in %s", async (type) => {
+  const feed = "<rss><channel><item><link>/ferns</link></item></channel></rss>";
+  expect(await linksIn(feed, [["content-type", type]])).toMatchObject([{ url: `${SITE}/ferns` }]);
+});
+
+test("a page is recognised in XML", async () => {
+  const page = '<?xml version="1.0"?><html xmlns="http://www.w3.org/1999/xhtml"><a href="/ferns">ferns</a></html>';
+  expect(await linksIn(page, [["content-type", "text/xml"]])).toMatchObject([{ url: `${SITE}/ferns` }]);
+});

@@ -6,7 +6,8 @@ import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../search/text/charset.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Target } from "./frontier.ts";
-import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml, styleLinks } from "./links.ts";
+import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml, readStyle } from "./links.ts";
+import { type Omission, omitted, unread } from "./omissions.ts";
 import { fingerprintOf } from "./page-fingerprint.ts";
 import { type PageProblem, pageProblem } from "./page-problems.ts";
 import { crawlableUrl } from "./scope.ts";
@@ -17,8 +18,6 @@ const MAX_TEXT_BYTES = 8 * 1024 ** 2;
 /** Maximum nesting of styles and frames; deeper ones are not visible. */
 const MAX_LEVEL = 4;
 
-/** Limit for a decoded sitemap. */
-const MAX_LIST_BYTES = 50 * 1024 ** 2;
 /** An index names sitemaps; some name further indexes. */
 const MAX_SITEMAP_HOPS = 3;
 /** As many as browsers follow. */
@@ -40,6 +39,9 @@ export interface PageAnalysis {
   readonly fingerprint: string | undefined;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
+  readonly omissions: readonly Omission[];
+  /** Links in scope that are not followed because of the maximum depth. */
+  readonly tooDeep: readonly string[];
 }
 
 export interface Redirect {
@@ -60,12 +62,17 @@ export async function linksOf(page: FetchedPage, target: Target, following: Foll
   if (moved !== undefined) return { ...NOTHING, ...redirected({ url: moved, cookies: [] }, target, following) };
   const isSitemap = target.origin === "sitemap";
   if (isSitemap && page.status !== 200) return { ...NOTHING, isMissing: true };
-  const kind = kindOf(page) ?? (await sniffedKind(page));
-  const list =
-    isSitemap || kind === "list" ? await readPageList(decodedParts(page, MAX_LIST_BYTES), page.url) : undefined;
-  if (list?.kind !== undefined) return { ...NOTHING, links: listedTargets(list, target, following) };
+  const kind = await sniffedKind(page);
+  const list = target.level === 0 ? await listOf(page, isSitemap || (isSeed(target) && kind !== "html")) : undefined;
+  if (list?.kind !== undefined) return { ...NOTHING, ...listedTargets(list, target, following) };
   if (isSitemap) return { ...NOTHING, isMissing: true };
   return textLinks(page, kind, target, following);
+}
+
+async function listOf(page: FetchedPage, mayBeLines: boolean): Promise<PageList | undefined> {
+  if (page.status >= 300) return undefined;
+  const hints = { contentType: fieldOf(page.headers, "content-type"), mayBeLines };
+  return readPageList(contentOf(page, Number.POSITIVE_INFINITY), page.url, hints);
 }
 
 /** Links of a page or style sheet; other types have none. */
@@ -75,17 +82,29 @@ async function textLinks(
   target: Target,
   following: FollowRules,
 ): Promise<PageAnalysis> {
-  const html = kind === "html" ? await readPage(page) : undefined;
-  const embedded = html?.embedded ?? (kind === "style" ? styleLinks((await textOf(page, false)).text, page.url) : []);
+  const body = kind === undefined ? undefined : await textOf(page, kind === "html");
+  const html = body !== undefined && kind === "html" ? readPage(page, body) : undefined;
+  const { embedded, omissions } = html ?? readStyle(body?.text ?? "", page.url);
+  const pages = html?.pages ?? [];
   // A frame's content is a page too, often the site's menu.
   const place = html !== undefined && following.isInScope(page.url) ? { ...target, level: 0 } : target;
-  const links = [...resourceTargets(embedded, target), ...followed(html?.pages ?? [], place, following)];
+  const resources = resourceTargets(embedded, target);
   const about = target.level === 0 ? classifyPage(page, html, following) : {};
-  return { ...NOTHING, links, ...about, ...redirected(html?.forward, target, following) };
+  return {
+    ...NOTHING,
+    links: [...resources, ...followed(pages, place, following)],
+    tooDeep: tooDeep(pages, place, following),
+    omissions: [
+      ...omissions,
+      ...omitted("nesting", embedded.length - resources.length),
+      ...unread("page-unread", body?.isWhole === false),
+    ],
+    ...about,
+    ...redirected(html?.forward, target, following),
+  };
 }
 
-async function readPage(page: FetchedPage): Promise<HtmlPage> {
-  const { text, charset } = await textOf(page, true);
+function readPage(page: FetchedPage, { text, charset }: DecodedText): HtmlPage {
   const html = readHtml(text, page.url, charset);
   return html.forward === undefined && html.content.isBare ? { ...html, forward: refreshOf(page, html) } : html;
 }
@@ -125,6 +144,8 @@ const NOTHING: PageAnalysis = {
   needsBrowser: false,
   fingerprint: undefined,
   repeatingLink: undefined,
+  omissions: [],
+  tooDeep: [],
 };
 
 /** Only seeds and their redirect targets have depth 0. */
@@ -140,21 +161,31 @@ export function followed(
   return pages.filter(following.isInScope).map((url) => ({ url, depth: depth + 1, level: 0, hops: 0 }));
 }
 
+function tooDeep(pages: readonly string[], { depth, level }: Target, following: FollowRules): readonly string[] {
+  return level === 0 && depth >= following.maxDepth ? pages.filter(following.isInScope) : [];
+}
+
 function resourceTargets(embedded: readonly string[], { depth, level }: Target): readonly Target[] {
   return level < MAX_LEVEL ? embedded.map((url) => ({ url, depth, level: level + 1, hops: 0 })) : [];
 }
 
 /** Entries of a seed feed are followed regardless of scope; other lists are treated like pages with links. */
-function listedTargets(list: PageList, target: Target, following: FollowRules): readonly Target[] {
+function listedTargets(list: PageList, target: Target, following: FollowRules): Partial<PageAnalysis> {
   const { depth, hops } = target;
+  const { pages, omissions } = list;
   if (list.kind === "feed" && isSeed(target) && target.origin === undefined) {
-    return list.pages.map((url) => ({ url, depth, level: 0, hops: 0, origin: "entry" }));
+    return { omissions, links: pages.map((url) => ({ url, depth, level: 0, hops: 0, origin: "entry" })) };
   }
-  const sitemaps = hops < MAX_SITEMAP_HOPS && depth < following.maxDepth ? list.sitemaps : [];
-  return [
-    ...sitemaps.map((url) => ({ url, depth, level: 0, hops: hops + 1, origin: "sitemap" as const })),
-    ...followed(list.pages, target, following),
-  ];
+  const wanted = depth < following.maxDepth ? list.sitemaps : [];
+  const sitemaps = hops < MAX_SITEMAP_HOPS ? wanted : [];
+  return {
+    links: [
+      ...sitemaps.map((url) => ({ url, depth, level: 0, hops: hops + 1, origin: "sitemap" as const, isListed: true })),
+      ...followed(pages, target, following),
+    ],
+    tooDeep: tooDeep(pages, target, following),
+    omissions: [...omissions, ...omitted("nesting", wanted.length - sitemaps.length)],
+  };
 }
 
 function redirected(
@@ -180,12 +211,10 @@ export function redirection(page: FetchedPage): string | undefined {
   return location === undefined ? undefined : crawlableUrl(asciiLocation(location), page.url);
 }
 
-function kindOf(page: FetchedPage): "html" | "style" | "list" | undefined {
+function kindOf(page: FetchedPage): "html" | "style" | undefined {
   const type = fieldOf(page.headers, "content-type") ?? "";
   if (isHtmlType(type)) return "html";
-  if (/^\s*text\/css/i.test(type)) return "style";
-  const isXml = /^\s*(?:text|application)\/(?:xml|(?:rss|atom|rdf)\+xml)/i.test(type);
-  return isXml || /\.xml(?:\.gz)?$/.test(new URL(page.url).pathname) ? "list" : undefined;
+  return /^\s*text\/css/i.test(type) ? "style" : undefined;
 }
 
 /** @param type - the value of a `Content-Type` */
@@ -193,17 +222,27 @@ export const isHtmlType = (type: string): boolean => /^\s*(?:text\/html|applicat
 
 export const isHtml = (page: FetchedPage): boolean => kindOf(page) === "html";
 
-async function textOf(page: FetchedPage, isMarkup: boolean): Promise<DecodedText> {
-  return decodeText(await decodedBody(page), fieldOf(page.headers, "content-type") ?? "", isMarkup);
+async function textOf(page: FetchedPage, isMarkup: boolean): Promise<DecodedText & { readonly isWhole: boolean }> {
+  const parts: Uint8Array[] = [];
+  let isWhole = true;
+  try {
+    for await (const part of contentOf(page, MAX_TEXT_BYTES)) parts.push(part);
+  } catch {
+    isWhole = false;
+  }
+  return { ...decodeText(Buffer.concat(parts), fieldOf(page.headers, "content-type") ?? "", isMarkup), isWhole };
 }
 
 /** Sniffed as browsers do (MIME Sniffing, 7.1), because some servers send no type. */
 const MARKUP = /^\s*<(?:!doctype html|!--|html|head|script|iframe|h1|div|font|table|a|style|title|b|body|br|p)[\s>]/i;
 
-async function sniffedKind(page: FetchedPage): Promise<"html" | undefined> {
-  if (fieldOf(page.headers, "content-type") !== undefined) return undefined;
+/** Browsers also show XHTML that is sent as XML. */
+async function sniffedKind(page: FetchedPage): Promise<ReturnType<typeof kindOf>> {
+  const type = fieldOf(page.headers, "content-type");
+  if (type !== undefined && !/^\s*(?:text|application)\/xml/i.test(type)) return kindOf(page);
   for await (const part of decodedParts(page, MAX_TEXT_BYTES)) {
-    return MARKUP.test(Buffer.from(part).toString("latin1", 0, 1_024)) ? "html" : undefined;
+    const head = Buffer.from(part).toString("latin1", 0, 1_024);
+    return (type === undefined ? MARKUP : /<html[\s>]/i).test(head) ? "html" : undefined;
   }
   return undefined;
 }
@@ -221,12 +260,19 @@ export async function decodedBody(page: FetchedPage, maxBytes = MAX_TEXT_BYTES):
 }
 
 async function* decodedParts(page: FetchedPage, maxBytes: number): AsyncGenerator<Uint8Array, void> {
+  try {
+    yield* contentOf(page, maxBytes);
+  } catch {
+    // Keep what was decoded so far.
+  }
+}
+
+/** @throws if the rest is damaged or exceeds the limit */
+async function* contentOf(page: FetchedPage, maxBytes: number): AsyncGenerator<Uint8Array, void> {
   const http = { startLine: "", status: page.status, method: undefined, headers: page.headers, length: 0 };
   const body = createReadStream(page.body.path);
   try {
     yield* decodeContent({ http, body, length: undefined }, maxBytes);
-  } catch {
-    // Keep what was decoded so far.
   } finally {
     body.destroy();
   }

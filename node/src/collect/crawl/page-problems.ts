@@ -8,7 +8,15 @@ import type { PageContent } from "./page-content.ts";
 
 export type PageProblem = Exclude<
   ProblemKind,
-  "session-expired" | "redirect-loop" | "unreachable" | "not-shown" | "robots" | "pattern" | "host-limit" | "no-url"
+  | "session-expired"
+  | "redirect-loop"
+  | "unreachable"
+  | "not-shown"
+  | "robots"
+  | "pattern"
+  | "host-limit"
+  | "no-url"
+  | "not-stored"
 >;
 
 export interface PageResponse {

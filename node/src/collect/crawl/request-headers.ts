@@ -21,6 +21,11 @@ export type HeadersFor = (url: string, browserHeaders?: Readonly<Record<string, 
 
 const PLAIN = /^(?:accept(?:-.*)?|dnt|from|referer|sec-.*|upgrade-insecure-requests)$/i;
 
+/** Such a crawl never falls back to HTTP, where others could read what it sends. */
+export function hasSecrets({ headers = {}, session }: Pick<CrawlConfig, "headers" | "session">): boolean {
+  return session !== undefined || Object.keys(headers).some((name) => !PLAIN.test(name));
+}
+
 /**
  * The configured headers go to the registered domains of the seeds. Those that may be secret go without encryption only
  * where a seed does, too.
@@ -29,7 +34,7 @@ export function crawlHeaders(settings: Settings, seeds: readonly string[]): Head
   const named = Object.entries(settings.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value] as const);
   const open = Object.fromEntries(named.filter(([name]) => PLAIN.test(name)));
   const secret = Object.fromEntries(named.filter(([name]) => !PLAIN.test(name)));
-  const hasSecrets = Object.keys(secret).length > 0;
+  const hasSecretHeaders = Object.keys(secret).length > 0;
   const namedSeeds = named.length === 0 ? [] : seeds;
   const sites = new Set(namedSeeds.map(siteOf));
   const unencrypted = new Set(namedSeeds.filter((seed) => !isEncrypted(seed)).map(siteOf));
@@ -39,7 +44,8 @@ export function crawlHeaders(settings: Settings, seeds: readonly string[]): Head
     const site = named.length === 0 ? "" : siteOf(url);
     if (!sites.has(site)) return { sent: plain, stored: plain, isSecret: false };
     const stored = { ...plain, ...open };
-    if (!hasSecrets || !(isEncrypted(url) || unencrypted.has(site))) return { sent: stored, stored, isSecret: false };
+    if (!hasSecretHeaders || !(isEncrypted(url) || unencrypted.has(site)))
+      return { sent: stored, stored, isSecret: false };
     // Headers that the page sends itself, such as its session cookies, are newer.
     const sent = browserHeaders === undefined ? { ...stored, ...secret } : { ...secret, ...stored };
     return { sent, stored, isSecret: true };

@@ -24,6 +24,7 @@ import type { CrawlStore } from "./crawl-store.ts";
 import type { CrawlUrls } from "./crawl-urls.ts";
 import { CrawlError } from "./errors.ts";
 import type { ScopePreviews } from "./scope-previews.ts";
+import { firstSeedUrls } from "./seed-list.ts";
 
 /** Number of ended, unscheduled crawls that are kept. */
 const KEPT = 100;
@@ -186,7 +187,7 @@ export class RequestedCrawls implements CrawlService {
     const name = `requested-${randomBytes(8).toString("hex")}`;
     const settings = settingsOf(request, { name, collection }, nowMs());
     if (!collections().includes(collection)) throw new CrawlError("COLLECTION_UNKNOWN", { collection });
-    if (settings.session !== undefined) await this.sessions.check(settings.session, settings.seeds[0] ?? "");
+    if (settings.session !== undefined) await this.sessions.check(settings.session, firstSeedUrls(settings)[0] ?? "");
     if (settings.browser === true) await checkBrowser();
     return settings;
   }

@@ -5,6 +5,7 @@
 import robotsParser from "robots-parser";
 import { siteOf } from "../../platform/outgoing/web-client.ts";
 import { LinkSet } from "./link-set.ts";
+import type { Omission } from "./omissions.ts";
 
 /** The token that robots.txt files name this crawler by. */
 export const ROBOT_NAME = "archive-node";
@@ -23,7 +24,7 @@ const MAX_KEPT_CHARS = 16 * 1024 ** 2;
 /** Memory used by a site without rules. */
 const MIN_CHARS = 500;
 
-const MAX_SITEMAPS = 100;
+const MAX_SITEMAPS = 1_000;
 
 export interface RobotsText {
   /** Final URL after redirects; absent if there were none. */
@@ -41,6 +42,8 @@ interface Rules {
   readonly delayMs: number;
   /** Sitemaps that it names; `undefined`: there is no robots.txt. */
   readonly sitemaps: readonly string[] | undefined;
+  /** Sitemaps that it names beyond those. */
+  readonly omissions?: readonly Omission[];
   /** Final URL of the robots.txt, or the URL tried on another host; `undefined` if the site has none. */
   readonly finalUrl: string | undefined;
   readonly fetchedMs: number;
@@ -131,25 +134,28 @@ export class SiteRules {
         chars: MIN_CHARS,
       };
     }
-    const sitemaps = sitemapsIn(text, url);
-    if (!isObeyed) return { allows: () => true, delayMs: 0, sitemaps, finalUrl, fetchedMs, chars: MIN_CHARS };
+    const named = sitemapsIn(text, url);
+    const listed = { sitemaps: named.list, omissions: named.omissions("list-entries") };
+    const listedChars = listed.sitemaps.join("").length;
+    if (!isObeyed)
+      return { allows: () => true, delayMs: 0, ...listed, finalUrl, fetchedMs, chars: MIN_CHARS + listedChars };
     const robots = robotsParser(url, withoutOthers(text, name));
     return {
       allows: (page) => robots.isAllowed(plain(page), name) !== false,
       delayMs: Math.min(MAX_DELAY_MS, Math.max(0, robots.getCrawlDelay(name) ?? 0) * 1_000),
-      sitemaps,
+      ...listed,
       finalUrl,
       fetchedMs,
-      chars: MIN_CHARS + 2 * text.length,
+      chars: MIN_CHARS + listedChars + 2 * text.length,
     };
   }
 }
 
 /** Sitemap lines may appear anywhere and point to another host. @param url - of the file */
-function sitemapsIn(text: string, url: string): readonly string[] {
+function sitemapsIn(text: string, url: string): LinkSet {
   const links = new LinkSet(MAX_SITEMAPS);
   for (const [, link = ""] of text.matchAll(/^[ \t]*sitemap[ \t]*:[ \t]*(\S+)/gim)) links.add(link, url);
-  return links.list;
+  return links;
 }
 
 /** @param hosts - `example.org`, `*.example.org` with all its subdomains, or `*` for all */

@@ -9,7 +9,9 @@ import { FreeSpace } from "./free-space.ts";
 import type { Target } from "./frontier.ts";
 import { hasMoved } from "./moved-site.ts";
 import { linksOf, type PageAnalysis } from "./page-links.ts";
+import { hasSecrets } from "./request-headers.ts";
 import { Scope } from "./scope.ts";
+import { seedListOf } from "./seed-list.ts";
 
 /** `resources` are fetched regardless of scope. */
 export type LinkGroup = "followed" | "resources" | "outside" | "pattern" | "robots";
@@ -38,14 +40,26 @@ export interface PreviewInput {
 
 const GROUPS: readonly LinkGroup[] = ["followed", "resources", "outside", "pattern", "robots"];
 const LIMITS = { seeds: 3, examples: 15, redirects: 10, bytes: 16 * 1024 ** 2, ms: 20_000 } as const;
+const NO_RESPONSE = /^(?:the site cannot be reached|no response)/;
 /** Finds all links, so that those outside the scope can be shown. */
 const EVERYTHING = { isInScope: () => true, maxDepth: Number.POSITIVE_INFINITY };
 
 export function previewScope(input: PreviewInput): Promise<readonly SeedPreview[]> {
-  return Promise.all(input.settings.seeds.slice(0, LIMITS.seeds).map((seed) => previewSeed(seed, input)));
+  const { urls, withoutScheme } = seedListOf(input.settings);
+  const previews = urls.slice(0, LIMITS.seeds).map(async (seed) => {
+    const first = await previewSeed(seed, urls, input);
+    const isSilent = first.url === seed && first.failure !== undefined && NO_RESPONSE.test(first.failure);
+    if (!isSilent || !withoutScheme.has(seed) || hasSecrets(input.settings)) return first;
+    return previewSeed(seed.replace(/^https:/, "http:"), urls, input);
+  });
+  return Promise.all(previews);
 }
 
-async function previewSeed(seed: string, { settings, folder, reserveBytes }: PreviewInput): Promise<SeedPreview> {
+async function previewSeed(
+  seed: string,
+  seeds: readonly string[],
+  { settings, folder, reserveBytes }: PreviewInput,
+): Promise<SeedPreview> {
   const isExcluded = urlMatcher(settings.exclude ?? []);
   if (isExcluded(seed)) return { seed, url: seed, groups: [{ group: "pattern", count: 1, examples: [seed] }] };
   const sites = new LiveSites({
@@ -59,7 +73,7 @@ async function previewSeed(seed: string, { settings, folder, reserveBytes }: Pre
   try {
     const { url, found } = await followRedirects(sites, seed);
     if (typeof found === "string") return { seed, url, failure: found, groups: [] };
-    const scope = new Scope(settings.scope, settings.seeds);
+    const scope = new Scope(settings.scope, seeds);
     if (hasMoved({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(url);
     const groupOf = ({ url: link, level, origin }: Target): LinkGroup => {
       const isFollowed = origin === "entry" || (settings.depth !== 0 && scope.includes(link));

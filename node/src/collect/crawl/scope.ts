@@ -28,6 +28,14 @@ export function repeatingUrl(link: string, base: string): string | undefined {
   return url !== null && /^https?:$/.test(url.protocol) && isEndless(url.pathname) ? url.href : undefined;
 }
 
+/** Whether `crawlableUrl` refuses a link because of its length or the depth of its path. */
+export function isTooLong(link: string, base: string): boolean {
+  const url = URL.parse(link, base);
+  if (url === null || !/^https?:$/.test(url.protocol)) return false;
+  url.hash = "";
+  return url.href.length > MAX_URL_CHARS || url.pathname.split("/").filter(Boolean).length > MAX_SEGMENTS;
+}
+
 function isEndless(path: string): boolean {
   const segments = path.split("/").filter((segment) => segment !== "");
   if (segments.length > MAX_SEGMENTS) return true;

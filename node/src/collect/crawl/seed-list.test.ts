@@ -22,8 +22,13 @@ test.each([
   const seedsFile = join(folder.path, "seeds.txt");
   await writeFile(seedsFile, content);
   expect(seedListOf({ seeds: ["https://example.org/"], seedsFile })).toEqual({
-    urls: ["https://example.org/", "https://example.org/a", "http://example.org/b", "https://example.com/;v=1,2"],
-    unusable: ["mailto:me@example.org", "title"],
+    urls: ["https://example.org/", "https://example.org/a", "https://example.org/b", "https://example.com/;v=1,2"],
+    withoutScheme: new Set(["https://example.org/b"]),
+    unusable: [
+      { text: "mailto:me@example.org", reason: "line 6: not an http or https URL" },
+      { text: "title", reason: "line 7: not a URL" },
+    ],
+    moreUnusable: 0,
   });
 });
 
@@ -37,7 +42,7 @@ test("a crawl restarts when its seed file changes, but not while the file is mis
   expect(second).not.toEqual(first);
   await folder.remove();
   expect(seedsDefinition({ seeds: [], seedsFile })).toEqual(second);
-  expect(seedListOf({ seeds: [], seedsFile }).unusable).toEqual([expect.stringContaining(seedsFile)]);
+  expect(seedListOf({ seeds: [], seedsFile }).unusable).toMatchObject([{ text: seedsFile }]);
 });
 
 test("configured seeds appear unchanged in the definition, as in earlier versions", () => {

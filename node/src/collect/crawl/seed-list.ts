@@ -1,62 +1,65 @@
 /** The seed URLs of a crawl, from the configuration and from a file, which may list hundreds of thousands. */
 import { hash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
-import { gunzipSync } from "node:zlib";
 import type { CrawlConfig } from "../../contract/config-schema.ts";
+import { candidatesOf, readUrlFields, readUrlFile, SKIP_REASONS } from "../../platform/url-lists/url-list.ts";
 import { crawlableUrl } from "./scope.ts";
+
+export interface UnusableSeed {
+  readonly text: string;
+  readonly reason: string;
+}
 
 export interface SeedList {
   /** Normalised as crawls store them. */
   readonly urls: readonly string[];
-  /** Lines of the file that are not web URLs, or why it cannot be read. */
-  readonly unusable: readonly string[];
+  /** Those of `urls` that were given without a scheme. They have `https`. */
+  readonly withoutScheme: ReadonlySet<string>;
+  /** The first entries that are not web URLs, or why the file cannot be read. */
+  readonly unusable: readonly UnusableSeed[];
+  /** Further such entries. */
+  readonly moreUnusable: number;
 }
 
 type Seeds = Pick<CrawlConfig, "seeds" | "seedsFile">;
 
-/** Decompressed. A million URLs take a tenth of it. */
-const MAX_FILE_BYTES = 512 * 1024 ** 2;
 /** Longer lists are represented by their digest in the crawl's definition. */
 const LONG_LIST = 1_000;
 
 export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
-  const urls = new Set(seeds.flatMap((seed) => crawlableUrl(seed) ?? []));
-  const unusable: string[] = [];
+  const lists = [readUrlFields(seeds)];
+  const unreadable: UnusableSeed[] = [];
   try {
-    for (const line of seedsFile === undefined ? [] : linesOf(readFileSync(seedsFile))) {
-      const url = crawlableUrl(withScheme(line));
-      if (url === undefined) unusable.push(line);
-      else urls.add(url);
-    }
+    if (seedsFile !== undefined) lists.push(readUrlFile(readFileSync(seedsFile)));
   } catch (error) {
-    unusable.push(`${seedsFile}: ${error instanceof Error ? error.message : String(error)}`);
+    unreadable.push({ text: seedsFile ?? "", reason: error instanceof Error ? error.message : String(error) });
   }
-  return { urls: [...urls], unusable };
+  const listed = lists.flatMap((list) => list.urls);
+  const { usable = [], endless = [] } = Object.groupBy(listed, ({ url }) =>
+    crawlableUrl(url) === undefined ? "endless" : "usable",
+  );
+  const withoutScheme = new Set(usable.flatMap(({ url, hasScheme }) => (hasScheme ? [] : url)));
+  for (const { url, hasScheme } of usable) if (hasScheme) withoutScheme.delete(url);
+  const skipped = lists.flatMap((list) => list.skipped).filter(({ reason }) => reason !== "header");
+  return {
+    urls: [...new Set(usable.map(({ url }) => url))],
+    withoutScheme,
+    unusable: [
+      ...unreadable,
+      ...skipped.map(({ line, text, reason }) => ({
+        text: text || (seedsFile ?? ""),
+        reason: `${line === undefined ? "" : `line ${line}: `}${SKIP_REASONS[reason]}`,
+      })),
+      ...endless.map(({ url }) => ({ text: url, reason: "its path is too deep, or repeats itself" })),
+    ],
+    moreUnusable: lists.reduce((sum, { problems }) => sum + problems, 0) - skipped.length,
+  };
 }
 
-/** Lists often contain only hosts. Sites that support HTTPS redirect to it. */
-function withScheme(line: string): string {
-  const isHost = /^[^\s:/]+\.[^\s:/]+(?::\d+)?(?:\/|$)/.test(line);
-  return isHost ? `http://${line}` : line;
-}
-
-/** The first one of the configuration. */
-export function firstSeed({ seeds }: Seeds): string | undefined {
-  const [first = ""] = seeds;
-  return crawlableUrl(first);
-}
-
-/** The first word of each line; comments may follow it. */
-function* linesOf(bytes: Buffer): Generator<string, void> {
-  const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const text = (isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_FILE_BYTES }) : bytes).toString("utf8");
-  for (let at = text.startsWith("\ufeff") ? 1 : 0; at < text.length; ) {
-    const found = text.indexOf("\n", at);
-    const end = found === -1 ? text.length : found;
-    const [first = ""] = text.slice(at, end).trim().split(/\s/, 1);
-    if (first !== "" && !first.startsWith("#")) yield first;
-    at = end + 1;
-  }
+/** The URLs at which the first seed of the configuration may be captured, in the order in which they are tried. */
+export function firstSeedUrls({ seeds }: Seeds): readonly string[] {
+  const [first] = readUrlFields(seeds.slice(0, 1)).urls;
+  return first === undefined ? [] : candidatesOf(first);
 }
 
 interface Known {

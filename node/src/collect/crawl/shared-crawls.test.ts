@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type NodeConfig } from "../../contract/config-schema.ts";
 import type { KnownPeer } from "../../federation/peers/peer-calls.ts";
 import type { SharedCrawl } from "../../protocol/shared-crawl.ts";
+import type { CrawlProgress } from "./crawl-calls.ts";
 import { SharedCrawls } from "./shared-crawls.ts";
 
 const SITES = Array.from({ length: 30 }, (_none, at) => `site-${at}.example`);
@@ -16,6 +17,8 @@ const crawl: CrawlConfig = {
   perHost: 1,
   share: "Federation",
 };
+const REPORT = { captured: 0, excluded: 0, failed: 0, problems: [], traps: [] };
+const COUNTS = { begunMs: 1, pages: 0, bytes: 0, excluded: 0, failed: 0, report: REPORT };
 const POLL_MS = 2_000;
 const signal = new AbortController().signal;
 
@@ -23,6 +26,8 @@ class Federation {
   readonly crawled: string[] = [];
   readonly #nodes = new Map<string, Node>();
   nowMs = 1_000_000;
+  /** Id of a node that reaches no site. */
+  offline: string | undefined;
 
   add(nodeId: string, config: Partial<CrawlConfig> = {}): void {
     this.#nodes.set(nodeId, new Node(nodeId, { ...crawl, ...config }, this));
@@ -32,6 +37,11 @@ class Federation {
     const open = this.#nodes.get(nodeId)?.open ?? [];
     this.#nodes.delete(nodeId);
     return open;
+  }
+
+  /** What a node shows when it has finished its own part. */
+  shownBy(nodeId: string): CrawlProgress | undefined {
+    return this.#nodes.get(nodeId)?.sharing.overall({ name: "all", state: "finished", endedMs: 2, ...COUNTS });
   }
 
   /** @returns the status code and the response of a running node */
@@ -54,10 +64,12 @@ class Node {
   readonly sharing: SharedCrawls;
   readonly #federation: Federation;
   readonly #done: string[] = [];
+  readonly #nodeId: string;
   open: string[] = [];
 
   constructor(nodeId: string, config: CrawlConfig, federation: Federation) {
     this.#federation = federation;
+    this.#nodeId = nodeId;
     const others = ["a", "b", "c"].filter((other) => other !== nodeId);
     const known = (other: string): KnownPeer => ({
       nodeId: other,
@@ -87,15 +99,14 @@ class Node {
     await this.sharing.pollPeers(signal);
     this.open = [...this.open, ...(this.sharing.shares().get("all") ?? [])];
     const [next, ...rest] = this.open;
+    const isOffline = this.#federation.offline === this.#nodeId;
     if (next !== undefined) {
       this.#done.push(next);
-      this.#federation.crawled.push(next);
+      if (!isOffline) this.#federation.crawled.push(next);
     }
     this.open = rest;
-    const sites = { done: this.#done, open: this.open, takes_more: true };
-    const report = { captured: 0, excluded: 0, failed: 0, problems: [], traps: [] };
-    const counts = { begunMs: 1, pages: 0, bytes: 0, excluded: 0, failed: 0, report };
-    this.sharing.applyProgress([{ name: "all", state: "running", ...counts, sites }]);
+    const sites = { done: this.#done, failed: isOffline ? this.#done : [], open: this.open, takes_more: true };
+    this.sharing.applyProgress([{ name: "all", state: "running", ...COUNTS, sites }]);
   }
 }
 
@@ -119,7 +130,9 @@ test("the unfinished sites of a lost node are crawled by the others", async () =
   expect(unfinished.length).toBeGreaterThan(0);
   await federation.pass(300_000);
   expect(unfinished.filter((site) => federation.crawled.includes(site))).toEqual([]);
+  expect(federation.shownBy("b")).toMatchObject({ state: "elsewhere", sitesLeft: expect.any(Number) });
   await federation.pass(600_000);
+  expect(federation.shownBy("b")?.state).toBe("finished");
   expect(new Set(federation.crawled)).toEqual(new Set(SITES));
   // Those that it finished after it was last polled.
   expect(federation.crawled.length).toBeLessThanOrEqual(SITES.length + 3);
@@ -132,4 +145,12 @@ test("a node with another crawl takes no part, and is not waited for", async () 
   federation.add("c", { depth: 4 });
   await federation.pass(70_000);
   expect(federation.crawled).toHaveLength(3 * SITES.length);
+});
+
+test("the sites of a node that reaches none of them are crawled by the others", async () => {
+  const federation = new Federation();
+  federation.offline = "a";
+  for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
+  await federation.pass(300_000);
+  expect(federation.crawled.toSorted()).toEqual(SITES.toSorted());
 });

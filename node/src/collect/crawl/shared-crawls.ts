@@ -8,7 +8,8 @@ import type { KnownPeer, PeerCalls, PeerDirectory } from "../../federation/peers
 import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { campaignOf, SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from "../../protocol/shared-crawl.ts";
 import type { CrawlProgress } from "./crawl-calls.ts";
-import { crawlableUrl, siteOf } from "./scope.ts";
+import { siteOf } from "./scope.ts";
+import { seedListOf } from "./seed-list.ts";
 import { type Partner, type Share, shareOf } from "./site-shares.ts";
 
 export interface SharedCrawlsParts {
@@ -66,7 +67,7 @@ export class SharedCrawls {
         peerProgress: new Map(),
         polledByMs: new Map(),
         doneElsewhere: new Set(),
-        sites: [...new Set(config.seeds.flatMap((seed) => crawlableUrl(seed) ?? []).map(siteOf))],
+        sites: [...new Set(seedListOf(config).urls.map(siteOf))],
         begunMs: 0,
         polledMs: Number.NEGATIVE_INFINITY,
       }));
@@ -84,7 +85,7 @@ export class SharedCrawls {
     return shared?.own;
   }
 
-  /** Applies the crawl thread's progress report. */
+  /** Applies the crawl thread's progress report. Peers rely on it, so its files must be in the archive. */
   applyProgress(crawls: readonly CrawlProgress[]): void {
     for (const shared of this.#shared) {
       const progress = crawls.find(({ name }) => name === shared.config.name);
@@ -97,6 +98,17 @@ export class SharedCrawls {
       }
       shared.own = own;
     }
+  }
+
+  /** A shared crawl has not ended while a site is left, even if this node has finished its own part. */
+  overall(progress: CrawlProgress): CrawlProgress {
+    const shared = this.#shared.find(({ config }) => config.name === progress.name);
+    if (shared === undefined || shared.own.round === "" || !shared.own.takes_more) return progress;
+    const done = new Set(shared.own.done);
+    const sitesLeft = shared.sites.filter((site) => !done.has(site) && !shared.doneElsewhere.has(site)).length;
+    if (sitesLeft === 0) return progress;
+    const { endedMs: _ended, ...open } = progress;
+    return { ...open, state: progress.state === "running" ? "running" : "elsewhere", sitesLeft };
   }
 
   /**
@@ -176,7 +188,8 @@ export class SharedCrawls {
     if (response.status !== 200 || !Value.Check(SharedCrawlSchema, response.body)) return;
     shared.peerProgress.set(nodeId, { progress: response.body, atMs: monotonicMs() });
     if (response.body.round !== shared.own.round) return;
-    for (const site of response.body.done) shared.doneElsewhere.add(site);
+    const failed = new Set(response.body.failed);
+    for (const site of response.body.done) if (!failed.has(site)) shared.doneElsewhere.add(site);
   }
 }
 

@@ -3,12 +3,12 @@
  *
  * A site belongs to the available node with the highest score. Nodes with the same information therefore agree, and a
  * node that joins or leaves moves only its own share. A node keeps the sites that it has started for as long as it is
- * available.
+ * available. A site from which a node got nothing goes to the one with the next score.
  */
 import { hash } from "node:crypto";
 import type { SharedCrawl } from "../../protocol/shared-crawl.ts";
 
-export interface Partner extends Pick<SharedCrawl, "open" | "takes_more"> {
+export interface Partner extends Pick<SharedCrawl, "open" | "failed" | "takes_more"> {
   readonly nodeId: string;
 }
 
@@ -39,8 +39,16 @@ export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing):
   const settled = new Set([...own.done, ...doneElsewhere]);
   const begun = new Set([...own.open, ...partners.flatMap(({ open }) => open)]);
   const left = sites.filter((site) => !settled.has(site));
-  const nodes = [self, ...partners.flatMap(({ nodeId, takes_more }) => (takes_more ? nodeId : []))];
-  const mine = left.filter((site) => !begun.has(site) && ownerOf(site, nodes) === self);
+  const able = partners.flatMap(({ nodeId, takes_more, failed }) =>
+    takes_more ? { nodeId, failed: failed && new Set(failed) } : [],
+  );
+  const retried = new Set(partners.flatMap(({ failed = [] }) => failed));
+  // Earlier versions regard a site as done when it failed at another node.
+  const nodesFor = (site: string) => [
+    self,
+    ...able.flatMap(({ nodeId, failed }) => ((failed ?? retried).has(site) ? [] : nodeId)),
+  ];
+  const mine = left.filter((site) => !begun.has(site) && ownerOf(site, nodesFor(site)) === self);
   return { take: mine.slice(0, Math.max(0, MAX_OPEN - own.open.length)), isOpen: left.length > 0 };
 }
 

@@ -4,7 +4,7 @@
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream, createWriteStream } from "node:fs";
-import { readdir, rename, rm, stat, truncate } from "node:fs/promises";
+import { open as openFile, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -15,6 +15,7 @@ const OPEN = ".open";
 /** Extension of temporary body files, which an earlier process may have left. */
 export const BODY = ".body";
 const EXTENSION = ".warc.gz";
+const REJECTED = `${EXTENSION}.rejected`;
 const END_OF_RECORD = Buffer.from("\r\n\r\n");
 
 /** The block of a record: bytes in memory, then those of a file. */
@@ -94,7 +95,7 @@ export class WarcWriter {
         // Not even its first record could be written.
         await rm(path, { force: true });
       } else {
-        await truncate(path, open.size);
+        await flush(path, open.size);
         await rename(path, join(this.#folder, `${open.name}${EXTENSION}`));
       }
       this.#open = undefined;
@@ -130,23 +131,44 @@ export async function finishedFiles(folder: string): Promise<readonly string[]> 
     .map((name) => join(folder, name));
 }
 
+async function flush(path: string, size: number): Promise<void> {
+  await using file = await openFile(path, "r+");
+  await file.truncate(size);
+  await file.sync();
+}
+
+/** Leaves a finished file for its crawl to find with `rejectedFiles`. */
+export const markRejected = (path: string): Promise<void> =>
+  rename(path, `${path.slice(0, -EXTENSION.length)}${REJECTED}`);
+
+/** @returns each with the name that it had as an open file */
+export async function rejectedFiles(folder: string): Promise<readonly { name: string; path: string }[]> {
+  const names = (await readdir(folder)).filter((name) => name.endsWith(REJECTED));
+  return names.map((name) => ({ name: name.slice(0, -REJECTED.length), path: join(folder, name) }));
+}
+
 /**
- * Finishes the file that an earlier process was writing, up to its last whole record, and removes orphaned files.
+ * Finishes the file that an interrupted run was writing, up to its last whole record, and removes orphaned files.
  *
  * @param noted - the open file as last recorded
+ * @returns false if records of it are missing, as after a power failure; the file is then removed
  */
-export async function recoverOpenFiles(folder: string, noted: OpenFile | undefined): Promise<void> {
-  for (const name of await readdir(folder).catch(() => [])) {
+export async function recoverOpenFiles(folder: string, noted: OpenFile | undefined): Promise<boolean> {
+  const names = await readdir(folder).catch((): string[] => []);
+  let isWhole = noted === undefined || names.includes(`${noted.name}${EXTENSION}`);
+  for (const name of names) {
     if (!name.endsWith(OPEN) && !name.endsWith(BODY)) continue;
     const path = join(folder, name);
-    if (noted === undefined || name !== `${noted.name}${EXTENSION}${OPEN}`) {
+    const isNoted = noted !== undefined && name === `${noted.name}${EXTENSION}${OPEN}`;
+    if (isNoted && noted.size > 0 && (await stat(path)).size >= noted.size) {
+      await flush(path, noted.size);
+      await rename(path, path.slice(0, -OPEN.length));
+      isWhole = true;
+    } else {
       await rm(path, { force: true });
-      continue;
     }
-    const { size } = await stat(path);
-    await truncate(path, Math.min(size, noted.size));
-    await rename(path, path.slice(0, -OPEN.length));
   }
+  return isWhole;
 }
 
 async function* recordBytes({ type, url, date, id, contentType, fields = {}, block }: NewRecord) {

@@ -83,3 +83,32 @@ test.each([
   expect((await readPageList(file(), "https://example.org/list.xml")).kind).toBeUndefined();
   await closed;
 });
+
+const rss = (item: string, encoding = "UTF-8") =>
+  `<?xml version="1.0" encoding="${encoding}"?><rss><channel><item>${item}</item></channel></rss>`;
+const LINK = "<link>/müller</link>";
+
+test.each([
+  ["in Latin-1", Buffer.from(rss(LINK, "ISO-8859-1"), "latin1")],
+  ["in Latin-1 that claims to be UTF-8", Buffer.from(rss(`${" ".repeat(20_000)}${LINK}`), "latin1")],
+  ["in UTF-8 that claims to be Latin-2", rss(`${" ".repeat(20_000)}${LINK}`, "ISO-8859-2")],
+  ["in its declared charset", Buffer.from(rss("<link>/m\x9fller</link>", "macintosh"), "latin1")],
+  ["in UTF-16, compressed", gzipSync(Buffer.from(`\ufeff${rss(LINK, "UTF-16")}`, "utf16le"))],
+  ["after a warning", `<br /><b>Warning</b>: line 3\n${rss(LINK)}`],
+  ["with a permalink", rss('<guid isPermaLink="true">https://example.org/müller</guid>')],
+  ["with a link and another id", rss(`<guid>https://example.org/?p=1</guid>${LINK}`)],
+  ["with a base", '<feed xml:base="/a/b/"><entry xml:base="../../"><link href="müller"/></entry></feed>'],
+  ["as JSON", JSON.stringify({ version: "https://jsonfeed.org/version/1.1", items: [{ url: "/müller" }] })],
+])("a feed %s", async (_name, bytes) => {
+  expect(await read(bytes)).toMatchObject({ kind: "feed", pages: ["https://example.org/m%C3%BCller"], omissions: [] });
+});
+
+test("a page that shows a feed is not a list", async () => {
+  expect((await read(`<!doctype html><textarea>${rss(LINK)}</textarea>`)).kind).toBeUndefined();
+});
+
+test("a sitemap may exceed 50,000 entries, and what does not fit is counted", async () => {
+  const urls = Array.from({ length: 250_007 }, (_, index) => `https://example.org/${index}`);
+  const { pages, omissions } = await read(urls.join("\n"));
+  expect([pages.length, omissions]).toEqual([250_000, [{ kind: "list-entries", links: 7 }]]);
+});

@@ -1,19 +1,17 @@
-/** Reads lists of pages: sitemaps (sitemaps.org, as XML or with one URL a line), their indexes, and feeds (RSS, Atom). */
-
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
-import { createGunzip } from "node:zlib";
+/** Reads lists of pages: sitemaps (sitemaps.org, as XML or with one URL a line), their indexes, and feeds (RSS, Atom, JSON). */
 import { Parser } from "htmlparser2";
-import { prepend } from "../../archive/warc/peek.ts";
 import { LinkSet } from "./link-set.ts";
+import { type ListHints, listTextOf } from "./list-bytes.ts";
+import { type Omission, unread } from "./omissions.ts";
 
-/** What sitemaps.org allows for one file, decompressed. The rest is left out. */
-const MAX_BYTES = 50 * 1024 ** 2;
-const MAX_URLS = 50_000;
+/** Five times what sitemaps.org allows: generators exceed it, and translations of a page count here. */
+const MAX_URLS = 250_000;
+const MAX_SITEMAPS = 50_000;
 const MAX_URL_CHARS = 4_096;
 /** Maximum nesting depth. Lists need six. */
 const MAX_DEPTH = 50;
-const BEGIN_OF_LINES = /^\s*https?:\/\/\S+\s/i;
+/** A parsed document takes many times its size. */
+const MAX_JSON_CHARS = 8 * 1024 ** 2;
 
 export interface PageList {
   /** `undefined`: it is something else. */
@@ -21,142 +19,132 @@ export interface PageList {
   readonly pages: readonly string[];
   /** Sitemaps listed in an index. */
   readonly sitemaps: readonly string[];
-  /** Audio and video of feed entries. */
-  readonly embedded: readonly string[];
+  readonly omissions: readonly Omission[];
 }
 
-const ROOTS: Readonly<Record<string, "sitemap" | "feed">> = {
-  urlset: "sitemap",
-  sitemapindex: "sitemap",
-  rss: "feed",
-  rdf: "feed",
-  feed: "feed",
-};
+interface Links {
+  readonly pages: LinkSet;
+  readonly sitemaps: LinkSet;
+}
 
 /** @param url - of the list @param body - without content codings; compressed files are decompressed */
-export async function readPageList(body: AsyncIterable<Uint8Array>, url: string): Promise<PageList> {
-  let reader: ListReader | LineReader | undefined;
-  const decoder = new TextDecoder();
-  let bytes = 0;
-  try {
-    for await (const part of decompressed(body)) {
-      bytes += part.length;
-      const text = decoder.decode(part, { stream: true });
-      reader ??= BEGIN_OF_LINES.test(text) ? new LineReader(url) : new ListReader(url);
-      reader.write(text);
-      if (bytes > MAX_BYTES || reader.isOver) break;
+export async function readPageList(
+  body: AsyncIterable<Uint8Array>,
+  url: string,
+  hints: ListHints = {},
+): Promise<PageList> {
+  const list = await listTextOf(body, hints);
+  if (list === undefined) return { kind: undefined, pages: [], sitemaps: [], omissions: [] };
+  const { format, text } = list;
+  const pages = new LinkSet(MAX_URLS);
+  const sitemaps = new LinkSet(MAX_SITEMAPS);
+  const isRead = READERS[format](text, url, { pages, sitemaps });
+  const isSitemap = format === "lines" || /^<(?:[\w.-]+:)?(?:urlset|sitemapindex)/i.test(text);
+  return {
+    kind: isSitemap ? "sitemap" : "feed",
+    pages: pages.list,
+    sitemaps: sitemaps.list,
+    omissions: [
+      ...pages.omissions("list-entries"),
+      ...sitemaps.omissions("list-entries"),
+      ...unread("list-unread", !isRead || !list.isWhole),
+    ],
+  };
+}
+
+/** Each returns whether it could read the text to its end. */
+const READERS = {
+  xml: (text: string, url: string, links: Links): boolean => new XmlReader(url, links).read(text),
+  lines: (text: string, url: string, { pages }: Links): boolean => {
+    for (const [line] of text.matchAll(/\S[^\r\n]*/g)) pages.add(line, url);
+    return true;
+  },
+  json: (text: string, url: string, { pages }: Links): boolean => {
+    if (text.length > MAX_JSON_CHARS) return false;
+    try {
+      const { items } = JSON.parse(text) as { readonly items: readonly ({ readonly url?: unknown } | null)[] };
+      for (const item of items) if (typeof item?.url === "string") pages.add(item.url, url);
+      return true;
+    } catch {
+      return false;
     }
-  } catch {
-    // Keep what was decompressed so far.
-  }
-  return (reader ?? new ListReader(url)).result();
+  },
+};
+
+interface OpenElement {
+  /** Without prefix. */
+  readonly name: string;
+  /** For relative links in it. */
+  readonly base: string;
+  readonly attributes: Readonly<Record<string, string>>;
+  /** These two are for an entry of a feed, whose permanent id is its address if it has no link. */
+  hasLink?: boolean;
+  permalink?: string;
 }
 
-/** Sitemaps are often gzip files, independently of any content coding. */
-async function* decompressed(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
-  const parts = body[Symbol.asyncIterator]();
-  const first = await parts.next();
-  if (first.done === true) return;
-  const whole = prepend(first.value, parts);
-  if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) {
-    yield* whole;
-    return;
-  }
-  const gunzip = createGunzip();
-  // The reader below gets its error.
-  pipeline(Readable.from(whole), gunzip).catch(() => undefined);
-  yield* gunzip as AsyncIterable<Uint8Array>;
-}
+const PARSE_CHUNK_CHARS = 32 * 1024;
+const ENTRIES: ReadonlySet<string> = new Set(["item", "entry", "url"]);
 
-/** A text file with URLs. */
-class LineReader {
-  readonly isOver = false;
+class XmlReader {
   readonly #url: string;
-  readonly #pages = new LinkSet(MAX_URLS);
-  #line = "";
-
-  constructor(url: string) {
-    this.#url = url;
-  }
-
-  write(text: string): void {
-    const lines = text.split(/[\r\n]+/);
-    lines[0] = `${this.#line}${lines[0] ?? ""}`;
-    this.#line = (lines.pop() ?? "").slice(0, MAX_URL_CHARS);
-    for (const line of lines) this.#add(line);
-  }
-
-  result(): PageList {
-    this.#add(this.#line);
-    return { kind: "sitemap", pages: this.#pages.list, sitemaps: [], embedded: [] };
-  }
-
-  #add(line: string): void {
-    if (line.trim() !== "") this.#pages.add(line, this.#url);
-  }
-}
-
-class ListReader {
-  readonly #url: string;
-  readonly #parser: Parser;
-  readonly #pages = new LinkSet(MAX_URLS);
-  readonly #sitemaps = new LinkSet(MAX_URLS);
-  readonly #embedded = new LinkSet();
-  /** Names without prefixes. */
-  readonly #open: string[] = [];
-  #kind: PageList["kind"];
+  readonly #links: Links;
+  readonly #open: OpenElement[] = [];
   #text = "";
-  isOver = false;
+  #isClosed = false;
 
-  constructor(url: string) {
+  constructor(url: string, links: Links) {
     this.#url = url;
-    this.#parser = new Parser(
+    this.#links = links;
+  }
+
+  read(xml: string): boolean {
+    const parser = new Parser(
       {
-        onopentag: (name, attributes) => this.#begin(plainName(name), attributes),
+        onopentag: (name, attributes) => this.#begin(name.slice(name.indexOf(":") + 1), attributes),
         ontext: (text) => {
           if (this.#text.length < MAX_URL_CHARS) this.#text += text;
         },
         onclosetag: () => this.#end(),
       },
-      { xmlMode: true, lowerCaseTags: true },
+      { xmlMode: true, lowerCaseTags: true, lowerCaseAttributeNames: true },
     );
-  }
-
-  write(text: string): void {
-    if (!this.isOver) this.#parser.write(text);
-  }
-
-  result(): PageList {
-    const { list: pages } = this.#pages;
-    return { kind: this.#kind, pages, sitemaps: this.#sitemaps.list, embedded: this.#embedded.list };
+    for (let at = 0; at < xml.length && this.#open.length <= MAX_DEPTH; at += PARSE_CHUNK_CHARS) {
+      parser.write(xml.slice(at, at + PARSE_CHUNK_CHARS));
+    }
+    return this.#isClosed;
   }
 
   #begin(name: string, attributes: Readonly<Record<string, string>>): void {
-    if (this.#open.length === 0) this.#kind = ROOTS[name];
     const parent = this.#open.at(-1);
-    this.#open.push(name);
+    const outer = parent?.base ?? this.#url;
+    const own = attributes["xml:base"];
+    const base = (own === undefined ? undefined : URL.parse(own, outer)?.href.slice(0, MAX_URL_CHARS)) ?? outer;
+    this.#open.push({ name, base, attributes });
     this.#text = "";
-    if (this.#kind === undefined || this.#open.length > MAX_DEPTH) {
-      this.isOver = true;
-      return;
-    }
-    const { href = "", rel = "alternate", url = "" } = attributes;
+    const { href = "", rel = "alternate" } = attributes;
     // Links of Atom entries, and of a page's translations in a sitemap.
-    const isPage = name === "link" && rel === "alternate" && (parent === "entry" || parent === "url");
-    if (isPage && href !== "") this.#pages.add(href, this.#url);
-    if (name === "enclosure" && parent === "item" && url !== "") this.#embedded.add(url, this.#url);
+    if (name === "link" && rel === "alternate" && href !== "") this.#addPage(href, base, parent);
   }
 
   #end(): void {
-    const name = this.#open.pop();
+    const element = this.#open.pop();
     const parent = this.#open.at(-1);
     const text = this.#text.trim();
     this.#text = "";
-    if (text === "" || text.length > MAX_URL_CHARS) return;
-    const path = `${parent}/${name}`;
-    if (path === "url/loc" || path === "item/link") this.#pages.add(text, this.#url);
-    if (path === "sitemap/loc") this.#sitemaps.add(text, this.#url);
+    this.#isClosed ||= parent === undefined;
+    if (element === undefined || parent === undefined) return;
+    const { name, base, attributes, hasLink, permalink = attributes["rdf:about"] } = element;
+    if (hasLink !== true && permalink !== undefined && /^https?:/i.test(permalink))
+      this.#addPage(permalink, base, element);
+    if (text === "") return;
+    if (name === "loc" && parent.name === "sitemap") this.#links.sitemaps.add(text, base);
+    else if (name === "loc" || (name === "link" && attributes["href"] === undefined)) this.#addPage(text, base, parent);
+    else if (name === "guid" && attributes["ispermalink"]?.toLowerCase() !== "false") parent.permalink = text;
+  }
+
+  #addPage(link: string, base: string, entry: OpenElement | undefined): void {
+    if (entry === undefined || !ENTRIES.has(entry.name)) return;
+    entry.hasLink = true;
+    this.#links.pages.add(link, base);
   }
 }
-
-const plainName = (name: string): string => name.slice(name.indexOf(":") + 1);

@@ -21,7 +21,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
-import { ingestCrawlFile } from "../crawl/crawls.ts";
+import { ingestCrawlFile } from "../crawl/crawl-files.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { FreeSpace } from "../crawl/free-space.ts";
 import { crawlInfo, recordsOf } from "../crawl/records.ts";

@@ -24,10 +24,11 @@ export interface SavedSessionService {
   /**
    * Replaces the session of this name.
    *
-   * @param exported - `cookies.txt`, or the storage state of Playwright
+   * @param exported - cookies in one of the forms of `cookie-exports.ts`
+   * @param site - where they belong if the export does not say
    * @throws {CrawlError} `SESSION_MISNAMED`, `SESSION_UNREADABLE`
    */
-  save(name: string, exported: string): Promise<void>;
+  save(name: string, exported: string, site?: string): Promise<void>;
   list(): Promise<readonly SavedSession[]>;
   /** @returns false when there is none of this name */
   remove(name: string): Promise<boolean>;
@@ -65,9 +66,9 @@ export class SavedSessions implements SavedSessionService {
     this.#parts = parts;
   }
 
-  async save(name: string, exported: string): Promise<void> {
+  async save(name: string, exported: string, site?: string): Promise<void> {
     if (!Value.Check(CrawlConfigSchema.properties.name, name)) throw new CrawlError("SESSION_MISNAMED", { name });
-    const sealed = this.#parts.sealing.seal(JSON.stringify(readSessionState(exported)));
+    const sealed = this.#parts.sealing.seal(JSON.stringify(readSessionState(exported, site)));
     if (sealed === undefined) {
       throw new CrawlError("SESSION_UNREADABLE", {
         reason: "the archive has no valid access token to encrypt it with",

@@ -53,3 +53,57 @@ test("an invalid export is rejected, and the message does not quote it", () => {
     expect(() => readSessionState(text), text).toThrow(/^(?!.*s3cret).*cannot be read/);
   }
 });
+
+const { expires, ...UNDATED } = { ...LOGIN, secure: true };
+const row = (...fields: readonly (string | number)[]) => fields.join("\t");
+
+test.each([
+  ["Cookie-Editor", [{ ...UNDATED, expirationDate: expires, hostOnly: false, sameSite: null, storeId: null }]],
+  [
+    "EditThisCookie",
+    [{ ...UNDATED, domain: "example.org", hostOnly: false, expirationDate: expires, sameSite: "unspecified" }],
+  ],
+  ["Puppeteer", [{ ...UNDATED, expires, size: 9, session: false, priority: "Medium" }]],
+  ["Selenium", [{ ...UNDATED, expiry: expires }]],
+  [
+    "an extension that counts milliseconds",
+    { url: "https://example.org", cookies: [{ ...UNDATED, expires: expires * 1_000 }] },
+  ],
+  [
+    "Cookie Quick Manager",
+    [
+      {
+        "Host raw": "https://.example.org/",
+        "Name raw": "sid",
+        "Content raw": "s3cret",
+        "Expires raw": String(expires),
+        "Send for raw": "true",
+        "HTTP only raw": "true",
+        "This domain only raw": "false",
+      },
+    ],
+  ],
+  ["wget, with a port", row("#HttpOnly_.Example.org:8443", "TRUE", "/", "TRUE", expires, "sid", "s3cret")],
+  [
+    "yt-dlp, with the time of Chromium",
+    row("#HttpOnly_.example.org", "TRUE", "/", "TRUE", "13644473600000000", "sid", "s3cret"),
+  ],
+  ["developer tools", row("sid", "s3cret", ".example.org", "/", "2033-05-18T03:33:20.000Z", 9, "✓", "✓", "Lax")],
+])("cookies of %s", (_tool, exported) => {
+  const text = typeof exported === "string" ? exported : JSON.stringify(exported);
+  expect(readSessionState(text).cookies).toEqual([{ ...LOGIN, secure: true }]);
+});
+
+test.each([
+  ["Cookie: sid=s3cret; b=c=", "www.example.org"],
+  ['"sid=s3cret; b=c="', "https://www.example.org/members"],
+  ["GET / HTTP/1.1\r\nHost: www.example.org\r\nCookie: sid=s3cret; b=c=", undefined],
+  ["curl 'https://www.example.org/a' \\\n  -H 'accept: */*' \\\n  -b $'sid=s3cr\\u0065t; b=c='", undefined],
+  ['curl ^"https://www.example.org/a^" ^\n  -H ^"Cookie: sid=s3cret; b=c=^"', undefined],
+])("the cookies of a header go to one host, and only over HTTPS (%#)", (text, site) => {
+  const place = { domain: "www.example.org", path: "/", secure: true, expires: -1 };
+  expect(readSessionState(text, site).cookies).toMatchObject([
+    { name: "sid", value: "s3cret", ...place },
+    { name: "b", value: "c=", ...place },
+  ]);
+});

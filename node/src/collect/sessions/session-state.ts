@@ -1,10 +1,7 @@
-/**
- * A login as a browser keeps it: cookies, and what pages store in the browser. Reads the forms in which it is exported: `cookies.txt`
- * (Netscape, as for wget and yt-dlp) and the storage state of Playwright. Pure.
- */
+/** A login as a browser keeps it: cookies, and what pages store in the browser. Reads and validates exports of it. Pure. */
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
-import { CrawlError } from "../crawl/errors.ts";
+import { cookieOfJson, cookiesOfText, unreadable } from "./cookie-exports.ts";
 
 const MAX_COOKIES = 5_000;
 const MAX_ORIGINS = 200;
@@ -44,16 +41,14 @@ export const SessionStateSchema = Type.Object({
 });
 export type SessionState = Static<typeof SessionStateSchema>;
 
-/** Prefix of the domain of an HttpOnly cookie. */
-const HTTP_ONLY = "#HttpOnly_";
-const FIELDS = 7;
-
-/** @throws {CrawlError} `SESSION_UNREADABLE` */
-export function readSessionState(text: string): SessionState {
-  const content = text.replace(/^\uFEFF/, "").trim();
-  const state: unknown = content.startsWith("{")
-    ? Value.Clean(SessionStateSchema, Value.Default(SessionStateSchema, parsedJson(content)))
-    : { cookies: cookiesOfText(content), origins: [] };
+/**
+ * @param site - where the cookies belong if the export does not say, as with a `Cookie` header
+ * @throws {CrawlError} `SESSION_UNREADABLE`
+ */
+export function readSessionState(text: string, site?: string): SessionState {
+  const content = text.replaceAll("\uFEFF", "").trim();
+  const exported = /^[[{]/.test(content) ? stateOfJson(content, site) : { cookies: cookiesOfText(content, site) };
+  const state: unknown = Value.Clean(SessionStateSchema, Value.Default(SessionStateSchema, exported));
   if (!Value.Check(SessionStateSchema, state)) {
     const [first] = Value.Errors(SessionStateSchema, state);
     throw unreadable(`${first?.instancePath ?? ""} ${first?.message ?? "is invalid"}`);
@@ -68,7 +63,15 @@ export function readSessionState(text: string): SessionState {
   return state;
 }
 
-const unreadable = (reason: string): CrawlError => new CrawlError("SESSION_UNREADABLE", { reason });
+/** A list of cookies, one cookie, or an object with the list, such as the storage state of Playwright. */
+function stateOfJson(text: string, site: string | undefined): unknown {
+  const parsed = parsedJson(text) as Readonly<Record<string, unknown>>;
+  const { cookies = "name" in parsed ? [parsed] : [], origins = [] } = Array.isArray(parsed)
+    ? { cookies: parsed }
+    : parsed;
+  if (!Array.isArray(cookies)) throw unreadable("its cookies are not a list");
+  return { cookies: cookies.map((cookie) => cookieOfJson(cookie, site)), origins };
+}
 
 function parsedJson(text: string): unknown {
   try {
@@ -78,35 +81,3 @@ function parsedJson(text: string): unknown {
     throw unreadable("it is not valid JSON");
   }
 }
-
-function cookiesOfText(text: string): SavedCookie[] {
-  const lines = text.split(/\r\n|\r|\n/).map((line, index) => ({ line: line.trimStart(), number: index + 1 }));
-  return lines
-    .filter(({ line }) => line.trim() !== "" && (!line.startsWith("#") || line.startsWith(HTTP_ONLY)))
-    .map(({ line, number }) => cookieOfLine(line, number));
-}
-
-function cookieOfLine(line: string, number: number): SavedCookie {
-  const httpOnly = line.startsWith(HTTP_ONLY);
-  const text = httpOnly ? line.slice(HTTP_ONLY.length) : line;
-  // What was copied out of a page or a terminal may have lost its tabs.
-  const fields = text.includes("\t") ? text.split("\t") : text.trim().split(/ +/);
-  const [host = "", subdomains = "", path = "", secure = "", expires = "", name = "", value = ""] = fields;
-  const seconds = Number(expires);
-  const isEmptyValue = fields.length === FIELDS - 1;
-  if ((fields.length !== FIELDS && !isEmptyValue) || !path.startsWith("/") || Number.isNaN(seconds)) {
-    throw unreadable(`line ${number} is not a cookie: expected ${FIELDS} tab-separated fields`);
-  }
-  const domain = host.replace(/^\./, "");
-  return {
-    name,
-    value: value.trimEnd(),
-    domain: isTrue(subdomains) ? `.${domain}` : domain,
-    path,
-    expires: seconds > 0 ? seconds : -1,
-    httpOnly,
-    secure: isTrue(secure),
-  };
-}
-
-const isTrue = (field: string): boolean => field.toUpperCase() === "TRUE";

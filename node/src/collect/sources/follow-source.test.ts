@@ -1,7 +1,8 @@
-import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { startWebsite } from "../../../../test/testkit/website.ts";
 import type { UploadReceipt } from "../../archive/archive.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
@@ -98,4 +99,35 @@ test("a partial download is kept while its URL is unreachable", async () => {
   await followSource({ name: "web", collection: "default", from }, following, ended.signal);
   expect(looks).toEqual([false]);
   expect(await readdir(parts)).toContain("half");
+});
+
+test("folders and files that cannot be read are skipped and reported", async () => {
+  await using folder = await tempDir("unreadable-source");
+  const offered = join(folder.path, "offered");
+  await mkdir(join(offered, "lost+found"), { recursive: true, mode: 0o755 });
+  await writeSettled(join(offered, "z.warc"), "readable");
+  await symlink("nowhere", join(offered, "link.warc"));
+  // Root may read everything, but not a folder whose name it cannot spell.
+  await mkdir(Buffer.from(join(offered, "m\xfcller"), "latin1"));
+  await chmod(join(offered, "lost+found"), 0);
+  const ended = new AbortController();
+  const { parts, outcomes } = partsOf(join(folder.path, "data"), { take: async () => RECEIPT }, () => ended.abort());
+  const notes: (string | undefined)[] = [];
+  const source = { name: "scans", collection: "default", from: { folder: offered } };
+  await followSource(source, { ...parts, note: (text) => void notes.push(text) }, ended.signal);
+  await chmod(join(offered, "lost+found"), 0o755);
+  expect(outcomes).toEqual(["stored"]);
+  expect(notes[0]).toContain("link.warc (not a regular file)");
+  expect(notes[0]).toContain("ller (its name is not UTF-8)");
+  expect(notes[0]?.includes("lost+found (permission denied)")).toBe(process.getuid?.() !== 0);
+});
+
+test("the URLs of a source are read like any list of URLs", async () => {
+  await using folder = await tempDir("listed-source");
+  await using site = await startWebsite({ "/a.warc": "a", "/b.warc": "b", "/c.warc": "c" });
+  const ended = new AbortController();
+  const { parts, outcomes } = partsOf(folder.path, { take: async () => RECEIPT }, () => ended.abort());
+  const urls = [`${site.url}/a.warc, ${site.url}/b.warc`, `${new URL(site.url).host}/c.warc`];
+  await followSource({ name: "web", collection: "default", from: { urls } }, parts, ended.signal);
+  expect(outcomes).toEqual(["stored", "stored", "stored"]);
 });

@@ -10,13 +10,14 @@ import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { readUrlFields } from "../../platform/url-lists/url-list.ts";
 import { bucketSource } from "./bucket-source.ts";
 import { Downloads } from "./download.ts";
 import { folderSource } from "./folder-source.ts";
 import { ImportedFiles } from "./imported-files.ts";
 import type { SourceMetrics } from "./metrics.ts";
 import { PartFiles } from "./part-files.ts";
-import type { FileSource, SourceFile } from "./source-file.ts";
+import type { FileSource, SkippedEntry, SourceFile } from "./source-file.ts";
 import { urlSource } from "./url-source.ts";
 import { wasapiAuthorization, wasapiSource } from "./wasapi-source.ts";
 
@@ -34,6 +35,9 @@ const EVERY_MS = 5 * 60_000;
  * source.
  */
 const MAX_FAILURES = 100;
+const NAMED_SKIPPED = 5;
+/** Only root can read this folder, which file systems such as ext4 have at the top of each volume. */
+const LOST_AND_FOUND = "lost+found";
 /** Permanent errors of the file itself. */
 const PERMANENT_ERRORS: ReadonlySet<string> = new Set([
   "IngestError.NOT_AN_ARCHIVE",
@@ -52,19 +56,36 @@ export async function followSource(config: SourceConfig, parts: Following, signa
   const { name, schedule } = config;
   const problem = scheduleProblem(schedule);
   const failed = new Set<string>();
+  let logged: string | undefined;
   while (!signal.aborted) {
-    try {
-      await poll(config, { ...parts, failed }, signal);
-      parts.note(problem === undefined ? undefined : `source ${name}: ${problem}`);
-      parts.metrics.polled(name, true);
-    } catch (error) {
-      if (signal.aborted) return;
-      parts.logger.warn({ source: name, err: error }, "could not read a source completely; will retry");
-      parts.note(`source ${name}: ${error instanceof Error ? error.message : String(error)}`);
-      parts.metrics.polled(name, false);
-    }
+    const skipped: SkippedEntry[] = [];
+    const failure = await poll(config, { ...parts, failed, skipped }, signal).then(
+      () => undefined,
+      (error: unknown) => {
+        if (!signal.aborted)
+          parts.logger.warn({ source: name, err: error }, "could not read a source completely; will retry");
+        return error instanceof Error ? error.message : String(error);
+      },
+    );
+    if (failure !== undefined && signal.aborted) return;
+    const omitted = skippedText(skipped);
+    if (omitted !== undefined && omitted !== logged) parts.logger.warn({ source: name }, omitted);
+    logged = omitted;
+    parts.note(noteOf(name, [failure, omitted, problem]));
+    parts.metrics.polled(name, failure === undefined && skipped.every((one) => one.skipped === LOST_AND_FOUND));
     await parts.pause(pauseMs(schedule, Date.now()), signal);
   }
+}
+
+function noteOf(source: string, problems: readonly (string | undefined)[]): string | undefined {
+  const texts = problems.filter((text) => text !== undefined);
+  return texts.length === 0 ? undefined : `source ${source}: ${texts.join("; ")}`;
+}
+
+function skippedText(entries: readonly SkippedEntry[]): string | undefined {
+  const named = entries.slice(0, NAMED_SKIPPED).map(({ skipped, reason }) => `${skipped} (${reason})`);
+  const more = entries.length > named.length ? ` and ${entries.length - named.length} more` : "";
+  return entries.length === 0 ? undefined : `skipped ${named.join(", ")}${more}`;
 }
 
 function pauseMs(schedule: string | undefined, nowMs: number): number {
@@ -76,11 +97,12 @@ function pauseMs(schedule: string | undefined, nowMs: number): number {
  * Imports all files that can be imported.
  *
  * @param failed - keys of files that failed in earlier polls; updated by this one
+ * @param skipped - receives what cannot be read
  * @throws the error of the first file that failed, or of the listing
  */
 async function poll(
   config: SourceConfig,
-  { failed, ...parts }: Following & { readonly failed: Set<string> },
+  { failed, skipped, ...parts }: Following & { readonly failed: Set<string>; readonly skipped: SkippedEntry[] },
   signal: AbortSignal,
 ): Promise<void> {
   const { sources, sourceParts } = dataFiles(parts.config.dataDir);
@@ -91,6 +113,10 @@ async function poll(
   let firstError: unknown;
   for await (const file of newFiles(source.list(signal), imported, failed)) {
     signal.throwIfAborted();
+    if ("skipped" in file) {
+      skipped.push(file);
+      continue;
+    }
     try {
       await importFile(file, config, { ...parts, imported, fetched }, signal);
       failed.delete(file.key);
@@ -108,11 +134,12 @@ async function poll(
 }
 
 /** Files that failed before come last, so that they never block the others. */
-async function* newFiles(files: AsyncIterable<SourceFile>, imported: ImportedFiles, failed: ReadonlySet<string>) {
+async function* newFiles(files: ReturnType<FileSource["list"]>, imported: ImportedFiles, failed: ReadonlySet<string>) {
   const last: SourceFile[] = [];
   for await (const file of files) {
-    if (imported.has(file.key)) continue;
-    if (failed.has(file.key)) last.push(file);
+    if ("skipped" in file) yield file;
+    else if (imported.has(file.key)) continue;
+    else if (failed.has(file.key)) last.push(file);
     else yield file;
   }
   yield* last;
@@ -169,12 +196,12 @@ async function openSource({ from }: SourceConfig): Promise<FileSource & AsyncDis
     return { ...folderSource(from.folder, () => Date.now()), [Symbol.asyncDispose]: async () => undefined };
   }
   const downloads = downloadsFor(from);
-  const source = "urls" in from ? urlSource(from.urls, downloads) : wasapiSource(from, downloads);
+  const source = "urls" in from ? urlSource(readUrlFields(from.urls), downloads) : wasapiSource(from, downloads);
   return { ...source, [Symbol.asyncDispose]: () => downloads[Symbol.asyncDispose]() };
 }
 
 function downloadsFor(from: Extract<SourceConfig["from"], { readonly urls: unknown } | { readonly wasapi: unknown }>) {
-  if ("urls" in from) return new Downloads(from.urls);
+  if ("urls" in from) return new Downloads(readUrlFields(from.urls).urls.map(({ url }) => url));
   const { wasapi, credentials } = from;
   return new Downloads([wasapi], credentials === undefined ? undefined : () => wasapiAuthorization(from, credentials));
 }

@@ -22,9 +22,16 @@ export interface OpenedFile {
   readonly from: number;
 }
 
+/** Something in the source that cannot be read. The rest of the source can. */
+export interface SkippedEntry {
+  /** Its name. */
+  readonly skipped: string;
+  readonly reason: string;
+}
+
 export interface FileSource {
   /** @throws why the source cannot be listed now */
-  list(signal: AbortSignal): AsyncIterable<SourceFile>;
+  list(signal: AbortSignal): AsyncIterable<SourceFile | SkippedEntry>;
 }
 
 const ARCHIVE_FILE = /\.(?:w?arc(?:\.gz|\.zst)?|wacz)$/i;

@@ -1,6 +1,8 @@
 /** Archive files at URLs that a user specified. */
 import { basename } from "node:path";
 import { fieldOf, parseLength } from "../../archive/warc/headers.ts";
+import { PeerError } from "../../platform/outgoing/errors.ts";
+import { candidatesOf, type ListedUrl, SKIP_REASONS, type UrlList } from "../../platform/url-lists/url-list.ts";
 import type { Downloads } from "./download.ts";
 import { SourceError } from "./errors.ts";
 import type { FileSource } from "./source-file.ts";
@@ -8,13 +10,14 @@ import type { FileSource } from "./source-file.ts";
 /** Statuses of servers that allow GET but not HEAD, as with URLs signed for one method. */
 const HEAD_REFUSED: ReadonlySet<number> = new Set([403, 405, 501]);
 
-export function urlSource(urls: readonly string[], downloads: Downloads): FileSource {
+export function urlSource({ urls, skipped }: UrlList, downloads: Downloads): FileSource {
   return {
     async *list(signal) {
-      for (const url of urls) {
-        const filename = nameOf(url);
+      for (const { text, reason } of skipped) yield { skipped: text, reason: SKIP_REASONS[reason] };
+      for (const listed of urls) {
+        const filename = nameOf(listed.url);
         try {
-          const { version, etag } = await versionOf(url, downloads, signal);
+          const { url, version, etag } = await locate(listed, downloads, signal);
           yield {
             key: `${url} ${version}`,
             filename,
@@ -22,7 +25,7 @@ export function urlSource(urls: readonly string[], downloads: Downloads): FileSo
           };
         } catch (error) {
           // The other URLs can still be imported.
-          yield { key: `${url} failed`, filename, open: () => Promise.reject(error) };
+          yield { key: `${listed.url} failed`, filename, open: () => Promise.reject(error) };
         }
       }
     },
@@ -43,6 +46,21 @@ interface Version {
   readonly version: string;
   /** Only a strong ETag, which guarantees that ranges belong to the same content. */
   readonly etag: string | undefined;
+}
+
+/** Without a scheme, HTTP is tried if HTTPS does not answer, but not with a query, which may be a signature. */
+async function locate(
+  listed: ListedUrl,
+  downloads: Downloads,
+  signal: AbortSignal,
+): Promise<Version & { url: string }> {
+  const at = async (url: string) => ({ url, ...(await versionOf(url, downloads, signal)) });
+  const [, plain] = candidatesOf(listed);
+  return at(listed.url).catch((error: unknown) => {
+    const isSilent = error instanceof PeerError && error.code === "UNREACHABLE" && !/certificate/i.test(error.message);
+    if (plain === undefined || plain.includes("?") || !isSilent) throw error;
+    return at(plain);
+  });
 }
 
 async function versionOf(url: string, downloads: Downloads, signal: AbortSignal): Promise<Version> {

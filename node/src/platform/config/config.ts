@@ -20,6 +20,7 @@ import {
 import { collectionExclusionProblem } from "../../contract/exclusions.ts";
 import { publicUrlProblem } from "../../contract/public-url.ts";
 import { targetCollectionProblem } from "../../contract/source-and-crawl-checks.ts";
+import { asWritten, readUrlFields } from "../url-lists/url-list.ts";
 import { withFileNames } from "./archive-node-names.ts";
 import { type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
 import { crawlProblem } from "./crawl-problem.ts";
@@ -149,13 +150,13 @@ function coordinationOf({ redis, redisCa }: ServeOptions): Pick<NodeConfig, "coo
 /** A crawl from the command line runs once and stays below the paths of its seeds. @throws {StartError} `BAD_USAGE` */
 function crawling(base: NodeConfig, seeds: readonly string[]): Pick<NodeConfig, "capabilities" | "crawls"> | undefined {
   if (seeds.length === 0) return undefined;
-  const unusable = seeds.find((seed) => !/^https?:$/.test(URL.parse(seed)?.protocol ?? ""));
-  if (unusable !== undefined)
-    throw new StartError("BAD_USAGE", { reason: `--crawl ${unusable}: give an http or https URL` });
+  const { urls, skipped } = readUrlFields(seeds);
+  if (skipped[0] !== undefined)
+    throw new StartError("BAD_USAGE", { reason: `--crawl ${skipped[0].text}: give an http or https URL` });
   const crawl: CrawlConfig = {
     name: "command-line",
     collection: base.collections[0]?.name ?? "",
-    seeds: [...seeds],
+    seeds: urls.map(asWritten),
     scope: "Prefix",
     limits: DEFAULT_CRAWL_LIMITS,
     ...DEFAULT_POLITENESS,

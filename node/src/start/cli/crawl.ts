@@ -2,14 +2,17 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { reportLines } from "../../collect/crawl/crawl-report.ts";
 import type { CrawlStatus } from "../../collect/crawl/crawl-service.ts";
+import { CrawlError } from "../../collect/crawl/errors.ts";
 import type { CrawlScope } from "../../collect/crawl/scope.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { asWritten, readUrlFields, readUrlFile, skippedText, type UrlList } from "../../platform/url-lists/url-list.ts";
 import type { CommandParams } from "../control/commands.ts";
 import { callRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { dataFolderOf, onNodeOrLocally } from "./data-folder.ts";
+import { readInput } from "./input-file.ts";
 import { parseCommandArgs } from "./options.ts";
 import type { StartedCrawl } from "./stopped-crawls.ts";
 
@@ -21,8 +24,18 @@ const SCOPES: Readonly<Record<string, CrawlScope>> = {
 };
 const POLL_MS = 250;
 
+type SeedSource = { readonly file: string } | { readonly url: string };
+
 export async function crawl(args: readonly string[], io: CommandIo): Promise<number> {
-  const { dataDir, request } = requestOf(args);
+  const { data, source, isDryRun, settings } = optionsOf(args);
+  const [first, ...moreSeeds] = await seedsOf(source, io);
+  if (first === undefined) throw new StartError("BAD_USAGE", { reason: "the list has no http or https URL" });
+  if (isDryRun) {
+    await print(io.stdout, `${[first, ...moreSeeds].join("\n")}\n`);
+    return EXIT_CODES.ok;
+  }
+  const dataDir = dataFolderOf(data);
+  const request = { seed: first, ...(moreSeeds.length === 0 ? {} : { moreSeeds }), ...settings };
   await using started = await onNodeOrLocally(
     () => startOnNode(dataDir, request),
     async () => {
@@ -32,36 +45,64 @@ export async function crawl(args: readonly string[], io: CommandIo): Promise<num
   );
   const status = await followCrawl(started, io);
   const { collection, seed, timestamp } = status;
-  await print(io.stderr, `${summaryOf(status)}\n`);
-  for (const { text, example, detail } of status.report === undefined ? [] : reportLines(status.report)) {
-    await print(
-      io.stderr,
-      `  ${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}\n`,
-    );
-  }
-  if (timestamp === undefined) return EXIT_CODES.damaged;
+  await printReport(status, io);
+  if (timestamp === undefined) return moreSeeds.length > 0 && status.pages > 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
   const path = archivedPath(collection, timestamp, seed);
   const webUrl = started.webUrl();
   await print(io.stdout, `${webUrl ?? ""}${path}\n`);
   if (webUrl === undefined) await print(io.stderr, `to read it: archive-node serve --data ${dataDir}\n`);
-  return io.signal.aborted ? EXIT_CODES.interrupted : EXIT_CODES.ok;
+  if (io.signal.aborted) return EXIT_CODES.interrupted;
+  return status.state === "unreachable" ? EXIT_CODES.damaged : EXIT_CODES.ok;
 }
 
-function requestOf(args: readonly string[]) {
+async function printReport(status: CrawlStatus, { stderr }: CommandIo): Promise<void> {
+  await print(stderr, `${summaryOf(status)}\n`);
+  for (const { text, example, detail } of status.report === undefined ? [] : reportLines(status.report)) {
+    await print(
+      stderr,
+      `  ${text}${example === undefined ? "" : `, such as ${example}`}${detail === undefined ? "" : ` (${detail})`}\n`,
+    );
+  }
+}
+
+/** Says how a list was read. */
+async function seedsOf(source: SeedSource, { stderr }: CommandIo): Promise<readonly string[]> {
+  const list = "file" in source ? await listIn(source.file) : readUrlFields([source.url]);
+  const { urls, skipped } = list;
+  if ("url" in source && urls.length === 0) throw new CrawlError("SEED_UNUSABLE", { seed: skipped[0]?.text ?? "" });
+  if ("file" in source || urls.length + skipped.length > 1) await print(stderr, listSummary(list));
+  return urls.map(asWritten);
+}
+
+async function listIn(file: string): Promise<UrlList> {
+  const bytes = await readInput(file);
+  try {
+    return readUrlFile(bytes);
+  } catch (error) {
+    throw new StartError("BAD_USAGE", { reason: `${file} cannot be decompressed` }, { cause: error });
+  }
+}
+
+function listSummary({ urls, skipped, problems }: UrlList): string {
+  const counts = `${urls.length} ${urls.length === 1 ? "URL" : "URLs"} understood, ${problems} skipped`;
+  return `${[counts, ...skipped.map((entry) => `  ${skippedText(entry)}`)].join("\n")}\n`;
+}
+
+function optionsOf(args: readonly string[]) {
   const { values, flags, operands } = parseCommandArgs(args, {
-    values: ["data", "collection", "scope", "session"],
-    flags: ["browser"],
-    operands: ["URL"],
+    values: ["data", "collection", "scope", "session", "list"],
+    flags: ["browser", "dry-run"],
+    operands: args.some((arg) => /^--list(?:=|$)/.test(arg)) ? [] : ["URL"],
   });
-  const { collection, session, scope = "page" } = values;
-  const request: CommandParams<"crawl-start"> = {
-    seed: operands[0] ?? "",
+  const { data, list, collection, session, scope = "page" } = values;
+  const settings: Omit<CommandParams<"crawl-start">, "seed"> = {
     scope: scopeOf(scope),
     browser: flags.browser,
     ...(collection === undefined ? {} : { collection }),
     ...(session === undefined ? {} : { session }),
   };
-  return { dataDir: dataFolderOf(values.data), request };
+  const source: SeedSource = list === undefined ? { url: operands[0] ?? "" } : { file: list };
+  return { data, source, isDryRun: flags["dry-run"], settings };
 }
 
 /** Shows the progress until the crawl ends. Ctrl-C ends the crawl, and what it fetched is kept. */

@@ -46,12 +46,16 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
     },
   },
   crawl: {
-    synopsis: "URL [--browser] [--scope SCOPE] [--collection NAME] [--session NAME] --data DIR",
+    synopsis:
+      "URL | --list FILE [--dry-run] [--browser] [--scope SCOPE] [--collection NAME] [--session NAME] --data DIR",
     description:
       "Archives a page with its resources, and prints the URL of the archived copy. Uses the running node if " +
       "there is one. Ctrl-C stops the crawl and keeps what was fetched.",
     options: {
       ...DATA,
+      "--list FILE":
+        "Archive the URLs in this file, up to 1,000: text, CSV or a bookmark export. `-` reads standard input.",
+      "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing.",
       "--browser": "Open pages in Chromium, for sites that are rendered by scripts.",
       "--scope SCOPE":
         "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
@@ -68,11 +72,11 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
     options: DATA,
   },
   "session add": {
-    synopsis: "NAME FILE --data DIR",
+    synopsis: "NAME FILE [--site URL] --data DIR",
     description:
-      "Saves a login exported from another browser: `cookies.txt` as for wget and yt-dlp, or a Playwright " +
-      "storage state. `-` reads it from standard input.",
-    options: DATA,
+      "Saves a login exported from another browser: `cookies.txt`, cookies as JSON, a Playwright storage state, a " +
+      "`Cookie` header, or a request copied as cURL. `-` reads it from standard input.",
+    options: { ...DATA, "--site URL": "Site to which the cookies of a `Cookie` header belong." },
   },
   "session list": {
     synopsis: "[--json] --data DIR",

@@ -1,12 +1,11 @@
 /** `archive-node session login|add|list|remove`: logins that crawls use. */
-import { readFile } from "node:fs/promises";
-import { buffer } from "node:stream/consumers";
 import type { SavedSession } from "../../collect/sessions/saved-sessions.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
-import { decodeText } from "../../platform/config/decode-text.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import { decodeSavedText } from "../../platform/url-lists/saved-text.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
+import { readInput } from "./input-file.ts";
 import { parseCommandArgs } from "./options.ts";
 import { tableOf } from "./table.ts";
 
@@ -22,7 +21,6 @@ const COLUMNS: Readonly<Record<string, (row: SavedSession) => string>> = {
   STATE: ({ condition }) => CONDITIONS[condition],
   HOSTS: ({ hosts }) => hosts.join(" "),
 };
-const STANDARD_INPUT = "-";
 
 /** Opens a browser window in which the user logs in. */
 export async function sessionLogin(args: readonly string[], io: CommandIo): Promise<number> {
@@ -38,17 +36,14 @@ export async function sessionLogin(args: readonly string[], io: CommandIo): Prom
 }
 
 export async function sessionAdd(args: readonly string[]): Promise<number> {
-  const { values, operands } = parseCommandArgs(args, { values: ["data"], operands: ["NAME", "FILE"] });
+  const { values, operands } = parseCommandArgs(args, { values: ["data", "site"], operands: ["NAME", "FILE"] });
   const [name = "", file = ""] = operands;
   const dataDir = dataFolderOf(values.data);
-  const bytes = await (file === STANDARD_INPUT ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
-    throw new StartError("BAD_USAGE", { reason: `${file} cannot be read` }, { cause: error });
-  });
-  return saveSession(dataDir, name, decodeText(bytes));
+  return saveSession(dataDir, name, decodeSavedText(await readInput(file)), values.site);
 }
 
-async function saveSession(dataDir: string, name: string, exported: string): Promise<number> {
-  await commandOn(dataDir, "session-save", { name, login: { exported } });
+async function saveSession(dataDir: string, name: string, exported: string, site?: string): Promise<number> {
+  await commandOn(dataDir, "session-save", { name, login: { exported, ...(site === undefined ? {} : { site }) } });
   process.stdout.write(`session ${name} saved\n`);
   return EXIT_CODES.ok;
 }

@@ -23,6 +23,7 @@ const NO_SHARING = {
   pollPeers: async () => {},
   shares: () => new Map<string, never>(),
   applyProgress: () => {},
+  overall: <T>(progress: T) => progress,
   pauseMs: undefined,
 };
 

@@ -91,6 +91,7 @@ const PageParams = Type.Object({
 const { scope, browser, session, limits } = CrawlConfigSchema.properties;
 const NewCrawl = Type.Object({
   seed: Type.String({ minLength: 1, maxLength: 2048 }),
+  moreSeeds: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 2048 }))),
   scope: Type.Optional(scope),
   browser,
   session,
@@ -101,7 +102,7 @@ const SessionParams = Type.Object({ name: Type.String({ minLength: 1, maxLength:
 /** The login is nested in an object, because top-level string parameters are written to the log of changes. */
 const NewSession = Type.Object({
   ...SessionParams.properties,
-  login: Type.Object({ exported: Type.String() }),
+  login: Type.Object({ exported: Type.String(), site: Type.Optional(Type.String()) }),
 });
 const NewToken = Type.Object({
   name: Type.String({ minLength: 1, maxLength: 100 }),
@@ -225,7 +226,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
     throw new ControlError("CRAWL_UNKNOWN", { id });
   },
   "session-save": async ({ crawls }, { name, login }) => {
-    await crawls.sessions.save(name, login.exported);
+    await crawls.sessions.save(name, login.exported, login.site);
     return null;
   },
   "session-list": ({ crawls }) => crawls.sessions.list(),

@@ -111,6 +111,10 @@ function summary({ report }: AnyCrawl, language: Language): Html | undefined {
     ...(report?.problems ?? []).map(
       ({ kind, count, examples }) => html`<li>${t.problems[kind]}: ${number(count)}${example(examples[0]?.url)}</li>`,
     ),
+    ...(report?.omissions ?? []).map(
+      ({ kind, documents, links, example: url }) =>
+        html`<li>${t.omissions[kind]}: ${number(documents)}${links === 0 ? "" : ` (${t.notFollowed(links)})`}${example(url)}</li>`,
+    ),
     ...(report?.traps ?? []).map((trap) => html`<li>${t.traps[trap.kind]}: ${trap.place}${example(trap.example)}</li>`),
   ];
   return lines.length === 0 ? undefined : html`<h2>${t.crawl.summary}</h2><ul class="plain">${lines}</ul>`;

@@ -71,10 +71,12 @@ export function figures(crawl: AnyCrawl, language: Language): readonly string[] 
   const { pages, bytes, failed, excluded } = crawl;
   if (!hasStarted(crawl)) return [];
   return [
+    ...("seeds" in crawl && crawl.seeds !== undefined && crawl.seeds !== 1 ? [t.seeds(crawl.seeds)] : []),
     t.pages(pages),
     FORMATS[language].size(bytes),
     ...(failed === 0 ? [] : [t.failed(failed)]),
     ...(excluded === 0 ? [] : [t.excluded(excluded)]),
+    ...("sitesLeft" in crawl && crawl.sitesLeft !== undefined ? [t.sitesLeft(crawl.sitesLeft)] : []),
   ];
 }
 

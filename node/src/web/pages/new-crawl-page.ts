@@ -2,6 +2,7 @@
 
 import type { SeedPreview } from "../../collect/crawl/scope-preview.ts";
 import { REQUEST_LIMITS } from "../../contract/crawl-requests.ts";
+import type { UrlList } from "../../platform/url-lists/url-list.ts";
 import {
   checkboxField,
   exclusionsField,
@@ -12,12 +13,16 @@ import {
   scheduleFields,
   selectField,
 } from "./crawl-fields.ts";
-import { CRAWL_TEXTS } from "./crawls-page.ts";
+import { CRAWL_TEXTS, dotted } from "./crawls-page.ts";
 import { FORMATS } from "./formats.ts";
 import { Html, html } from "./html.ts";
 import { inEnglish, type Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
+
+const SHOWN_SKIPPED = 100;
+/** A longer list of URLs is folded. */
+const SHOWN_OPEN = 10;
 
 export interface CrawlForm {
   readonly values: FormValues;
@@ -28,6 +33,8 @@ export interface CrawlForm {
   readonly isAdministrator: boolean;
   readonly formToken: string;
   readonly refusal?: string | undefined;
+  /** How the entered start URLs were read; absent in an empty form. */
+  readonly list?: UrlList | undefined;
 }
 
 export interface ScopePreview {
@@ -53,14 +60,16 @@ ${commonFields(form, language)}
 }
 
 export function newCrawlPage(form: CrawlForm, preview: ScopePreview | undefined, language: Language): string {
-  const { create: t, form: labels } = CRAWL_TEXTS[language];
-  const { values } = form;
+  const { create: t, form: labels, urlList } = CRAWL_TEXTS[language];
+  const { values, list } = form;
+  const hasChoice = list !== undefined && list.problems > 0 && list.urls.length > 0;
   const seeds = { label: labels.seeds, hint: labels.seedsHint(REQUEST_LIMITS.seeds), attributes: html`required` };
   const depth = { label: labels.depth, hint: labels.depthHint, attributes: html`type="number" min="0"` };
   const limit = (name: "pages" | "gigabytes" | "hours", steps: Html) =>
     inputField({ name, label: labels[name], attributes: html`type="number" required ${steps}` }, values);
   const fields = html`<form class="fields" method="post" action="/crawls/new">${formTokenField(form.formToken)}
 ${linesField({ name: "seeds", ...seeds }, values)}
+${hasChoice ? checkboxField({ name: "skip", label: urlList.accept }, values) : undefined}
 ${commonFields(form, language)}
 ${exclusionsField(values, language)}
 ${inputField({ name: "depth", ...depth }, values)}
@@ -69,7 +78,7 @@ ${scheduleFields(values, language)}
 <div class="crawl-actions"><button class="minor" name="preview" value="on">${t.preview}</button><button>${t.submit}</button></div>
 <p class="hint">${t.submitHint}</p></form>`;
   const main = html`<h1>${t.title}</h1>${refusalNotice(form.refusal, language)}
-<div class="crawl-columns">${preview && previewSection(preview, language)}${fields}</div>`;
+<div class="crawl-columns">${list && html`<div>${listSection(list, Boolean(values["session"]), language)}${preview && previewSection(preview, language)}</div>`}${fields}</div>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }
 
@@ -82,6 +91,25 @@ ${selectField({ name: "collection", label: t.collection }, named(collections), v
 ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named(sessions)], values)}
 ${checkboxField({ name: "browser", label: t.browser }, values)}
 ${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;
+}
+
+function listSection({ urls, skipped, problems }: UrlList, hasLogin: boolean, language: Language): Html {
+  const { urlList: t, moreSeeds: more } = CRAWL_TEXTS[language];
+  const rest = (count: number) => (count > 0 ? html`<li class="facts">${more(count)}</li>` : undefined);
+  const scheme = html`<span class="facts">${hasLogin ? t.httpsOnly : t.withoutScheme}</span>`;
+  const understood = urls
+    .slice(0, REQUEST_LIMITS.seeds)
+    .map(({ url, hasScheme }) => html`<li>${url}${hasScheme ? undefined : scheme}</li>`);
+  const shown = skipped.slice(0, SHOWN_SKIPPED);
+  const lines = shown.map(
+    ({ line, text, reason }) =>
+      html`<li>${text}<span class="facts">${dotted([...(line === undefined ? [] : [t.line(line)]), t.reasons[reason]])}</span></li>`,
+  );
+  const unlisted = problems - shown.filter(({ reason }) => reason !== "header").length;
+  return html`<section class="crawl-preview" aria-labelledby="list"><h2 id="list">${t.title}</h2>
+<details${urls.length <= SHOWN_OPEN ? new Html(" open") : undefined}><summary>${t.understood(urls.length)}</summary>
+<ul class="plain changes">${understood}${rest(urls.length - understood.length)}</ul></details>
+${lines.length === 0 ? undefined : html`<h3>${t.skipped}</h3><ul class="plain changes">${lines}${rest(unlisted)}</ul>`}</section>`;
 }
 
 function previewSection({ seeds, total }: ScopePreview, language: Language): Html {

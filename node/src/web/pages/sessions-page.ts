@@ -16,10 +16,11 @@ export interface SessionsPage {
   readonly formToken: string;
   /** Shown again when the session could not be saved; its cookies are not. */
   readonly name?: string;
+  readonly site?: string;
   readonly refusal?: string;
 }
 
-export function sessionsPage({ sessions, formToken, name, refusal }: SessionsPage, language: Language): string {
+export function sessionsPage({ sessions, formToken, name, site, refusal }: SessionsPage, language: Language): string {
   const t = TEXTS[language];
   const items = sessions.map((session) => item(session, formToken, language));
   const main = html`<h1>${t.title}</h1>
@@ -32,6 +33,8 @@ ${items.length === 0 ? undefined : html`<ul class="transfers">${items}</ul>`}
 <input id="name" name="name" type="text" value="${name ?? ""}" required maxlength="63" placeholder="fern-club" autocapitalize="none" spellcheck="false">
 <label for="login">${t.cookies}</label>
 <textarea id="login" name="login" required rows="8" autocomplete="off" spellcheck="false"></textarea>
+<label for="site">${t.site}</label>
+<input id="site" name="site" type="text" inputmode="url" value="${site ?? ""}" maxlength="2048" placeholder="https://www.example.org/" autocapitalize="none" spellcheck="false">
 <button>${t.submit}</button></form>`;
   return pageOf({ language, title: t.title, main, query: "" });
 }

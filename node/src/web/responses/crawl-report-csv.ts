@@ -1,4 +1,4 @@
-/** The report of a crawl as CSV: one line for each URL of its last run, and one for each crawler trap. */
+/** The report of a crawl as CSV: one line for each URL of its last run, and one for each crawler trap and limit. */
 import type { CrawlReport } from "../../collect/crawl/crawl-report.ts";
 import type { CrawledUrl, UrlListing, UrlQuery } from "../../collect/crawl/frontier-urls.ts";
 import { csvLine } from "./csv.ts";
@@ -23,6 +23,10 @@ export async function* crawlReportCsv(
   } while (urls?.length === BATCH_SIZE);
   for (const { kind, place, example, skipped } of report?.traps ?? []) {
     yield lineOf({ url: example, type: "trap", problem: kind, detail: `${place}: ${skipped} links skipped` });
+  }
+  for (const { kind, documents, links, example } of report?.omissions ?? []) {
+    const detail = `${documents} documents${links === 0 ? "" : `: ${links} links skipped`}`;
+    yield lineOf({ url: example, type: "limit", problem: kind, detail });
   }
 }
 

@@ -21,7 +21,7 @@ export const de: typeof en = {
     "page-limit": "Seitenlimit erreicht",
     "byte-limit": "Größenlimit erreicht",
     "time-limit": "Zeitlimit erreicht",
-    unreachable: "Fehlgeschlagen: nichts abgerufen",
+    unreachable: "Fehlgeschlagen: keine Seite abgerufen",
     stopped: "Gestoppt",
   },
   problems: {
@@ -42,12 +42,27 @@ export const de: typeof en = {
     pattern: "Durch ein Muster ausgeschlossen",
     "host-limit": "Limit des Hosts erreicht",
     "no-url": "Ungültige Start-URL",
+    "not-stored": "Abgerufen, konnte aber nicht gespeichert werden",
   },
   traps: {
     "session-ids": "Sitzungs-IDs in Links",
     "endless-series": "Endlose Seitenfolge",
     "repeating-path": "Wiederholte Pfadsegmente",
   },
+  omissions: {
+    depth: "Seiten in der maximalen Linktiefe",
+    "list-entries": "Sitemaps, Feeds oder robots.txt mit zu vielen Einträgen",
+    "list-unread": "Fehlende, beschädigte oder zu große Sitemaps und Feeds",
+    "page-links": "Seiten oder Stylesheets mit zu vielen Links",
+    "page-unread": "Seiten oder Stylesheets, die nicht bis zum Ende gelesen werden konnten",
+    "long-url": "Dokumente mit zu langen Links",
+    nesting: "Zu tief verschachtelte Frames, Stylesheets oder Sitemaps",
+    "queue-full": "Dokumente, deren Links nicht in die Warteschlange passten",
+    truncated: "Abgeschnittene Antworten",
+  },
+  notFollowed: (links) => `${count(links, "Link", "Links")} nicht verfolgt`,
+  seeds: (urls) => count(urls, "Start-URL", "Start-URLs"),
+  sitesLeft: (sites) => `${count(sites, "Website", "Websites")} noch in keinem Archiv gespeichert`,
   pausing: "Wird pausiert",
   scheduled: "Geplant",
   schedulePaused: "Zeitplan pausiert",
@@ -61,7 +76,8 @@ export const de: typeof en = {
   form: {
     url: "URL",
     seeds: "Start-URLs",
-    seedsHint: (most) => `Eine pro Zeile, höchstens ${number(most)}. Auch RSS- und Atom-Feeds sind möglich.`,
+    seedsHint: (most) =>
+      `Höchstens ${number(most)}. Fügen Sie eine Liste, Tabellenzellen oder exportierte Lesezeichen ein. Auch RSS- und Atom-Feeds sind möglich.`,
     scope: "Umfang",
     collection: "Sammlung",
     session: "Gespeicherte Anmeldung",
@@ -103,6 +119,26 @@ export const de: typeof en = {
     preview: "Vorschau des Umfangs",
     submit: "Crawl anlegen",
     submitHint: "Ohne Zeitplan startet der Crawl sofort.",
+  },
+
+  urlList: {
+    title: "Ihre Liste",
+    understood: (urls) => `${count(urls, "URL wurde", "URLs wurden")} erkannt`,
+    withoutScheme: "Zuerst HTTPS, dann HTTP",
+    httpsOnly: "Nur HTTPS, wegen der gespeicherten Anmeldung",
+    skipped: "Übersprungen",
+    line: (line) => `Zeile ${number(line)}`,
+    reasons: {
+      header: "Kopfzeile",
+      "no-url": "Keine URL",
+      "not-web": "Keine http- oder https-URL",
+      password: "Enthält einen Benutzernamen oder ein Passwort",
+      "too-long": "Länger als 2.048 Zeichen",
+      ambiguous: "Unklar, wo die URL endet: Setzen Sie sie in Anführungszeichen",
+      column: "Nicht in einer Spalte mit URLs",
+      binary: "Keine Textdatei",
+    },
+    accept: "Crawl ohne die übersprungenen Einträge anlegen",
   },
 
   preview: {

@@ -1,7 +1,8 @@
 /** English texts of the pages that start, list and follow crawls. */
 import type { CrawlState } from "../../../collect/crawl/crawl-calls.ts";
-import type { ProblemKind, TrapKind } from "../../../collect/crawl/crawl-report.ts";
+import type { OmissionKind, ProblemKind, TrapKind } from "../../../collect/crawl/crawl-report.ts";
 import type { CrawlScope } from "../../../collect/crawl/scope.ts";
+import type { SkipReason } from "../../../platform/url-lists/url-list.ts";
 import { FORMATS } from "../formats.ts";
 import { type Html, html } from "../html.ts";
 
@@ -23,7 +24,7 @@ export const en = {
     "page-limit": "Page limit reached",
     "byte-limit": "Size limit reached",
     "time-limit": "Time limit reached",
-    unreachable: "Failed: nothing was fetched",
+    unreachable: "Failed: no page was fetched",
     stopped: "Stopped",
   } satisfies Record<CrawlState, string>,
   problems: {
@@ -44,12 +45,27 @@ export const en = {
     pattern: "Excluded by a pattern",
     "host-limit": "Host limit reached",
     "no-url": "Invalid start URL",
+    "not-stored": "Fetched, but could not be stored",
   } satisfies Record<ProblemKind, string>,
   traps: {
     "session-ids": "Session ids in links",
     "endless-series": "Endless series of pages",
     "repeating-path": "Repeating path segments",
   } satisfies Record<TrapKind, string>,
+  omissions: {
+    depth: "Pages at the maximum link depth",
+    "list-entries": "Sitemaps, feeds or robots.txt with too many entries",
+    "list-unread": "Sitemaps or feeds that are missing, damaged or too large",
+    "page-links": "Pages or style sheets with too many links",
+    "page-unread": "Pages or style sheets that could not be read to the end",
+    "long-url": "Documents with links that are too long",
+    nesting: "Frames, style sheets or sitemaps that are nested too deeply",
+    "queue-full": "Documents whose links did not fit into the queue",
+    truncated: "Truncated responses",
+  } satisfies Record<OmissionKind, string>,
+  notFollowed: (links: number) => `${count(links, "link", "links")} not followed`,
+  seeds: (urls: number) => count(urls, "start URL", "start URLs"),
+  sitesLeft: (sites: number) => `${count(sites, "site", "sites")} not yet stored by any archive`,
   pausing: "Pausing",
   scheduled: "Scheduled",
   schedulePaused: "Schedule paused",
@@ -63,7 +79,8 @@ export const en = {
   form: {
     url: "URL",
     seeds: "Start URLs",
-    seedsHint: (most: number) => `One per line, up to ${number(most)}. RSS and Atom feeds work too.`,
+    seedsHint: (most: number) =>
+      `Up to ${number(most)}. Paste a list, spreadsheet cells or a bookmark export. RSS and Atom feeds work too.`,
     scope: "Scope",
     collection: "Collection",
     session: "Saved login",
@@ -105,6 +122,26 @@ export const en = {
     preview: "Preview scope",
     submit: "Create crawl",
     submitHint: "Without a schedule, the crawl starts immediately.",
+  },
+
+  urlList: {
+    title: "Your list",
+    understood: (urls: number) => `${count(urls, "URL was", "URLs were")} understood`,
+    withoutScheme: "HTTPS first, then HTTP",
+    httpsOnly: "HTTPS only, because of the saved login",
+    skipped: "Skipped",
+    line: (line: number) => `Line ${number(line)}`,
+    reasons: {
+      header: "Header",
+      "no-url": "Not a URL",
+      "not-web": "Not an http or https URL",
+      password: "Contains a user name or password",
+      "too-long": "Longer than 2,048 characters",
+      ambiguous: "Unclear where the URL ends: put it in quotes",
+      column: "Not in a column of URLs",
+      binary: "Not a text file",
+    } satisfies Record<SkipReason, string>,
+    accept: "Create the crawl without the skipped entries",
   },
 
   preview: {

@@ -14,8 +14,9 @@ export const de: typeof en = {
   saved: (date) => html`gespeichert am ${date}`,
   delete: "Löschen",
   add: "Anmeldung speichern",
-  how: "Melden Sie sich in Ihrem Browser bei der Website an, exportieren Sie ihre Cookies mit einer Browser-Erweiterung als cookies.txt und fügen Sie sie hier ein.",
+  how: "Melden Sie sich in Ihrem Browser bei der Website an, exportieren Sie ihre Cookies mit einer Browser-Erweiterung und fügen Sie sie hier ein.",
   name: "Name",
-  cookies: "Inhalt von cookies.txt oder ein Storage State von Playwright",
+  cookies: "Cookies: cookies.txt, JSON, ein Cookie-Header oder eine als cURL kopierte Anfrage",
+  site: "Website (nur für einen Cookie-Header)",
   submit: "Speichern",
 };

@@ -14,8 +14,9 @@ export const en = {
   saved: (date: Html) => html`saved on ${date}`,
   delete: "Delete",
   add: "Save a login",
-  how: "Log in to the site in your browser, export its cookies as cookies.txt with a browser extension, and paste them here.",
+  how: "Log in to the site in your browser, export its cookies with a browser extension, and paste them here.",
   name: "Name",
-  cookies: "Contents of cookies.txt, or a Playwright storage state",
+  cookies: "Cookies: cookies.txt, JSON, a Cookie header, or a request copied as cURL",
+  site: "Site (only for a Cookie header)",
   submit: "Save",
 };

@@ -33,7 +33,7 @@ async function setUp() {
   const app = stack.use(fastify());
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   await app.register(crawlPageRoutes, {
-    logins: { sessionOf: () => ({ ...person, formToken: "1" }) },
+    logins: { sessionOf: ({ headers }) => (headers.authorization ? undefined : { ...person, formToken: "1" }) },
     callerOf: () => ({ kind: "token", ...person }),
     access: new AccessPolicy([
       { name: "books", access: "Public", ...OPEN },
@@ -101,6 +101,28 @@ test("a rejected form is shown again with what was entered", async () => {
   for (const part of ["a.example\n&lt;b&gt;</textarea>", '"Host" selected', '"secret" selected', '"weekly" selected']) {
     expect(body).toContain(part);
   }
+});
+
+test("a list with unusable entries shows how it was read, and starts only when they are skipped on purpose", async () => {
+  await using pages = await setUp();
+  const seeds = "Title\tURL\nHall\thall.example\nLibrary\t<soon>";
+  const payload = { seeds, scope: "Host", collection: "books" };
+  expect((await pages.post("/crawls/new", payload)).body).toMatch(
+    /1 URL was understood.*https:\/\/hall.example\/.*HTTPS first.*Line 1 · Header.*&lt;soon&gt;.*Line 3 · Not a URL.*name="skip"/s,
+  );
+  expect(await pages.crawls.kept()).toEqual([]);
+  const headers = { authorization: "Bearer token" };
+  const started = await pages.app.inject({
+    method: "POST",
+    url: "/crawls/new",
+    headers,
+    payload: { ...payload, skip: "on" },
+  });
+  expect(started.json()).toMatchObject({
+    id: (await pages.crawls.kept())[0],
+    urls: [{ url: "https://hall.example/", hasScheme: false }],
+    skipped: [{ reason: "header" }, { line: 3, reason: "no-url" }],
+  });
 });
 
 test("only a page that was captured is opened, and the CSV keeps formulas from running", async () => {

@@ -7,10 +7,11 @@ import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { CrawlRequest } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/config-schema.ts";
+import { asWritten, readUrlList, skippedText, type UrlList } from "../../../platform/url-lists/url-list.ts";
 import type { FormValues } from "../../pages/crawl-fields.ts";
 import { crawlPath } from "../../pages/crawls-page.ts";
 import type { Language } from "../../pages/language.ts";
-import { type CrawlForm, newCrawlPage, savePage } from "../../pages/new-crawl-page.ts";
+import { type CrawlForm, newCrawlPage, type ScopePreview, savePage } from "../../pages/new-crawl-page.ts";
 import { archivedUrl } from "../../requests/archived-url.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
@@ -53,6 +54,8 @@ const NewCrawl = Type.Object({
   pages: Type.Integer({ minimum: 1, maximum: 1e9, default: DEFAULTS.pages }),
   gigabytes: Type.Number({ minimum: 0.001, maximum: 1e6, default: DEFAULTS.gigabytes }),
   hours: Type.Number({ minimum: 0.01, maximum: 1e5, default: DEFAULTS.hours }),
+  /** Checkbox: start although entries of `seeds` are skipped. */
+  skip: Type.Optional(Type.String()),
   /** Set by the button that shows the preview instead of starting. */
   preview: Type.Optional(Type.String()),
 });
@@ -65,7 +68,10 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     (request: FastifyRequest): Render =>
     (form, language) =>
       savePage(form, originOf(request), language);
-  const renderNew: Render = (form, language) => newCrawlPage(form, undefined, language);
+  const renderNew =
+    (list?: UrlList, preview?: ScopePreview): Render =>
+    (form, language) =>
+      newCrawlPage({ ...form, list }, preview, language);
 
   const show = (request: FastifyRequest, reply: FastifyReply, render: Render, values: FormValues, refusal?: string) =>
     withSession(request, reply, logins, async ({ formToken }) => {
@@ -130,26 +136,49 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
   });
 
   app.get(NEW_PATH, PAGE_ROUTE, async (request, reply) =>
-    show(request, reply, renderNew, { ...DEFAULTS, scope: "Prefix" }),
+    show(request, reply, renderNew(), { ...DEFAULTS, scope: "Prefix" }),
   );
   app.post(NEW_PATH, { ...FORM_ROUTE, schema: { ...PAGE_ROUTE.schema, body: NewCrawl } }, async (request, reply) => {
-    const wanted = fullRequestOf(request.body);
+    const list = readUrlList(request.body.seeds);
+    const wanted = fullRequestOf(request.body, list);
     authorize(request, wanted);
+    // Programs that send a token get as JSON what the page shows.
+    const isProgram = logins.sessionOf(request) === undefined;
+    const read = { urls: list.urls, skipped: list.skipped };
     try {
-      if (request.body.preview === undefined) {
-        return await reply.redirect(crawlPath(await start(request, wanted)), 303);
+      const isPreview = request.body.preview !== undefined;
+      checkList(list, isPreview || request.body.skip !== undefined);
+      if (!isPreview) {
+        const id = await start(request, wanted);
+        if (!isProgram) return await reply.redirect(crawlPath(id), 303);
+        return await reply
+          .code(303)
+          .header("location", crawlPath(id))
+          .send({ id, ...read });
       }
       const seeds = await crawls.preview(wanted, requestSignal(request));
-      const preview = { seeds, total: new Set([wanted.seed, ...(wanted.moreSeeds ?? [])]).size };
-      return await show(request, reply, (form, language) => newCrawlPage(form, preview, language), request.body);
+      if (isProgram) return await reply.send({ ...read, preview: seeds });
+      return await show(request, reply, renderNew(list, { seeds, total: list.urls.length }), request.body);
     } catch (error) {
-      return refuse(request, reply, renderNew, error);
+      return refuse(request, reply, renderNew(list), error);
     }
   });
 };
 
+/** @throws {CrawlError} `SETTING_INVALID` */
+function checkList({ urls, skipped, problems }: UrlList, maySkip: boolean): void {
+  if (urls.length > 0 && (problems === 0 || maySkip)) return;
+  const first = skipped.find(({ reason }) => reason !== "header");
+  const example = first === undefined ? "" : `, such as ${skippedText(first)}`;
+  const reason =
+    urls.length === 0
+      ? `the list has no http or https URL${first === undefined ? "" : `: ${skippedText(first)}`}`
+      : `${problems} of the list's entries cannot be crawled${example}; correct them, or choose to skip them`;
+  throw new CrawlError("SETTING_INVALID", { reason });
+}
+
 function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly string[]): CrawlRequest {
-  const [seed = "", ...moreSeeds] = urls.map((url) => (/^(?:https?:|[a-z]+:\/\/)/i.test(url) ? url : `https://${url}`));
+  const [seed = "", ...moreSeeds] = urls;
   return {
     seed,
     moreSeeds,
@@ -162,11 +191,10 @@ function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly st
   };
 }
 
-function fullRequestOf(form: Static<typeof NewCrawl>): CrawlRequest {
-  const { seeds, exclude, depth, pages, gigabytes, hours } = form;
-  const urls = linesOf(seeds).filter((line) => !line.startsWith("#"));
+function fullRequestOf(form: Static<typeof NewCrawl>, { urls }: UrlList): CrawlRequest {
+  const { exclude, depth, pages, gigabytes, hours } = form;
   return {
-    ...requestOf(form, urls),
+    ...requestOf(form, urls.map(asWritten)),
     exclude: linesOf(exclude),
     depth: depth === "" ? undefined : Number(depth),
     schedule: scheduleOf(form),

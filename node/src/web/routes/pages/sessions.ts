@@ -13,7 +13,7 @@ import { withSession } from "./with-session.ts";
 const PATH = "/crawls/sessions";
 const Wanted = Type.Union([
   Type.Object({ remove: Type.String() }),
-  Type.Object({ name: Type.String(), login: Type.String() }),
+  Type.Object({ name: Type.String(), login: Type.String(), site: Type.Optional(Type.String({ maxLength: 2048 })) }),
 ]);
 
 export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = async (app, options) => {
@@ -39,7 +39,7 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
       return reply.redirect(PATH, 303);
     }
     try {
-      await sessions.save(body.name, body.login);
+      await sessions.save(body.name, body.login, body.site || undefined);
     } catch (error) {
       if (!(error instanceof CrawlError)) throw error;
       const session = logins.sessionOf(request);
@@ -48,6 +48,7 @@ export const sessionPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = a
         sessions: await sessions.list(),
         formToken: session.formToken,
         name: body.name,
+        site: body.site ?? "",
         refusal: error.message,
       };
       return sendPage(reply.code(400), (language) => sessionsPage(page, language));

@@ -1,0 +1,120 @@
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";
+
+const A = "https://example.org/a";
+const B = "https://example.net/b";
+const urlsOf = (text: string) => readUrlList(text).urls.map(asWritten);
+
+test.each([
+  ["CR line ends", `${A}\r${B}\r`],
+  ["one line", `${A} ${B}`],
+  ["commas", `${A},${B}`],
+  ["semicolons and spaces", `${A}; ${B};`],
+  ["quotes", `"${A}"\n„${B}“`],
+  ["brackets", `<${A}>\n(${B}).`],
+  ["remarks", `# sites\n${A} the town hall, formerly hall.org\n${B} # was https://example.com/`],
+  ["prose", `See ${A}, and also ${B}.`],
+  ["bullets", `1. ${A}\n• ${B}`],
+  ["Markdown", `- [Town hall](${A})\n- [${B}](${B})`],
+  ["invisible characters", `\u200b${A}\u00a0\n\ufeff${B}#top`],
+  ["mistyped schemes", "https//example.org/a\nhttp://HTTPS://EXAMPLE.NET/b"],
+  ["a header", `URL\n${A}\n${B}`],
+  ["CSV", `url,title\n${A},Hall\n${B},"Library, ""old""\nbuilding"`],
+  ["CSV without a header", `${A},Town hall\n${B},Library`],
+  ["CSV with single words", `${A};Hall\n${B};Library`],
+  ["Excel", `sep=;\nNr.;Titel;Adresse\n1;St.Gallen;${A}\n;;\n2;Example.com;${B}`],
+  ["pasted cells", `Hall\t${A}\t1.2.2024\nExample.com\t${B}\tme@example.org`],
+  ["formulas", `=HYPERLINK("${A}","Hall")\n=HYPERLINK("${B}";"Library")`],
+  [
+    "bookmarks",
+    `<!DOCTYPE NETSCAPE-Bookmark-file-1>\n<DL><p><DT><A HREF="${A}" ICON_URI="${A}.ico">a</A><DT><A HREF="${B}">`,
+  ],
+  ["bookmarks as JSON", JSON.stringify({ children: [{ uri: A, iconUri: `${A}.ico` }, { children: [{ url: B }] }] })],
+  ["JSON lines", `{"url":"${A}","title":"a"}\n{"url":"${B}","title":"b"}`],
+  ["OPML", `<?xml version="1.0"?><opml><outline text="all"><outline xmlUrl="${A}"/><outline xmlUrl="${B}"/></outline>`],
+])("%s", (_name, text) => {
+  expect(readUrlList(text)).toMatchObject({ urls: [{ url: A }, { url: B }], problems: 0 });
+});
+
+test.each([
+  "https://example.org/Fern_(plant)",
+  "https://example.org/Apple_Inc.",
+  "https://example.org/;v=1,2",
+  "https://example.org/7,114,9.html\nhttps://example.org/7,115,3.html",
+  "https://example.org/Paris,_Texas",
+  "https://example.org/web/2020/https://example.net/?to=https://example.com/",
+  "example.org/web/https://example.net/",
+  "http://[::1]:8080/",
+])("%s is kept as it is", (text) => {
+  expect(urlsOf(text)).toEqual(text.split("\n"));
+});
+
+test("spaces belong to a URL in quotes, in a file name, and in a field for one URL", () => {
+  expect(urlsOf(`${A} report.pdf\n"${B} c"`)).toEqual([`${A}%20report.pdf`, `${B}%20c`]);
+  expect(readUrlFields([`${A} b,`, `${A}, “${B}”`]).urls.map(asWritten)).toEqual([`${A}%20b,`, A, B]);
+});
+
+test("a missing scheme is noted", () => {
+  expect(
+    urlsOf("Example.org, münchen.de\nwiki.intern/a\n127.0.0.1:81\nexample.net:80\nHall: www.example.com."),
+  ).toEqual([
+    "example.org/",
+    "xn--mnchen-3ya.de/",
+    "wiki.intern/a",
+    "127.0.0.1:81/",
+    "http://example.net/",
+    "www.example.com/",
+  ]);
+});
+
+test("what is skipped is listed with its line and reason, and without passwords", () => {
+  const rows = [
+    "url,note",
+    "report.pdf,",
+    "ftp://example.org/,",
+    "https://me:s3cret@example.org/,",
+    `${A},1,2`,
+    `${A},${B}`,
+  ];
+  const { urls, skipped, problems } = readUrlList(rows.join("\n"));
+  expect([urls.length, problems]).toEqual([1, 5]);
+  expect(skipped.map(skippedText)).toEqual([
+    'line 1: "url,note" (header)',
+    'line 2: "report.pdf," (not a URL)',
+    'line 3: "ftp://example.org/" (not an http or https URL)',
+    'line 4: "https://…@example.org/" (contains a user name or password)',
+    `line 5: "${A},1,2" (unclear where the URL ends: put it in quotes)`,
+    `line 6: "${B}" (not in a column of URLs)`,
+  ]);
+});
+
+test("a line that may be a URL with a comma, or two cells, is skipped", () => {
+  expect(readUrlList(`${A},Town hall\n${B}`)).toMatchObject({ urls: [{ url: B }], skipped: [{ reason: "ambiguous" }] });
+});
+
+const TEXT = "https://example.org/müller\r\n";
+test.each([
+  ["UTF-8 with a mark", Buffer.from(`\ufeff${TEXT}`)],
+  ["UTF-16", Buffer.from(`\ufeff${TEXT}`, "utf16le")],
+  ["UTF-16BE without a mark", Buffer.from(TEXT, "utf16le").swap16()],
+  ["Windows-1252", Buffer.from(`\x93${TEXT.trim()}\x94`, "latin1")],
+  ["mixed encodings", Buffer.concat([Buffer.from(TEXT), Buffer.from(TEXT, "latin1")])],
+  ["gzip", gzipSync(TEXT)],
+])("a file in %s", (_name, bytes) => {
+  expect(readUrlFile(bytes).urls).toEqual([{ url: "https://example.org/m%C3%BCller", hasScheme: true }]);
+});
+
+test("a workbook is refused with advice", () => {
+  expect(readUrlFile(Buffer.from("PK\x03\x04\x14\0\0\0 example.org")).skipped.map(skippedText)).toEqual([
+    "not a text file: save it as CSV",
+  ]);
+});
+
+test.each(['"', ",", ',"a', " ", "\n", "(", "a.", "<a ", `${"a".repeat(4_000)} `])(
+  "hostile input ends (%#)",
+  (part) => {
+    const text = part.repeat(200_000 / part.length);
+    for (const start of ["", "<html>"]) expect(readUrlList(`${start}${text}`).skipped.length).toBeLessThan(1_001);
+  },
+);

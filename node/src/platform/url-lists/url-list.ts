@@ -1,0 +1,163 @@
+/**
+ * Reads lists of URLs as people give them: typed, pasted, or saved by spreadsheets and browsers. Pages, commands, seed
+ * files and sources all use it. Pure.
+ */
+import { gunzipSync } from "node:zlib";
+import { type Bookmark, bookmarksIn } from "./bookmarks.ts";
+import { decodeSavedText } from "./saved-text.ts";
+import { type Layout, layoutOf, type Row, rowsOf } from "./tables.ts";
+import { type Found, isUrl, type ListedUrl, type Refused, type SkipReason, urlOf, urlsIn } from "./urls-in-text.ts";
+
+export type { ListedUrl, SkipReason };
+
+export interface Skipped extends Refused {
+  /** From 1; absent if the input has no lines. */
+  readonly line?: number;
+}
+
+export interface UrlList {
+  /** Each once, in the order of the input. */
+  readonly urls: readonly ListedUrl[];
+  /** The first thousand. Empty lines and comments are not included. */
+  readonly skipped: readonly Skipped[];
+  /** How many were skipped, not counting a header. */
+  readonly problems: number;
+}
+
+/** Decompressed. A million URLs take half of it. */
+const MAX_FILE_BYTES = 256 * 1024 ** 2;
+const MAX_SKIPPED = 1_000;
+const MAX_SKIPPED_CHARS = 200;
+/** Byte order marks of joined files, and what word processors and chats insert. */
+const INVISIBLE = /[\ufeff\u200b\u200e\u200f\u202a-\u202e\u2060\u00ad]/g;
+
+export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
+  header: "header",
+  "no-url": "not a URL",
+  "not-web": "not an http or https URL",
+  password: "contains a user name or password",
+  "too-long": "longer than 2,048 characters",
+  ambiguous: "unclear where the URL ends: put it in quotes",
+  column: "not in a column of URLs",
+  binary: "not a text file: save it as CSV",
+};
+
+/** @param bytes - plain or compressed with gzip. @throws if the compressed data is damaged or too large */
+export function readUrlFile(bytes: Uint8Array): UrlList {
+  const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
+  const text = decodeSavedText(isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_FILE_BYTES }) : bytes);
+  const isBinary = text.startsWith("%PDF-") || text.slice(0, 1_024).split("\0").length > 3;
+  return isBinary ? listOf([{ text: "", reason: "binary" }]) : readUrlList(text);
+}
+
+export function readUrlList(input: string): UrlList {
+  return listOf(entriesOf(input.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n")));
+}
+
+/**
+ * Reads fields that are meant to hold one URL each, such as the items of `seeds`. Spaces and punctuation then belong to
+ * the URL, unless the field clearly holds something else.
+ */
+export function readUrlFields(fields: readonly string[]): UrlList {
+  return listOf(
+    fields.flatMap((field): readonly Found[] => {
+      const text = field.replace(INVISIBLE, "").trim();
+      const whole = urlOf(text);
+      if (isUrl(whole) && !/[\r\n\t]|(?:\s["'<“„]?|^[^?]*[,;])https?:\/\//i.test(text)) return [whole];
+      const found = urlsIn(text, true);
+      return found.length > 0 ? found : [whole];
+    }),
+  );
+}
+
+/** The text that is read as this URL again. */
+export const asWritten = ({ url, hasScheme }: ListedUrl): string => (hasScheme ? url : url.slice("https://".length));
+
+/** The URLs to try, in order. */
+export const candidatesOf = (listed: ListedUrl): readonly string[] =>
+  listed.hasScheme ? [listed.url] : [listed.url, `http://${asWritten(listed)}`];
+
+/** Such as `line 3: "Town hall" (not a URL)`. */
+export function skippedText({ line, text, reason }: Skipped): string {
+  const what = text === "" ? SKIP_REASONS[reason] : `"${text}" (${SKIP_REASONS[reason]})`;
+  return line === undefined ? what : `line ${line}: ${what}`;
+}
+
+function listOf(entries: Iterable<ListedUrl | Skipped>): UrlList {
+  const urls = new Map<string, ListedUrl>();
+  const skipped: Skipped[] = [];
+  let problems = 0;
+  for (const entry of entries) {
+    if (isUrl(entry)) {
+      if (entry.hasScheme || !urls.has(entry.url)) urls.set(entry.url, entry);
+      continue;
+    }
+    if (entry.reason !== "header") problems += 1;
+    if (skipped.length < MAX_SKIPPED) skipped.push({ ...entry, text: printable(entry.text) });
+  }
+  return { urls: [...urls.values()], skipped, problems };
+}
+
+/** Skipped text goes to logs, terminals and reports. */
+function printable(text: string): string {
+  const short = text.slice(0, MAX_SKIPPED_CHARS).replace(/\p{Cc}+/gu, " ");
+  return short.replace(/\/\/[^/\s]*@/g, "//…@").replace(/(?<!\S)[^\s:/]+(?<!mailto):[^\s/]+@/g, "…@");
+}
+
+function entriesOf(text: string): Iterable<ListedUrl | Skipped> {
+  const bookmarks = bookmarksIn(text);
+  if (bookmarks === undefined) return inRows(text);
+  const entries = Array.from(bookmarks, inBookmark);
+  return entries.length > 0 ? entries : [{ text: text.trimStart(), reason: "no-url" }];
+}
+
+function inBookmark({ address, ...place }: Bookmark): ListedUrl | Skipped {
+  // In a page, a link without a scheme is relative.
+  const isRelative = place.line !== undefined && !/^(?:[a-z]+:|\/\/|www\.)/i.test(address);
+  const found: Found = isRelative ? { text: address, reason: "no-url" } : urlOf(address);
+  return isUrl(found) ? found : { ...found, ...place };
+}
+
+function* inRows(text: string): Generator<ListedUrl | Skipped, void> {
+  // Excel's hint at the delimiter is not a row.
+  const table = text.replace(/^"?sep=."?(?=\n)/i, "");
+  const layout = layoutOf(table);
+  for (const row of rowsOf(table, layout.delimiter)) {
+    const found = inRow(row, layout);
+    for (const one of found) yield isUrl(one) ? one : { ...one, line: row.line };
+    if (found.length === 0) yield { line: row.line, text: row.text, reason: reasonOf(row, layout) };
+  }
+}
+
+const reasonOf = ({ text }: Row, { header }: Layout): SkipReason => (text === header?.text ? "header" : "no-url");
+
+function inRow({ text, cells }: Row, { delimiter, header, columns }: Layout): readonly Found[] {
+  // Such as the lines of `pages.jsonl`.
+  const members = text.startsWith("{") ? bookmarksIn(text) : undefined;
+  if (members !== undefined) return Array.from(members, ({ address }) => urlOf(address));
+  const hasSurplus =
+    delimiter !== "\t" && cells.slice(header?.cells.length ?? cells.length).some((cell) => cell !== "");
+  const found = columns.length === 0 ? inAnyCell(cells) : inColumns(cells, columns);
+  // A row with more cells than the header may have a delimiter in its URL.
+  const mayContinue = (cell: string, next = "") =>
+    /[^/:]\//.test(cell) && /^(?!https?:)\S+$/i.test(next) && !text.includes(`${cell}"`) && !text.includes(` ${next}`);
+  const at = found.findIndex((ofCell) => ofCell.some(isUrl));
+  return hasSurplus && mayContinue(cells[at] ?? "", cells[at + 1]) ? [{ text, reason: "ambiguous" }] : found.flat();
+}
+
+const inCell = (cell: string, expectsUrl: boolean) => cell.split("\n").flatMap((line) => urlsIn(line, expectsUrl));
+
+function inAnyCell(cells: readonly string[]): readonly (readonly Found[])[] {
+  const hasScheme = cells.length > 1 && cells.some((cell) => /^https?:/i.test(cell));
+  // A title such as "Example.org" next to its URL is not a further address.
+  return cells.map((cell, at) =>
+    hasScheme && !/https?:|www\./i.test(cell) ? [] : inCell(cell, at === 0 && !hasScheme),
+  );
+}
+
+function inColumns(cells: readonly string[], columns: readonly number[]): readonly (readonly Found[])[] {
+  return cells.map((cell, at) => {
+    if (columns.includes(at)) return inCell(cell, true);
+    return /https?:\/\//i.test(cell) ? [{ text: cell, reason: "column" }] : [];
+  });
+}
