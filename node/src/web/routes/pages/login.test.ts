@@ -1,4 +1,4 @@
-/** Logout on a read replica, which forwards it to the primary. */
+/** Logout on a read replica, which forwards it to the primary, and at an OpenID provider. */
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { Registry } from "prom-client";
@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { createLogger } from "../../../platform/observability/logging.ts";
 import { createApp } from "../../app.ts";
 import type { Logins } from "../../login/logins.ts";
+import type { OpenIdLogin } from "../../login/openid-login.ts";
 import { createHttpMetrics } from "../../metrics.ts";
 import { addPrimaryForwarding, type PrimaryForwarding } from "../../requests/primary-forwarding.ts";
 import { loginRoutes } from "./login.ts";
@@ -55,4 +56,16 @@ test("an available primary gets the form, so that it revokes the session", async
     return { status: 303, headers: { location: "/" }, body: emptyBody() };
   });
   expect([response.statusCode, form]).toEqual([303, "form=token"]);
+});
+
+test.each([
+  ["has no logout", async () => undefined],
+  ["is unreachable", () => Promise.reject(new Error("connection refused"))],
+])("if the provider %s, the page says that the login there may continue", async (_, logoutUrl) => {
+  const logger = createLogger("error", "test");
+  await using app = createApp({ logger, metrics: createHttpMetrics(new Registry()), listener: "web" });
+  const logins = { logoutHints: { idTokenOf: () => undefined } } as unknown as Logins;
+  const openId: Pick<OpenIdLogin, "label" | "logoutUrl"> = { label: "Google", logoutUrl };
+  await app.register(loginRoutes, { logins, logger, openId: openId as OpenIdLogin });
+  expect((await app.inject("/logout/account")).body).toContain("You may still be logged in at Google");
 });
