@@ -121,6 +121,11 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
     `${PATH}/:id`,
     {
       bodyLimit: UNLIMITED,
+      // tus asks for 415, whereas the schema would give 400.
+      preValidation: async ({ headers }) => {
+        if (headers["content-type"] === PART_TYPE) return;
+        throw new HttpProblem("media-type-unsupported", `send Content-Type: ${PART_TYPE}`);
+      },
       schema: {
         summary: "Send a part of an upload",
         description:
@@ -129,7 +134,7 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
         consumes: [PART_TYPE],
         security,
         params: UploadParams,
-        headers: Type.Object({ "upload-offset": Offset }),
+        headers: Type.Object({ "upload-offset": Offset, "content-type": Type.Literal(PART_TYPE) }),
         response: { 204: emptyReply("`Upload-Offset` is the number of bytes received so far"), ...ProblemReplies },
       },
     },
@@ -137,9 +142,6 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const { name, id } = request.params;
       access.writable(callerOf(request), name);
       refuseWhileDraining(options);
-      if (request.headers["content-type"]?.split(";", 1)[0]?.trim().toLowerCase() !== PART_TYPE) {
-        throw new HttpProblem("media-type-unsupported", `send Content-Type: ${PART_TYPE}`);
-      }
       const upload = { collection: name, id, offset: request.headers["upload-offset"] };
       const offset = await appendPart(request, upload, options);
       if (offset === undefined) throw unknownUpload();
