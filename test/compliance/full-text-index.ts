@@ -99,6 +99,41 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(await urlsOf(archive, "headline", { from: "2023" })).toEqual([]);
   });
 
+  test(`${name}: a revisit of another URL has the original's text for as long as its collection shows that`, async () => {
+    let rules: Partial<CollectionScope> = {};
+    await using archive = await make({ scopeOf: (name) => ({ name, cutoff: undefined, exclude: [], ...rules }) });
+    const original = page("old", html("Programme", "zeppelins for all"));
+    const revisit = (path: string): ListedCapture =>
+      page(path, "", { digest: original.digest, timestamp: "20240101000000", revisit: true, refersTo: original.url });
+    const found = () => urlsOf(archive, "zeppelins");
+    await archive.add([revisit("early")]);
+    await archive.add([original], "other");
+    expect(await found()).toEqual([]);
+    await archive.add([original]);
+    await archive.add([revisit("late"), revisit("own")]);
+    expect(await found()).toEqual(["/early", "/late", "/old", "/own"]);
+    expect(await urlsOf(archive, "zeppelins year:2024 -url:example.org/own")).toEqual(["/early", "/late"]);
+    expect((await archive.index.titles("web", ["org,example)/late"], AbortSignal.timeout(60_000))).size).toBe(0);
+
+    await archive.add([{ ...original, url: revisit("own").url, timestamp: "20250101000000" }]);
+    for (const hiding of [
+      { exclude: ["org,example)/old"] },
+      { withdrawn: hiddenCaptures({ address: original.url }) },
+      { withdrawn: hiddenCaptures({ address: original.url, to: "2020" }) },
+    ]) {
+      rules = hiding;
+      expect(await archive.ask("zeppelins")).toMatchObject({ total: 1, hits: [{ url: revisit("own").url }] });
+    }
+    rules = { withdrawn: hiddenCaptures({ address: original.url, to: "2019" }) };
+    expect(await found()).toHaveLength(4);
+
+    await archive.withdraw(3);
+    expect(await found()).toEqual(["/own"]);
+    await archive.add([original]);
+    await archive.withdraw(1);
+    expect(await found()).toEqual(["/late", "/old", "/own"]);
+  });
+
   test(`${name}: what a collection hides is neither found nor counted`, async () => {
     const rules: Readonly<Record<string, CollectionScope>> = {
       web: { name: "web", cutoff: 20210101000000, exclude: ["org,example,www)/private"] },

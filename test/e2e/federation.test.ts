@@ -110,7 +110,8 @@ test("a search on one archive covers both", async () => {
   await until("hits of both archives", cluster, NAMESPACE, command, (printed: string) =>
     both.every((id) => holders(printed).has(id)),
   );
-  const isComplete = (printed: string) => /^[1-9]\d* pages in \d+ ms; 1 of 1 peers answered$/m.test(printed);
+  const isComplete = (printed: string) =>
+    /^(?:at least )?[1-9]\d* pages in \d+ ms; 1 of 1 peers answered$/m.test(printed);
   for (const query of QUERIES) {
     // On a busy machine the peer's part may come too late at first.
     const printed = await until("results from both", cluster, NAMESPACE, queryCommand(query), isComplete);

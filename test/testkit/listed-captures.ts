@@ -12,6 +12,8 @@ export interface ListedCapture {
   readonly mime?: string;
   readonly contentType?: string;
   readonly revisit?: boolean;
+  /** The URL that a revisit refers to. */
+  readonly refersTo?: string;
   /** The payload itself, or the file that holds it. */
   readonly text?: string;
   readonly file?: string;
@@ -61,6 +63,7 @@ function toCapture(listed: ListedCapture): SourceCapture {
     digest: listed.digest,
     mime: listed.mime ?? "text/html",
     revisit: listed.revisit ?? false,
+    refersTo: listed.refersTo === undefined ? undefined : listedKey(listed.refersTo),
     payload: async (capBytes) => {
       misbehave(listed.text ?? "");
       const body = listed.file === undefined ? Buffer.from(listed.text ?? "", "utf8") : await readFile(listed.file);
@@ -85,7 +88,8 @@ export function openIndexSource(options: unknown): IndexSource {
   return {
     blobsAfter: async (sequence, limit) => (await blobs()).filter((blob) => blob.sequence > sequence).slice(0, limit),
     captures: async function* (blob) {
-      for (const capture of (blob as ListedBlob).captures) yield toCapture(capture);
+      const listed = "captures" in blob ? (blob as ListedBlob) : (await blobs()).find(({ hash }) => hash === blob.hash);
+      for (const capture of listed?.captures ?? []) yield toCapture(capture);
     },
     withdrawnAfter: async (sequence, limit) =>
       (await withdrawals()).filter((line) => line.sequence > sequence).slice(0, limit),

@@ -91,6 +91,7 @@ const Timestamp = Type.String({ pattern: "^[0-9]{14}$" });
 export const Count = Type.Integer({ minimum: 0, maximum: SEARCH_LIMITS.documents });
 const Key = Type.String({ minLength: 1, maxLength: 10_000 });
 const Digest = Type.String({ maxLength: 200 });
+const FacetValue = Type.String({ maxLength: SEARCH_LIMITS.valueChars });
 const Host = Type.String({ maxLength: 255 });
 /** SHA-256 of the archive file that holds a capture, so that an archive which withdrew the same file does not show it. */
 export const FileHash = Type.String({ maxLength: 64 });
@@ -143,11 +144,18 @@ export const SearchResultSchema = Type.Object({
 export type SearchResultMessage = Static<typeof SearchResultSchema>;
 
 /** A further hit, without title and text. It only helps to put the hits of several archives in one order. */
-export const OtherHitSchema = Type.Object({ urlkey: Key, digest: Digest, host: Host, features: FeaturesSchema });
+export const OtherHitSchema = Type.Object({
+  urlkey: Key,
+  digest: Digest,
+  host: Host,
+  features: FeaturesSchema,
+  /** Its values in the facets, so that a page that several archives have is counted once. Empty: it has none. */
+  facets: Type.Optional(Type.Object({ type: FacetValue, language: FacetValue, year: FacetValue })),
+});
 export type OtherHitMessage = Static<typeof OtherHitSchema>;
 
 const Total = Type.Object({ value: Count, relation: Type.Union([Type.Literal("eq"), Type.Literal("gte")]) });
-const Facet = Type.Array(Type.Object({ value: Type.String({ maxLength: SEARCH_LIMITS.valueChars }), count: Count }), {
+const Facet = Type.Array(Type.Object({ value: FacetValue, count: Count }), {
   maxItems: SEARCH_LIMITS.facetValues,
 });
 
@@ -207,6 +215,8 @@ export const SearchResponseSchema = Type.Object({
    * nothing was omitted.
    */
   rest: Type.Optional(Type.Number({ minimum: 0 })),
+  /** Those of `filters.collections` that were searched. The others do not exist, or the caller may not read them. */
+  collections: Type.Optional(Type.Array(Value, { maxItems: 64 })),
   /** Parts of the query that were ignored because they occur on too many pages. */
   left_out: Type.Optional(Type.Array(Type.String({ maxLength: 255 }), { maxItems: 64 })),
 });

@@ -1,4 +1,5 @@
 /** Copies single records out of stored files into a new WARC file, as they were recorded. */
+import { randomUUID } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { surt } from "../archive/captures/surt.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
@@ -17,15 +18,38 @@ const GZIP = [0x1f, 0x8b] as const;
 const WARC = Buffer.from("WARC/");
 
 export function createCaptureRecords(parts: CaptureRecordParts): CaptureRecords {
-  return {
-    async *copy(wanted, signal) {
-      for (const capture of wanted) {
-        const stored = await find(parts.captures, capture, signal);
-        const record = stored === undefined ? undefined : await recordOf(parts, stored);
-        if (record !== undefined) yield record;
-      }
-    },
-  };
+  return { copy: (wanted, signal) => copyRecords(parts, wanted, signal) };
+}
+
+async function* copyRecords(
+  parts: CaptureRecordParts,
+  wanted: readonly NamedCapture[],
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
+  const lacking: string[] = [];
+  for (const capture of wanted) {
+    const stored = await find(parts.captures, capture, signal);
+    const record = stored && (await recordOf(parts, stored));
+    const name = `${capture.timestamp} ${capture.url}`;
+    if (record === undefined) lacking.push(`record-left-out: ${name}`);
+    else yield record;
+    if (record !== undefined && stored?.type === "revisit") lacking.push(`revisit-without-payload: ${name}`);
+  }
+  if (lacking.length > 0) yield infoRecord(lacking);
+}
+
+/** The response has begun before it is known what is lacking, so the file itself says it. */
+function infoRecord(fields: readonly string[]): Uint8Array {
+  const block = Buffer.from(fields.map((field) => `${field}\r\n`).join(""));
+  const head = [
+    "WARC/1.1",
+    "WARC-Type: warcinfo",
+    `WARC-Record-ID: <urn:uuid:${randomUUID()}>`,
+    `WARC-Date: ${new Date().toISOString()}`,
+    "Content-Type: application/warc-fields",
+    `Content-Length: ${block.length}`,
+  ];
+  return gzipSync(Buffer.concat([Buffer.from(head.join("\r\n")), END_MARK, block, END_MARK]));
 }
 
 async function find(

@@ -1,6 +1,7 @@
 /** Text extraction from pages with wrong or unusual declarations of type and encoding. */
 
 import { expect, test } from "vitest";
+import { officeFile, pdfFile } from "../../../test/testkit/document-builder.ts";
 import { NOTHING_INDEXED } from "../../../test/testkit/idle-thread.ts";
 import { warcRecord } from "../../../test/testkit/warc-builder.ts";
 import { memorySource } from "../archive/warc/byte-source.ts";
@@ -8,7 +9,7 @@ import { decodeContent, openPayload } from "../archive/warc/payload.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { toEntry } from "./index/index-batch.ts";
 import { queryForms } from "./text/analyzer.ts";
-import { decodeText } from "./text/charset.ts";
+import { decodeText, encodeAs } from "./text/charset.ts";
 import { DEFAULT_CAPS } from "./text/extraction-caps.ts";
 import { beginsAsHtml } from "./text/sniff-html.ts";
 import { extractText } from "./text/text-extractor.ts";
@@ -34,7 +35,7 @@ test.each(RARE)("%s is decoded, declared by a header", (charset, hex, text) => {
   expect(decoded).toBe(text);
 });
 
-const typed = (mime: string, identified: string, text: string) =>
+const typed = (mime: string, identified: string, body: string | Uint8Array) =>
   toEntry(
     {
       urlkey: "example,a)/",
@@ -44,10 +45,10 @@ const typed = (mime: string, identified: string, text: string) =>
       revisit: false,
       mime,
       identifiedMime: identified,
-      payload: async () => ({ contentType: undefined, body: Buffer.from(text, "utf8") }),
+      payload: async () => ({ contentType: undefined, body: Buffer.from(body) }),
     },
     { sequence: 1, hash: "a".repeat(64), collection: "web" },
-    NOTHING_INDEXED,
+    { ...NOTHING_INDEXED, readDocument: async () => undefined },
   );
 
 test.each([
@@ -153,4 +154,50 @@ test.each([
   "binary/octet-stream",
 ])("a page that is sent as %s is indexed as a page", async (mime) => {
   expect((await typed(mime, "", "<!doctype html><p>words"))?.document?.mime).toBe("text/html");
+});
+
+const PDF = pdfFile({ pages: [["words"]], title: "Report" });
+const DOCX = await officeFile({ "word/document.xml": "<w:p><w:t>words</w:t></w:p>" });
+const ODT = await officeFile(
+  { mimetype: "application/vnd.oasis.opendocument.text", "content.xml": "" },
+  { isPacked: false },
+);
+const ZIP = await officeFile({ "readme.txt": "words" });
+
+test.each([
+  ["text/html", PDF, "application/pdf"],
+  ["text/plain", Buffer.concat([Buffer.from("<br />Warning: a script failed\n"), PDF]), "application/pdf"],
+  ["application/x-msdos-program", PDF, "application/pdf"],
+  ["application/octet-stream", DOCX, "application/vnd.openxmlformats-officedocument.wordprocessingml.document"],
+  ["text/html", DOCX, "application/vnd.openxmlformats-officedocument.wordprocessingml.document"],
+  ["application/zip", ODT, "application/vnd.oasis.opendocument.text"],
+  ["text/html", ZIP, "application/zip"],
+  ["text/plain", Buffer.from("\x89PNG\r\n\x1a\n", "latin1"), "image/png"],
+  ["text/plain", "<!-- a --><!DOCTYPE html><p>words", "text/html"],
+  ["text/plain", wide("\ufeff<html><p>words"), "text/html"],
+  ["application/pdf", "<html><p>Please log in", "text/html"],
+  ["application/json", "<html><p>Not found", "text/html"],
+  ["application/octet-stream", "<?xml version='1.0'?><a>words</a>", "application/xml"],
+  ["text/html", "<p>A PDF begins with %PDF-1.7", "text/html"],
+  ["text/plain", "A PDF begins with %PDF-1.7", "text/plain"],
+  ["text/markdown", "<p align=center>logo</p>\n# words", "text/markdown"],
+])("the bytes decide the type of a body that is sent as %s (%#)", async (mime, body, found) => {
+  expect((await typed(mime, "", body))?.document?.mime).toBe(found);
+});
+
+const RUSSIAN = "Все счастливые семьи похожи друг на друга, каждая несчастливая семья несчастлива по-своему.";
+const JAPANESE = "吾輩は猫である。名前はまだ無い。どこで生れたかとんと見当がつかぬ。";
+const SCRIPT = `<script>${"var a;".repeat(4_000)}</script>`;
+
+test.each([
+  ["windows-1251", "iso-8859-1", `<p>${RUSSIAN}`],
+  ["windows-1250", "iso-8859-1", "<meta charset=windows-1250><p>Příliš žluťoučký kůň"],
+  ["shift_jis", "utf-8", `<p>${JAPANESE}`],
+  ["koi8-r", "utf-8", "<meta charset=koi8-r><p>Привет"],
+  ["utf-8", "shift_jis", `<p>${JAPANESE}`],
+  ["utf-8", "iso-8859-1", `${SCRIPT}${PAGE}`],
+  ["latin1", "", `${SCRIPT}${PAGE}`],
+  ["latin1", "iso-8859-1", `<p>${"Déjà vu, créée à côté. ".repeat(20)}`],
+])("%s that is called %j is decoded correctly (%#)", (charset, declared, text) => {
+  expect(decodeText(encodeAs(text, charset), `text/html; charset=${declared}`, true).text).toBe(text);
 });

@@ -112,8 +112,9 @@ function toMessage(request: LeafQuery, found: CandidateResult): SearchResponseMe
   const others = found.candidates
     .filter(({ doc }) => !shown.has(doc))
     .map((candidate) => {
-      const { urlkey, digest, host } = candidate;
-      return { urlkey, digest, host, features: featuresOf(candidate) };
+      const { urlkey, digest, host, facets } = candidate;
+      const isSent = facets !== undefined && facets.type.length <= SEARCH_LIMITS.valueChars;
+      return { urlkey, digest, host, features: featuresOf(candidate), ...(isSent ? { facets } : {}) };
     });
   const sent = sendable(results, request.features ? others : []);
   // A hit that is not sent could have had any rank, so `rest` is sent only with all hits.
@@ -207,7 +208,7 @@ function statsOf({ statistics: { documents, units, samples, languages, estimated
 
 function toLevel({ level, total, totalIsLowerBound, facets }: CandidateResult["levels"][number]): LevelMessage {
   const short = (values: readonly FacetCount[]) =>
-    values.filter(({ value }) => value.length <= SEARCH_LIMITS.valueChars);
+    values.flatMap(({ value, count }) => (value.length <= SEARCH_LIMITS.valueChars ? { value, count } : []));
   return {
     level,
     total: { value: total, relation: totalIsLowerBound ? "gte" : "eq" },

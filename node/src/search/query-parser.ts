@@ -1,12 +1,14 @@
 /**
  * Parses what a user types. Pure. It understands words, `"phrases"`, `prefix*`, `-not`, `a OR b`, and the fields
  * `host:` (or `site:`), `url:`, `title:`, `type:`, `lang:`, `tag:` and `year:` (`2014` or `2010-2014`). Anything else
- * is a word, so there are no syntax errors. Only queries that are too expensive or empty are refused.
+ * is a word, so there are no syntax errors. Only queries that are too expensive or empty are refused. Other spellings
+ * of this syntax are rewritten first (`canonical-query.ts`).
  */
 import { surt } from "../archive/captures/surt.ts";
 import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
 import { parsePeriod } from "../contract/date-input.ts";
 import type { SearchFilters } from "../protocol/search-messages.ts";
+import { canonicalQuery } from "./canonical-query.ts";
 import { badQuery } from "./errors.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 
@@ -148,6 +150,15 @@ export function parseQuery(
   bounds: QueryBounds = {},
   scopes: readonly CollectionScope[] = [],
 ): IndexQuery {
+  return parseCanonical(canonicalQuery(withinLimit(text)), bounds, scopes);
+}
+
+function withinLimit(text: string): string {
+  if (text.length > MAX_QUERY_CHARS) throw badQuery(`shorten the query: at most ${MAX_QUERY_CHARS} characters`);
+  return text;
+}
+
+function parseCanonical(text: string, bounds: QueryBounds, scopes: readonly CollectionScope[]): IndexQuery {
   const { groups, excluded, filters, excludedFilters, years } = parseText(text);
   return {
     groups,
@@ -166,18 +177,22 @@ export function parseQuery(
   };
 }
 
-/** Parses the query of a peer, with the filters of its request. @throws as {@link parseQuery} */
+/**
+ * Parses the query of a peer, with the filters of its request. It is not rewritten: both nodes must count the same
+ * words, also if the peer is of an earlier version.
+ *
+ * @throws as {@link parseQuery}
+ */
 export function parsePeerQuery(text: string, { from, to, host, mime = [], lang = [] }: SearchFilters): IndexQuery {
   const filters: FacetFilter[] = [
     ...(host === undefined ? [] : [{ field: "host", value: host.toLowerCase() } as const]),
     ...mime.map((value) => ({ field: "type", value: value.toLowerCase() }) as const),
     ...lang.map((value) => ({ field: "language", value: value.toLowerCase() }) as const),
   ];
-  return parseQuery(text, { from, to, filters });
+  return parseCanonical(withinLimit(text), { from, to, filters }, []);
 }
 
 function parseText(text: string): QueryBuilder {
-  if (text.length > MAX_QUERY_CHARS) throw badQuery(`shorten the query: at most ${MAX_QUERY_CHARS} characters`);
   const query = new QueryBuilder();
   for (const part of split(text.toWellFormed().normalize("NFC"))) query.add(part);
   query.requirePositiveClause();

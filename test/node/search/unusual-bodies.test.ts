@@ -1,7 +1,8 @@
 /** Text that is in the recorded bytes, though their headers or their length make it hard to reach. */
-import { randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { officeFile, pdfFile } from "../../testkit/document-builder.ts";
@@ -47,6 +48,22 @@ test("documents of more than 32 MiB have their text", { tags: "full" }, async ()
   const found = await archive.search("barquentine");
   expect(found.toSorted()).toEqual([`${site}/download?id=7`, `${site}/minutes.docx`, `${site}/report.pdf`]);
   expect(await readdir(join(node.dataDir, "incoming"))).toEqual([]);
+});
+
+test("a revisit of another URL is found under its own, and the export says that it has no payload", async () => {
+  const [old, moved] = ["https://old.example.org/", "https://moved.example.org/"];
+  const body = "<title>Programme</title>more zwiebelfisch";
+  const fields = {
+    "WARC-Profile": "http://netpreserve.org/warc/1.1/revisit/identical-payload-digest",
+    "WARC-Payload-Digest": `sha1:${hash("sha1", body)}`,
+    "WARC-Refers-To-Target-URI": old,
+  };
+  const headers = { "Content-Type": "text/html" };
+  await store([warcRecord({ type: "revisit", uri: moved, fields, block: httpResponse({ headers, body: "" }) })]);
+  await store([recorded(old, headers, body)]);
+  expect(await archive.search("zwiebelfisch site:https://moved.example.org/")).toEqual([moved]);
+  const warc = await (await fetch(`${node.webUrl}/search.warc.gz?q=zwiebelfisch`)).arrayBuffer();
+  expect(gunzipSync(warc).toString()).toContain(`revisit-without-payload: 20260102030405 ${moved}\r\n`);
 });
 
 test.each(["br", "gzip", "deflate", "zstd", "gzip, br"])(

@@ -85,11 +85,11 @@ test.each([["secret"], ["peers"]])("collection %s needs the token for reading, o
     `/api/v1/collections/${name}/warcs`,
     `/api/v1/collections/${name}/warcs/${hash}`,
     `/api/v1/collections/${name}/warcs/${hash}/content`,
-    `/api/v1/search?q=a&collection=${name}`,
     `/${name}/cdx?url=example.org`,
     `/${name}/2024id_/http://example.org/`,
   ];
   for (const path of paths) expectProblem(await client.call(path), 401, "auth-required");
+  expectProblem(await client.call(`/api/v1/search?q=a&collection=${name}`), 404, "collection-unknown");
 });
 
 test("collections that need the token are listed with the token only", async () => {

@@ -106,7 +106,7 @@ export interface NamedCapture {
 export interface CaptureRecords {
   /**
    * Records of the captures as they were recorded, each compressed by itself: together they are a WARC file. Those of ARC and Zstandard files,
-   * and those that share a compressed member with others, are left out.
+   * and those that share a compressed member with others, are left out, and listed in a last record.
    */
   copy(captures: readonly NamedCapture[], signal: AbortSignal): AsyncIterable<Uint8Array>;
 }

@@ -70,12 +70,16 @@ export interface SearchHit {
 export interface Facet {
   readonly value: string;
   readonly count: number;
+  /** Set if the count may be too high or too low. */
+  readonly isEstimate?: boolean;
 }
 
 export interface SearchResult {
   readonly total: number;
   /** True when `total` is a lower bound. */
   readonly totalIsLowerBound: boolean;
+  /** The likely number of pages, if it is not known how many of them several archives have. */
+  readonly totalEstimate?: number;
   readonly hits: readonly SearchHit[];
   readonly facets: {
     readonly host: readonly Facet[];
@@ -162,6 +166,8 @@ export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut"
   readonly peers: readonly ArchiveReport[];
   /** Human-readable reason why the result is incomplete. */
   readonly notice?: string;
+  /** Named collections that, as all peers have answered, none of them has for this user. */
+  readonly unknownToPeers?: readonly string[];
 }
 
 /** Throws `SearchError` (`BAD_QUERY` says what to change). */

@@ -13,6 +13,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
+import { canonicalQuery } from "../../search/canonical-query.ts";
 import { archiveReport, buildResponse } from "./federated-response.ts";
 import { type Leaf, validateResponse } from "./leaf-response.ts";
 import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";
@@ -137,7 +138,7 @@ export function requestMessage(
   { languages, size }: Pick<Round, "languages" | "size">,
 ): SearchRequestMessage {
   return {
-    query: q,
+    query: canonicalQuery(q),
     query_id: queryId,
     languages: [...languages],
     size,

@@ -51,6 +51,7 @@ export function buildResponse(
     hits,
     total: merged.total,
     totalIsLowerBound: merged.totalIsLowerBound || isIncomplete,
+    ...(merged.totalEstimate === undefined ? {} : { totalEstimate: merged.totalEstimate }),
     facets: merged.facets,
     ranking: merged.isExact && !isIncomplete ? "exact" : "approximate",
     coverage: {
@@ -59,8 +60,15 @@ export function buildResponse(
       peers: { selected: queried.length, answered, partial, failed },
     },
     peers,
+    ...(request.named === undefined ? {} : { unknownToPeers: unknownToPeers(request.named, archives) }),
     ...(notice === undefined ? {} : { notice }),
   };
+}
+
+/** A peer that was not queried, or did not say which collections it has, may have any. */
+function unknownToPeers(named: readonly string[], { peers, skipped }: Archives): readonly string[] {
+  if (skipped.length > 0) return [];
+  return named.filter((name) => [...peers.values()].every(({ leaf }) => leaf?.collections?.includes(name) === false));
 }
 
 /** The requested hits, each marked with where it can be replayed from. */

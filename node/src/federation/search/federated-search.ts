@@ -115,7 +115,7 @@ async function search(
   const hasPeers = asked.length + tried.length > 0;
   // Peers' documents count in the ranking even if no peer has a hit.
   const needsPeerStatistics = !isDeepPage && skipped.some(({ status }) => status === "not_needed");
-  if (!hasPeers && !needsPeerStatistics) return searchLocalOnly(deps, request, { query, skipped, signal });
+  if (!hasPeers && !needsPeerStatistics) return searchWithoutPeers(deps, request, { query, skipped, signal });
   if (isDeepPage) {
     throw badQuery(`a federated search returns only the first ${SEARCH_LIMITS.size} hits: add scope=local`);
   }
@@ -128,7 +128,19 @@ async function search(
   return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
 }
 
-function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analyzed: AnalyzedQuery): Selection {
+async function searchWithoutPeers(
+  deps: FederatedSearchDeps,
+  request: FederatedRequest,
+  options: Pick<SearchPlan, "query" | "skipped" | "signal">,
+): Promise<FederatedResponse> {
+  const response = await searchLocalOnly(deps, request, options);
+  const { named } = request;
+  return options.skipped.length > 0 || named === undefined ? response : { ...response, unknownToPeers: named };
+}
+
+function select(deps: FederatedSearchDeps, request: FederatedRequest, analyzed: AnalyzedQuery): Selection {
+  // Summaries do not say which collections a peer has, and only its answer shows whether such a name exists.
+  const mustAskAll = request.named?.some((name) => !request.collections.includes(name)) === true;
   const { self, directory, checks, health, statistics, profiles, settings, random } = deps;
   const peers = checks.withDemotions(directory.known());
   const nodeIds = new Set(peers.map(({ nodeId }) => nodeId));
@@ -139,7 +151,7 @@ function select(deps: FederatedSearchDeps, { audience }: FederatedRequest, analy
     maxPeers: settings().maxPeers,
     random,
     gainOf: (peer) => {
-      const profile = profiles.of(audience, peer.nodeId);
+      const profile = mustAskAll ? undefined : profiles.of(request.audience, peer.nodeId);
       return expectedGain(peer, profile === undefined ? 1 : mayMatch(profile, analyzed), health);
     },
     isBreakerOpen: (nodeId) => health.isBreakerOpen(nodeId),
@@ -160,7 +172,7 @@ function whyLocalOnly(
   });
   const isTooLong =
     Buffer.byteLength(JSON.stringify(message)) > SEARCH_LIMITS.requestBytes ||
-    Buffer.byteLength(request.q) > SEARCH_LIMITS.queryBytes;
+    Buffer.byteLength(message.query) > SEARCH_LIMITS.queryBytes;
   if (isTooLong) return NOTICES.queryTooLong;
   return request.audience === "public" && !mayAskAnonymously() ? NOTICES.rateLimited : undefined;
 }

@@ -52,6 +52,8 @@ export interface LeafHit {
   readonly features: FeaturesMessage | undefined;
   /** Hash of the archive file that holds the capture; absent when its node does not report it. */
   readonly file?: string | undefined;
+  /** Its values in the facets; absent when its node does not report them. */
+  readonly facets?: OtherHitMessage["facets"] | undefined;
   /** Rank in its node's own order. */
   readonly rank: number;
   /** Absent for hits that were only sent to be ranked. */
@@ -75,6 +77,10 @@ export interface Leaf {
   readonly showsCaptures: boolean;
   /** Parts of the query that it did not search for. */
   readonly leftOut?: readonly string[] | undefined;
+  /** Those of the named collections that it has; absent when not known. */
+  readonly collections?: readonly string[] | undefined;
+  /** True if hits were removed that this archive does not show. Its counts may include more of those. */
+  readonly hasWithheld?: boolean;
 }
 
 const isSearchResponse = lazyValidator(SearchResponseSchema);
@@ -121,12 +127,18 @@ export function validateResponse(body: unknown, expected: Expected): ValidatedRe
       total: response.total,
       showsCaptures: showsCaptures(response),
       leftOut: response.left_out,
+      collections: response.collections ?? (hasSearchedNothing(response) ? [] : undefined),
       // Hits that were left out could have had any rank, so the order is not known to be exact.
       rest: kept.length === response.results.length + (response.others?.length ?? 0) ? response.rest : undefined,
     },
     dropped: hits.length - kept.length,
     timedOut: response.timed_out === true,
   };
+}
+
+/** This is how earlier versions respond if they have none of the named collections. */
+function hasSearchedNothing({ stats, levels, timed_out: timedOut }: SearchResponseMessage): boolean {
+  return stats?.docs === 0 && levels?.length === 0 && timedOut !== true;
 }
 
 /** Archives that serve captures to others list all capture times of a page, unless there are too many. */
@@ -150,7 +162,8 @@ function resultHit(result: SearchResultMessage, rank: number, units: number | un
   if (url === undefined) return undefined;
   const { urlkey, digest, file } = result;
   const shown = presentationOf(result);
-  const base = { urlkey, digest, file, host: url.hostname, rank, shown };
+  const facets = { type: shown.mime, language: shown.language ?? "", year: shown.timestamp.slice(0, 4) };
+  const base = { urlkey, digest, file, facets, host: url.hostname, rank, shown };
   if (units === undefined || result.features === undefined) return { ...base, features: undefined };
   // A peer could attach its own URL to another archive's best page: same key and digest, but a different link.
   const isOfPage = hostKey(surt(result.url)) === hostKey(urlkey);
@@ -162,9 +175,9 @@ function hostKey(urlkey: string): string {
   return (urlkey.split(")", 1)[0] ?? "").replace(/,www\d*(?=:|$)/, "");
 }
 
-function otherHit({ urlkey, digest, host, features }: OtherHitMessage, units: number): LeafHit | undefined {
+function otherHit({ urlkey, digest, host, features, facets }: OtherHitMessage, units: number): LeafHit | undefined {
   if (!isPlausible(features, units)) return undefined;
-  return { urlkey, digest, host, features, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
+  return { urlkey, digest, host, features, facets, rank: Number.MAX_SAFE_INTEGER, shown: undefined };
 }
 
 function isPlausible({ impacts, title }: FeaturesMessage, units: number): boolean {
@@ -244,6 +257,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
   const removed = new Set([...found].map(({ hit }) => hit));
   return {
     ...leaf,
+    hasWithheld: true,
     hits: leaf.hits.filter((hit) => !removed.has(hit)),
     levels: leaf.levels.map((entry) => withoutHits(entry, [...removed])),
     total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - removed.size) },

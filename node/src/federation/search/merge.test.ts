@@ -135,7 +135,8 @@ test("duplicates are subtracted from total and facets, even when most matches we
   expect(mergeLeaves(["x", "y", "z"].map(large))).toMatchObject({
     total: 1_000,
     totalIsLowerBound: true,
-    facets: { host: [{ value: "h.example", count: 900 }] },
+    totalEstimate: 1_000,
+    facets: { host: [{ value: "h.example", count: 900, isEstimate: true }] },
   });
 });
 

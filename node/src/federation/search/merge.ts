@@ -5,7 +5,7 @@
  */
 
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
-import type { FeaturesMessage, LevelMessage, StatsMessage } from "../../protocol/search-messages.ts";
+import type { FeaturesMessage, StatsMessage } from "../../protocol/search-messages.ts";
 import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import {
@@ -20,6 +20,7 @@ import {
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
+import { countPages, type PageCounts } from "./counts.ts";
 import type { Leaf, LeafCaptures, LeafHit, LeafPresentation } from "./leaf-response.ts";
 
 export interface MergedHit extends LeafPresentation {
@@ -93,11 +94,12 @@ export function mergeLeaves(
   const unranked = byOwnRank(leaves.filter(({ stats }) => stats === undefined));
   const ordered = withSources([...diversify(pages), ...unranked]);
   const shared = limitUntrustedShare(ordered, untrusted, SHOWN_HITS);
+  const used = new Set(matching.map(keyOf));
   return {
     hits: shared.flatMap(({ shown, urlkey, host, score, simhash, sources }) =>
       shown === undefined ? [] : { ...shown, urlkey, host, score, simhash, sources },
     ),
-    ...countPages(leaves, { level, pages: shared.length, matching }),
+    ...countPages(leaves, { level, untrusted, isUsed: (hit) => used.has(keyOf(hit)) }),
     unshown: [...new Set(shared.slice(0, shown).flatMap((page) => (page.shown ? [] : page.sources)))],
     isExact:
       copies.length === all.length &&
@@ -338,71 +340,6 @@ export function limitUntrustedShare<H extends Sourced>(
     (isAlone && before >= max ? deferred : first).push(hit);
   }
   return [...first, ...deferred, ...hits.slice(at)];
-}
-
-// Totals and facets
-
-const FACET_VALUES = 10;
-
-interface PageCounts {
-  readonly total: number;
-  /** False: the total is exact. */
-  readonly totalIsLowerBound: boolean;
-  readonly facets: LevelMessage["facets"];
-}
-
-interface SentHits {
-  /** Strictest level with enough hits. */
-  readonly level: Level;
-  /** Number of distinct pages among the hits. */
-  readonly pages: number;
-  /** Hits that can be ranked, each with the archives that have it. */
-  readonly matching: readonly { readonly urlkey: string; readonly sources: readonly string[] }[];
-}
-
-/**
- * Counts the pages that the archives found together, in total and per facet. The total is exact when every index sent
- * all its matches, or when only one has any. Otherwise all numbers are lowered by the share of duplicates among the
- * hits that were sent.
- */
-function countPages(leaves: readonly Leaf[], { level, pages, matching }: SentHits): PageCounts {
-  const counted = leaves.map((leaf) => {
-    const entry = levelEntry(leaf, level)?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" as const };
-    const own = leaf.stats === undefined ? leaf.hits : matching.filter(({ sources }) => sources.includes(leaf.nodeId));
-    return { ...entry, sent: new Set(own.map(({ urlkey }) => urlkey)).size };
-  });
-  const areTotalsExact = counted.every(({ relation }) => relation === "eq");
-  const isComplete = counted.every(({ value, sent }) => sent >= value);
-  const holders = counted.filter(({ value }) => value > 0).length;
-  const sent = counted.reduce((sum, one) => sum + one.sent, 0);
-  const sum = counted.reduce((all, { value }) => all + value, 0);
-  const total = isComplete || sent === 0 ? pages : Math.max(pages, Math.round((sum * Math.min(sent, pages)) / sent));
-  return {
-    total,
-    totalIsLowerBound: !areTotalsExact || (!isComplete && holders > 1),
-    facets: addFacets(
-      leaves.map((leaf) => levelEntry(leaf, level)?.facets),
-      sum === 0 ? 1 : Math.min(1, total / sum),
-    ),
-  };
-}
-
-/** What an index counted at a level. If it did not try that level, the loosest of the stricter ones counts. */
-function levelEntry({ levels }: Leaf, level: Level): LevelMessage | undefined {
-  return levels.filter((entry) => entry.level <= level).at(-1);
-}
-
-/** @param share - fraction of pages that are not duplicates */
-function addFacets(all: readonly (LevelMessage["facets"] | undefined)[], share: number): LevelMessage["facets"] {
-  const add = (name: keyof LevelMessage["facets"]) => {
-    const counts = new Map<string, number>();
-    for (const { value, count } of all.flatMap((facets) => facets?.[name] ?? [])) {
-      counts.set(value, (counts.get(value) ?? 0) + count);
-    }
-    const values = [...counts].map(([value, count]) => ({ value, count: Math.max(1, Math.round(count * share)) }));
-    return values.toSorted((a, b) => b.count - a.count || compareText(a.value, b.value)).slice(0, FACET_VALUES);
-  };
-  return { host: add("host"), type: add("type"), language: add("language"), year: add("year") };
 }
 
 // Exactness

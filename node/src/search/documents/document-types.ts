@@ -26,6 +26,30 @@ export function documentTypeOf(url: string): string | undefined {
   return suffix === undefined ? undefined : BY_SUFFIX.get(suffix);
 }
 
+/** File name extensions that are not also the subtype of their media type. */
+const OTHER_SUFFIXES: ReadonlyMap<string, readonly string[]> = new Map([
+  ["doc", ["application/msword"]],
+  ["ppt", ["application/vnd.ms-powerpoint"]],
+  ["xls", ["application/vnd.ms-excel"]],
+  ["htm", ["html"]],
+  ["txt", ["text/plain"]],
+  ["md", ["markdown"]],
+  ["rss", ["rss+xml"]],
+  ["atom", ["atom+xml"]],
+  ["svg", ["svg+xml"]],
+  ["jpg", ["jpeg", "jpg"]],
+  ["tif", ["tiff"]],
+  ["mp3", ["audio/mpeg", "mp3"]],
+]);
+
+/** The media types or subtypes that a file name extension stands for; `undefined` if it needs no translation. */
+export function mediaTypesOfSuffix(written: string): readonly string[] | undefined {
+  const suffix = written.toLowerCase();
+  if (/^(?:pdf|html|xml|json|csv|rtf|zip|png|gif|jpeg|mp4)$/.test(suffix)) return [suffix];
+  const document = BY_SUFFIX.get(suffix);
+  return document === undefined ? OTHER_SUFFIXES.get(suffix) : [document];
+}
+
 /** PDF readers accept a header at a small offset. */
 const PDF_HEADER_WITHIN = 1_024;
 const ZIP_HEADER = Buffer.of(0x50, 0x4b, 3, 4);
@@ -40,4 +64,34 @@ export function isPdf(body: Uint8Array): boolean {
 
 export function isZip(body: Uint8Array): boolean {
   return startOf(body, ZIP_HEADER.length).equals(ZIP_HEADER);
+}
+
+/** The folder that holds the parts of each kind of Office Open XML file. */
+const OPEN_XML_FOLDERS = [
+  ["word/", "docx"],
+  ["ppt/", "pptx"],
+  ["xl/", "xlsx"],
+] as const;
+/** The signatures of a ZIP file's local and central headers, each with the offset of the file name. */
+const NAME_OFFSETS = [
+  ["PK\x03\x04", 30],
+  ["PK\x01\x02", 46],
+] as const;
+const ZIP_ENDS_BYTES = 64 * 1_024;
+
+/**
+ * The media type of an office document or EPUB book, by the names at the start and the end of its ZIP file.
+ *
+ * @returns `undefined` for a ZIP file of another kind
+ */
+export function zippedDocumentType(body: Uint8Array): string | undefined {
+  const ends = Buffer.concat([body.subarray(0, ZIP_ENDS_BYTES), body.subarray(-ZIP_ENDS_BYTES)]).toString("latin1");
+  // OpenDocument and EPUB begin with an uncompressed file that holds the type.
+  const stated = /^[\s\S]{30}mimetype(application\/[a-z.+-]+)/.exec(ends)?.[1];
+  if (stated !== undefined) return isDocument(stated) ? stated : undefined;
+  const names = NAME_OFFSETS.flatMap(([signature, offset]) =>
+    ends.split(signature).map((header) => header.slice(offset - signature.length)),
+  );
+  const found = OPEN_XML_FOLDERS.find(([folder]) => names.some((name) => name.startsWith(folder)));
+  return found && BY_SUFFIX.get(found[1]);
 }

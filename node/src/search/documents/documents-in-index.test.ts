@@ -33,15 +33,20 @@ test(
       await listed("endless.pdf", "application/pdf", ENDLESS),
       await listed("report.pdf", "application/octet-stream", PDF),
       await listed("minutes.docx", "application/msword", DOCX),
+      await listed("download", "text/html", PDF),
+      await listed("attachment", "application/octet-stream", DOCX),
       await listed("page.html", "text/html", Buffer.from("<title>Lugworms</title><p>About lugworms")),
     ]);
     const result = await archive.ask("lugworms");
     expect(result.hits.map(({ title }) => title).toSorted()).toEqual([
       "Lugworms",
       "Report on the harbour",
+      "Report on the harbour",
+      "attachment",
       "minutes.docx",
     ]);
     expect(result.facets.type.map(({ value }) => value)).toContain("application/pdf");
+    expect((await archive.ask("lugworms filetype:docx")).total).toBe(2);
     const [report] = (await archive.ask("dredging type:pdf")).hits;
     expect(report).toMatchObject({ title: "Report on the harbour", language: "en" });
     expect(report?.snippet).toContain("<mark>dredging</mark>");

@@ -22,10 +22,10 @@ import { WarcError } from "../../archive/warc/errors.ts";
 import { fieldOf } from "../../archive/warc/headers.ts";
 import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
-import { readArchive } from "../../archive/warc/record-reader.ts";
+import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
 import { blobPath } from "../../platform/config/data-files.ts";
-import type { IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
+import type { CaptureKey, IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 
 export interface ArchiveSourceOptions {
   /** Path of the catalog's database. */
@@ -51,11 +51,12 @@ export function openIndexSource(options: unknown): IndexSource {
   const files = new StoredFileOpener(objectStore);
   const database = openForReading(file);
   const queries = catalogQueries(database);
+  const parts = { queries, open: (hash: string) => files.open(blobPath(blobs, hash)), spoolFolder };
   return {
     blobsAfter: async (sequence, limit) => queries.blobsAfter({ sequence, limit }),
     withdrawnAfter: async (sequence, limit) => queries.withdrawnAfter({ sequence, limit }),
-    captures: (blob, signal) =>
-      capturesOf({ queries, open: (hash) => files.open(blobPath(blobs, hash)), spoolFolder }, blob, signal),
+    captures: (blob, signal, wanted) =>
+      wanted === undefined ? capturesOf(parts, blob, signal) : capturesAt(parts, blob, wanted, signal),
     close: async () => {
       await files[Symbol.asyncDispose]();
       database.close();
@@ -64,7 +65,7 @@ export function openIndexSource(options: unknown): IndexSource {
 }
 
 interface CaptureParts {
-  readonly queries: Pick<CatalogReads, "blobCaptures">;
+  readonly queries: Pick<CatalogReads, "blobCaptures" | "scan">;
   readonly open: (hash: string) => Promise<FileSource>;
   readonly spoolFolder: string;
 }
@@ -89,6 +90,21 @@ async function* capturesOf(
   }
 }
 
+async function* capturesAt(
+  { queries, open, spoolFolder }: CaptureParts,
+  { collection, hash }: SourceBlob,
+  { urlkey, timestamp }: CaptureKey,
+  signal: AbortSignal,
+): AsyncGenerator<SourceCapture, void> {
+  const range = { keyFrom: urlkey, keyTo: undefined, timeFrom: timestamp, timeTo: timestamp, descending: false };
+  const { captures } = queries.scan({ collection, range, after: undefined, limit: ROWS_PER_CALL });
+  for (const row of captures.filter((capture) => capture.hash === hash)) {
+    await using source = await open(hash);
+    await using opened = await readRecordAt(source, row.place, signal);
+    yield sourceCapture(row, opened.record, spoolFolder);
+  }
+}
+
 function* rowsOf(queries: Pick<CatalogReads, "blobCaptures">, sequence: number): Generator<StoredCapture, void> {
   for (let skip = 0; ; skip += ROWS_PER_CALL) {
     const rows = queries.blobCaptures({ sequence, skip, limit: ROWS_PER_CALL });
@@ -110,8 +126,14 @@ function sourceCapture(row: StoredCapture, record: ArchiveRecord, spoolFolder: s
     identifiedMime: fieldOf(record.headers, "warc-identified-payload-type")?.split(";", 1)[0]?.trim().toLowerCase(),
     digest: digestKey(row.digest),
     revisit: row.type === "revisit",
+    refersTo: row.type === "revisit" && row.digest !== "-" ? targetOf(record) : undefined,
     payload: (capBytes, wantsAll) => payloadOf(record, capBytes, { spoolFolder, wantsAll: wantsAll ?? (() => false) }),
   };
+}
+
+function targetOf({ headers }: ArchiveRecord): string | undefined {
+  const url = fieldOf(headers, "warc-refers-to-target-uri");
+  return url === undefined ? undefined : surt(url);
 }
 
 function renderedText(url: string): Pick<SourceCapture, "url" | "urlkey" | "mime" | "isShownText"> {

@@ -1,9 +1,10 @@
 /**
  * Removes a withdrawn blob from the full-text database, inside the writer's transaction. A text that another blob also
  * holds stays, with the remaining captures. A text that no blob holds is removed, and its revisits wait again,
- * in case the text comes back.
+ * in case the text comes back. The same goes for texts that revisits of other URLs have borrowed from the blob.
  */
 import type { DatabaseSync } from "node:sqlite";
+import type { BorrowedTexts } from "./borrowed-texts.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 import type { SegmentWriter } from "./segments.ts";
 
@@ -48,13 +49,21 @@ const statements = (database: DatabaseSync) => ({
   dropStats: database.prepare("DELETE FROM blob_stats WHERE blob = ?"),
 });
 
+interface RemovalParts {
+  readonly segments: SegmentWriter;
+  readonly borrowed: BorrowedTexts;
+  /** Gives the number of the next change; readers use it to find what changed. */
+  readonly nextRev: () => number;
+}
+
 export class BlobRemoval {
   readonly #sql: ReturnType<typeof statements>;
   readonly #segments: SegmentWriter;
   readonly #nextRev: () => number;
+  readonly #borrowed: BorrowedTexts;
 
-  /** @param nextRev - gives the number of the next change; readers use it to find what changed */
-  constructor(database: DatabaseSync, segments: SegmentWriter, nextRev: () => number) {
+  constructor(database: DatabaseSync, { segments, borrowed, nextRev }: RemovalParts) {
+    this.#borrowed = borrowed;
     this.#sql = statements(database);
     this.#segments = segments;
     this.#nextRev = nextRev;
@@ -68,7 +77,14 @@ export class BlobRemoval {
   step(blob: number): boolean {
     const pages = this.#sql.pages.all({ blob, limit: PAGES_PER_STEP }).map((row) => Number(row["page"]));
     for (const page of pages) this.#removeFromPage(blob, page);
-    if (pages.length === PAGES_PER_STEP || !this.#segments.purge()) return false;
+    if (pages.length === PAGES_PER_STEP) return false;
+    const borrowers = this.#borrowed.borrowersOf(blob, PAGES_PER_STEP);
+    for (const { page, doc } of borrowers) {
+      this.#drop(page, doc);
+      this.#sql.dropEmptyPage.run(page);
+    }
+    if (borrowers.length === PAGES_PER_STEP || !this.#segments.purge()) return false;
+    this.#borrowed.forgetRevisitsOf(blob);
     this.#sql.dropWaiting.run(blob);
     this.#sql.dropFailure.run(blob);
     this.#sql.dropStats.run(blob);
@@ -108,6 +124,7 @@ export class BlobRemoval {
   }
 
   #drop(page: number, doc: number): void {
+    this.#borrowed.noteRemoved(doc);
     this.#sql.revisitsWait.run(page, doc);
     this.#sql.dropRevisits.run(page, doc);
     this.#sql.dropDoc.run(doc);

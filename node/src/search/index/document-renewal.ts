@@ -1,6 +1,7 @@
 /**
  * Finds documents that an earlier version indexed by URL only, and adds the text that this version can read. The new
- * document replaces the old one in the writer's transaction, so it stays searchable throughout.
+ * document replaces the old one in the writer's transaction, so it stays searchable throughout. Files with
+ * waiting revisits are read again too, because earlier versions did not record which URLs those refer to.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { documentTypeOf, isDocument } from "../documents/document-types.ts";
@@ -9,7 +10,9 @@ import type { DocumentWriter } from "./document-writer.ts";
 import { PASSAGE_IDS } from "./passages.ts";
 
 /** Changes when more document formats are supported, so that documents without text are read again. */
-const READER = 2;
+const READER = 3;
+/** Types under which servers send documents of any kind. */
+const GENERIC = /octet-?stream|download|unknown|binary|zip/;
 const STATE = "documents";
 
 /** Files that may have such documents, by sequence number. */
@@ -24,8 +27,10 @@ const statements = (database: DatabaseSync) => ({
   state: database.prepare("SELECT value FROM meta WHERE key = ?"),
   setState: database.prepare("INSERT OR REPLACE INTO meta(key, value) VALUES (:key, :value)"),
   withoutText: database.prepare(
-    `SELECT blob, url, mime FROM docs WHERE blob > ? AND blob <= ? AND length = title_words AND mime GLOB 'application/*'`,
+    `SELECT blob, url, mime FROM docs WHERE blob > ? AND blob <= ? AND length = title_words AND (mime GLOB 'application/*' OR mime GLOB 'binary/*')`,
   ),
+  withWaiting: database.prepare("SELECT DISTINCT blob FROM waiting WHERE blob > ? AND blob <= ?"),
+  lastBegun: database.prepare("SELECT coalesce(max(blob), 0) AS blob FROM blob_stats"),
   former: database.prepare("SELECT length, title_words, first, last, blob FROM docs WHERE id = ?"),
   drop: database.prepare("DELETE FROM docs WHERE id = ?"),
   dropText: database.prepare("DELETE FROM passages WHERE id >= ?1 AND id < ?1 + ?2"),
@@ -62,7 +67,8 @@ export class DocumentRenewal {
    * @param indexed - the last file in the index: later ones are indexed by this version
    */
   begin(indexed: number): void {
-    if (this.#state() === undefined) this.#note({ done: 0, last: indexed });
+    if (this.#state() !== undefined) return;
+    this.#note({ done: 0, last: Math.max(indexed, Number(this.#sql.lastBegun.get()?.["blob"])) });
   }
 
   /** Records that the documents of files up to this one are up to date. */
@@ -82,9 +88,10 @@ export class DocumentRenewal {
   /** Files with documents that may have a text now, in their order. */
   blobs(): readonly number[] {
     const { done, last } = this.#state() ?? { done: 0, last: 0 };
-    const blobs = new Set<number>();
+    const blobs = new Set(this.#sql.withWaiting.all(done, last).map((row) => Number(row["blob"])));
     for (const row of this.#sql.withoutText.iterate(done, last)) {
-      const isRead = isDocument(String(row["mime"])) || documentTypeOf(String(row["url"])) !== undefined;
+      const mime = String(row["mime"]);
+      const isRead = isDocument(mime) || GENERIC.test(mime) || documentTypeOf(String(row["url"])) !== undefined;
       if (isRead) blobs.add(Number(row["blob"]));
     }
     return [...blobs].toSorted((a, b) => a - b);

@@ -6,7 +6,7 @@
 import type { DocumentText } from "../documents/document-text.ts";
 import { documentTypeOf, isDocument, isPdf, isZip } from "../documents/document-types.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
-import { beginsAsHtml } from "../text/sniff-html.ts";
+import { isUntyped, mediaTypeOf } from "../text/media-type.ts";
 import { extractText, hasReadableBody, type PageText, pageOfDocument } from "../text/text-extractor.ts";
 import { makeDocument } from "./document.ts";
 import type { BatchEntry, KnownText } from "./index-writer.ts";
@@ -43,12 +43,8 @@ function isSearchable(capture: SourceCapture): boolean {
   return capture.revisit || isUntyped(capture.mime) || !NEVER_PAGES.test(capture.mime);
 }
 
-/** True for generic media types and for misspelt HTML types. */
-function isUntyped(mime: string): boolean {
-  return !mime.includes("/") || GENERIC_TYPES.test(mime);
-}
-const GENERIC_TYPES =
-  /unknown|download|octet-?stream|^\*|^text\/(?:htm|xhtml|html\/)$|^application\/(?:html?|x-httpd-php)$/;
+/** Types that servers do not put on pages or documents. Most bytes of an archive have them, so they are not examined. */
+const MEDIA = /^(?:image|audio|video)\//;
 
 interface FoundBody extends SourcePayload {
   readonly mime: string;
@@ -56,32 +52,25 @@ interface FoundBody extends SourcePayload {
 
 /**
  * Reads the body of a capture as far as it may have text, and determines its media type. If several types are declared,
- * the first one counts. A body without a useful type is a page when it begins like one, as in a browser; otherwise it
- * has the type that the crawler identified, or that of its file name.
+ * the first one counts.
  */
 async function readBody(capture: SourceCapture): Promise<FoundBody | undefined> {
   const declared = capture.mime.split(",", 1)[0] ?? "";
-  const untyped = isUntyped(declared);
-  const named = untyped ? documentTypeOf(capture.url) : undefined;
-  const isWhole = isDocument(declared) || named !== undefined;
-  const isRead = untyped || isWhole || hasReadableBody(declared);
-  const payload = isRead ? await payloadOf(capture, isWhole) : { contentType: undefined, body: new Uint8Array() };
-  const mime = untyped ? sniffed(payload.body, [capture.identifiedMime, named], declared) : declared;
+  if (MEDIA.test(declared) && !hasReadableBody(declared) && documentTypeOf(capture.url) === undefined) {
+    return { contentType: undefined, body: new Uint8Array(), mime: declared };
+  }
+  const hints = { url: capture.url, declared, identified: capture.identifiedMime };
+  const isExpected = isDocument(declared) || documentTypeOf(capture.url) !== undefined;
+  const payload = await capture.payload(
+    isExpected ? DOCUMENT_CAP_BYTES : PAYLOAD_CAP_BYTES,
+    (start) => isDocumentFile(start) && isDocument(mediaTypeOf(start, hints)),
+  );
+  const mime = mediaTypeOf(payload.body, hints);
   return mime === "" || (mime !== declared && NEVER_PAGES.test(mime)) ? undefined : { ...payload, mime };
-}
-
-function payloadOf({ payload }: SourceCapture, mayBeDocument: boolean): Promise<SourcePayload> {
-  return mayBeDocument ? payload(DOCUMENT_CAP_BYTES, isDocumentFile) : payload(PAYLOAD_CAP_BYTES, isPdf);
 }
 
 /** Most document formats cannot be read if truncated. */
 const isDocumentFile = (start: Uint8Array): boolean => isPdf(start) || isZip(start);
-
-function sniffed(body: Uint8Array, guesses: readonly (string | undefined)[], declared: string): string {
-  if (beginsAsHtml(body)) return "text/html";
-  if (isPdf(body)) return "application/pdf";
-  return guesses.find((guess) => guess !== undefined && guess !== "" && !isUntyped(guess)) ?? declared;
-}
 
 /** An entry, or a pending one for a document that is read in the background. `undefined` if not indexed. */
 export type BegunEntry =
@@ -93,7 +82,9 @@ export async function beginEntry(capture: SourceCapture, blob: SourceBlob, deps:
   if (!isSearchable(capture)) return { entry: undefined };
   const { url, urlkey, timestamp, digest } = capture;
   if (capture.revisit || deps.holds(blob.collection, urlkey, digest)) {
-    return { entry: { urlkey, timestamp, digest, bringsText: !capture.revisit, document: undefined } };
+    const { revisit, refersTo } = capture;
+    const other = revisit && refersTo !== undefined && refersTo !== urlkey && { url, target: refersTo };
+    return { entry: { urlkey, timestamp, digest, bringsText: !revisit, document: undefined, ...(other && { other }) } };
   }
   if (capture.isShownText === true) return { entry: await renderedText(capture, blob, deps) };
   const found = await readBody(capture);

@@ -10,6 +10,7 @@ import { DocumentError } from "../documents/errors.ts";
 import { type CommitDeps, type CommitSchedule, commit, removeWithdrawn } from "./commits.ts";
 import type { BatchDeps } from "./index-batch.ts";
 import type { BatchEntry, IndexCursor } from "./index-writer.ts";
+import { resolveRevisits } from "./resolve-revisits.ts";
 import type { LongPayload, SourceBlob, SourceCapture } from "./source.ts";
 
 /** After this many captures, yield to commands and the heartbeat, and check for withdrawals. */
@@ -59,11 +60,31 @@ export async function indexBlob(deps: BlobDeps, work: Work, cursors: CursorPlan,
       await run.addDocuments();
       if ((await removeWithdrawn(deps, signal)).has(work.blob.sequence)) return;
     }
+    // The blob is not searchable before its revisits are, and those that waited for it.
+    if ((await resolveDueRevisits(deps, work.pace, signal)).has(work.blob.sequence)) return;
   } finally {
     abandoned.abort();
   }
   signal.throwIfAborted();
   deps.writer.finish(work.blob, run.ordinal, cursors.behind);
+}
+
+/** See {@link resolveRevisits}. */
+export function resolveDueRevisits(
+  deps: BlobDeps,
+  pace: CommitSchedule,
+  signal: AbortSignal,
+): Promise<ReadonlySet<number>> {
+  return resolveRevisits({ ...deps, pace, extractionOf: (blob) => extractionOf(deps, blob, false, signal) }, signal);
+}
+
+function extractionOf(deps: BlobDeps, blob: SourceBlob, isRenewed: boolean, signal: AbortSignal): BatchDeps {
+  return {
+    holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, isRenewed),
+    latest: (collection, urlkey) => deps.writer.texts.latest(collection, urlkey),
+    nowMs: deps.cpuMs,
+    readDocument: (body, url) => readDocument(deps, { blob, body, url }, signal),
+  };
 }
 
 /** One pass over a blob. */
@@ -82,12 +103,7 @@ class BlobRun {
     this.#work = work;
     this.#cursors = cursors;
     this.#signal = signal;
-    this.#extraction = {
-      holds: (collection, urlkey, digest) => deps.writer.texts.holds(collection, urlkey, digest, cursors.isRenewed),
-      latest: (collection, urlkey) => deps.writer.texts.latest(collection, urlkey),
-      nowMs: deps.cpuMs,
-      readDocument: (body, url) => readDocument(deps, { blob: work.blob, body, url }, signal),
-    };
+    this.#extraction = extractionOf(deps, work.blob, cursors.isRenewed === true, signal);
   }
 
   /** Whether documents are being read. */

@@ -5,6 +5,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { BlobRemoval } from "./blob-removal.ts";
+import { BorrowedTexts, type DueRevisit, type ResolvedRevisit } from "./borrowed-texts.ts";
 import type { IndexDocument } from "./document.ts";
 import { DocumentRenewal } from "./document-renewal.ts";
 import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
@@ -38,6 +39,8 @@ export interface BatchEntry {
   /** See `SourceCapture`. Does not count as a capture of the page. */
   readonly isShownText?: boolean;
   readonly document: IndexDocument | undefined;
+  /** Set for a revisit that refers to another URL. */
+  readonly other?: Pick<DueRevisit, "url" | "target">;
 }
 
 /** A further capture of an indexed document. */
@@ -123,6 +126,7 @@ export class IndexWriter {
   readonly #segments: SegmentWriter;
   readonly #removal: BlobRemoval;
   readonly #renewal: DocumentRenewal;
+  readonly #borrowed: BorrowedTexts;
   #rev: number;
   /** False until a revisit waits for its text. Most archives have none, and need not look for them. */
   #mayWait: boolean;
@@ -141,7 +145,8 @@ export class IndexWriter {
       this.#rev += 1;
       return this.#rev;
     };
-    this.#removal = new BlobRemoval(database, this.#segments, nextRev);
+    this.#borrowed = new BorrowedTexts(database);
+    this.#removal = new BlobRemoval(database, { segments: this.#segments, borrowed: this.#borrowed, nextRev });
     this.#renewal = new DocumentRenewal(database, this.#documents, nextRev);
     this.#renewal.begin(this.cursor.sequence);
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
@@ -198,13 +203,31 @@ export class IndexWriter {
    * @param cursor - the position after them
    */
   add(blob: SourceBlob, entries: readonly BatchEntry[], cursor: IndexCursor): void {
-    if (!this.#database.isTransaction) this.#database.exec("BEGIN IMMEDIATE");
-    this.#orRollBack(() => {
+    this.#inBatch(() => {
       const lengths = entries.flatMap((entry) => this.#addEntry(blob, entry) ?? []);
       const totalLength = lengths.reduce((sum, length) => sum + length, 0);
       this.#sql.addBlob.run({ blob: blob.sequence, hash: blob.hash, docs: lengths.length, totalLength });
       this.#sql.moveCursor.run({ sequence: cursor.sequence, ordinal: cursor.ordinal });
     });
+  }
+
+  /** Revisits that refer to another URL. */
+  get revisits(): Pick<BorrowedTexts, "nextDue" | "resolve"> {
+    return this.#borrowed;
+  }
+
+  /** Adds the document of such a revisit, which was made of the original's payload. */
+  addBorrowed({ blob, original }: ResolvedRevisit, entry: BatchEntry): void {
+    if (entry.document === undefined) return;
+    this.#inBatch(() => {
+      this.#addEntry(blob, { ...entry, bringsText: false });
+      this.#borrowed.noteBorrowed({ ...entry, collection: blob.collection }, original);
+    });
+  }
+
+  /** See {@link BorrowedTexts.postpone}. */
+  postponeRevisit(revisit: DueRevisit, dueMs: number | undefined): void {
+    this.#inBatch(() => this.#borrowed.postpone(revisit, dueMs));
   }
 
   /** Bytes of memory that hold the words of what was added since the last {@link flush}. */
@@ -301,6 +324,12 @@ export class IndexWriter {
     });
   }
 
+  /** Works in the transaction that the next {@link flush} commits. */
+  #inBatch(work: () => void): void {
+    if (!this.#database.isTransaction) this.#database.exec("BEGIN IMMEDIATE");
+    this.#orRollBack(work);
+  }
+
   /** Runs part of a transaction. On failure, the whole transaction is rolled back. */
   #orRollBack(work: () => void): void {
     try {
@@ -320,27 +349,34 @@ export class IndexWriter {
     const timestamp = Number(entry.timestamp);
     const known = this.#sql.page.get(blob.collection, urlkey)?.["id"];
     const held = known === undefined ? undefined : this.#sql.doc.get(known, digest)?.["id"];
+    const key = { collection: blob.collection, urlkey, digest };
     this.#rev += 1;
+    if (entry.other !== undefined) this.#borrowed.noteRevisit({ ...key, ...entry.other, blob: blob.sequence });
     if (held !== undefined) {
-      if (document !== undefined && document.words.body.length > 0 && this.#renewal.lacksText(Number(held))) {
-        this.#renewal.replace({ doc: Number(held), page: Number(known), urlkey, digest, document });
-        return undefined;
-      }
-      this.#addSighting({ page: Number(known), doc: Number(held), timestamp, blob: blob.sequence, bringsText });
+      this.#addToDocument(blob, entry, Number(known), Number(held));
       return undefined;
     }
     if (document === undefined) {
       this.#mayWait = true;
-      this.#sql.wait.run({ collection: blob.collection, urlkey, digest, timestamp, blob: blob.sequence });
+      this.#sql.wait.run({ ...key, timestamp, blob: blob.sequence });
       return undefined;
     }
     const page = Number(known ?? this.#sql.addPage.run(blob.collection, urlkey).lastInsertRowid);
     const location = { page, urlkey, blob: blob.sequence, digest, timestamp, rev: this.#rev };
     const { doc, length } = this.#documents.add(location, document);
-    const text = entry.isShownText === true ? RENDERED_TEXT : 1;
+    const text = entry.isShownText === true ? RENDERED_TEXT : Number(bringsText);
     this.#sql.addSighting.run({ page, timestamp, doc, blob: blob.sequence, text });
-    if (this.#mayWait) this.#addWaiting({ collection: blob.collection, urlkey, digest }, page, doc);
+    if (bringsText) this.#borrowed.notePayload(key, doc);
+    if (this.#mayWait) this.#addWaiting(key, page, doc);
     return length;
+  }
+
+  #addToDocument({ collection, sequence: blob }: SourceBlob, entry: BatchEntry, page: number, doc: number): void {
+    const { urlkey, digest, document, bringsText } = entry;
+    if (bringsText) this.#borrowed.notePayload({ collection, urlkey, digest }, doc);
+    if (document !== undefined && document.words.body.length > 0 && this.#renewal.lacksText(doc)) {
+      this.#renewal.replace({ doc, page, urlkey, digest, document });
+    } else this.#addSighting({ page, doc, timestamp: Number(entry.timestamp), blob, bringsText });
   }
 
   #addSighting({ page, doc, timestamp, blob, bringsText }: NewSighting): void {

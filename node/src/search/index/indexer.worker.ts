@@ -5,9 +5,10 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
-import { removeWithdrawn, reportSetAside } from "./commits.ts";
+import { CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
 import { type FollowDeps, followBlobs, retryFailed } from "./follow-blobs.ts";
+import { resolveDueRevisits } from "./index-blob.ts";
 import { openEmbeddedTarget } from "./index-target.ts";
 import { heartbeatMs, type IndexerCommand, type IndexerEvent, type IndexerThreadData } from "./indexer.ts";
 import { renewDocuments } from "./renew-documents.ts";
@@ -89,6 +90,9 @@ try {
   while (!stop.signal.aborted) {
     await removeWithdrawn(deps, stop.signal);
     await followBlobs(deps, stop.signal);
+    // After a withdrawal, another file may hold their originals.
+    await resolveDueRevisits(deps, new CommitSchedule(nowMs), stop.signal);
+    commit(deps);
     await retryFailed(deps, stop.signal);
     if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
     // The document thread uses about 100 MB.

@@ -28,6 +28,7 @@ const DOCUMENT = `SELECT page, collection, urlkey, digest, url, tie, json,
   FROM docs d JOIN pages p ON p.id = d.page LEFT JOIN outbox ON outbox.doc = d.id WHERE d.id = ?`;
 const SIGHTINGS = `SELECT timestamp, hash, text FROM sightings JOIN blob_stats USING (blob)
   WHERE page = ? AND doc = ? ORDER BY timestamp, blob`;
+const ORIGINAL = "SELECT urlkey, timestamp, hash FROM borrowed JOIN blob_stats USING (blob) WHERE doc = ?";
 const LAST_REV =
   "SELECT max((SELECT coalesce(max(rev), 0) FROM docs), (SELECT coalesce(max(rev), 0) FROM removed_docs)) AS rev";
 
@@ -50,6 +51,8 @@ export interface LedgerDocument {
   /** Whether its page has an earlier text. */
   readonly isRepeat: boolean;
   readonly sightings: readonly Sighting[];
+  /** The capture of another URL whose text it has borrowed. */
+  readonly original: (Omit<Sighting, "isCapture"> & { readonly urlkey: string }) | undefined;
   /** The outbox content; absent if OpenSearch already has it. */
   readonly json: Uint8Array | undefined;
 }
@@ -169,8 +172,14 @@ export class Ledger implements Disposable {
     const row = prepared(this.#committed, DOCUMENT).get(doc) ?? {};
     const page = Number(row["page"]);
     const sightings = prepared(this.#committed, SIGHTINGS).all(page, doc);
+    const original = prepared(this.#committed, ORIGINAL).get(doc);
     return {
       page,
+      original: original && {
+        urlkey: String(original["urlkey"]),
+        timestamp: Number(original["timestamp"]),
+        file: String(original["hash"]),
+      },
       collection: String(row["collection"]),
       urlkey: String(row["urlkey"]),
       digest: String(row["digest"]),

@@ -1,6 +1,6 @@
 /** An index from an earlier version, which indexed documents by their URL only. */
 
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
@@ -53,3 +53,25 @@ test(
   },
   DEADLINE_MS,
 );
+
+test("after an upgrade, revisits of other URLs get their text", async () => {
+  await using dir = await tempDir("renewal");
+  const original = { url: "https://old.example/", timestamp: "20190101000000", digest: "a" };
+  const revisit = { ...original, url: "https://new.example/", revisit: true };
+  const list = join(dir.path, "captures.jsonl");
+  {
+    // The earlier version did not read which URL a revisit refers to.
+    await using former = await openFullTextArchive({ dir: dir.path });
+    await former.append([{ ...original, text: "<p>lugworms" }]);
+    await former.add([revisit]);
+  }
+  using database = new DatabaseSync(join(dir.path, "fulltext.db"));
+  database.exec(
+    "UPDATE meta SET value = '2 0 0' WHERE key = 'documents'; DROP TABLE borrowed; DROP TABLE revisit_targets",
+  );
+  await writeFile(list, (await readFile(list, "utf8")).replace('"revisit":true', `$&,"refersTo":"${original.url}"`));
+  await using archive = await openFullTextArchive({ dir: dir.path });
+  const isDone = () => archive.events.some((event) => event.kind === "renewing" && event.files === 0);
+  await waitUntil("the files to be read again", isDone, { deadlineMs: DEADLINE_MS });
+  expect((await archive.ask("lugworms")).hits.map(({ url }) => url).toSorted()).toEqual([revisit.url, original.url]);
+});

@@ -57,6 +57,27 @@ CREATE TABLE blob_stats(blob INTEGER PRIMARY KEY, hash TEXT NOT NULL, docs INTEG
 CREATE TABLE failures(sequence INTEGER PRIMARY KEY, hash TEXT NOT NULL, reason TEXT NOT NULL, program TEXT NOT NULL);
 `;
 
+/** Added to databases of earlier programs, which have the same version. */
+const ADDED_TABLES = `
+-- Revisits that name another URL, whose key is 'target', as their original. 'due_ms': when to look for that original.
+CREATE TABLE IF NOT EXISTS revisit_targets(collection TEXT NOT NULL, urlkey TEXT NOT NULL, digest TEXT NOT NULL,
+  blob INTEGER NOT NULL, target TEXT NOT NULL, url TEXT NOT NULL, due_ms INTEGER,
+  UNIQUE(collection, urlkey, digest, blob, target));
+CREATE INDEX IF NOT EXISTS revisit_targets_by_target ON revisit_targets(collection, target, digest);
+CREATE INDEX IF NOT EXISTS revisit_targets_by_blob ON revisit_targets(blob);
+CREATE INDEX IF NOT EXISTS revisit_targets_due ON revisit_targets(due_ms) WHERE due_ms IS NOT NULL;
+-- Documents of such revisits, each with the capture whose text it has.
+CREATE TABLE IF NOT EXISTS borrowed(doc INTEGER PRIMARY KEY, collection TEXT NOT NULL, urlkey TEXT NOT NULL,
+  timestamp INTEGER NOT NULL, blob INTEGER NOT NULL);
+CREATE INDEX IF NOT EXISTS borrowed_by_key ON borrowed(collection, urlkey);
+CREATE INDEX IF NOT EXISTS borrowed_by_blob ON borrowed(blob);
+`;
+
+/** False for a snapshot that an earlier program wrote. */
+export function hasBorrowedTexts(database: DatabaseSync): boolean {
+  return database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'borrowed'").get() !== undefined;
+}
+
 /** Value of the column `text` in `sightings`. */
 export const RENDERED_TEXT = 2;
 
@@ -126,9 +147,9 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION) return database;
-    if (version === undefined) {
-      database.exec(`BEGIN; ${TABLES}; INSERT INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
+    if (version === VERSION || version === undefined) {
+      const created = version === undefined ? `${TABLES}; INSERT INTO meta VALUES ('version', '${VERSION}')` : "";
+      database.exec(`BEGIN; ${created}; ${ADDED_TABLES}; COMMIT`);
       return database;
     }
   } catch (error) {

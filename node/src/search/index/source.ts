@@ -44,6 +44,8 @@ export interface SourceCapture {
   readonly digest: string;
   /** True for a revisit record, which refers to a payload stored elsewhere and has no text. */
   readonly revisit: boolean;
+  /** Key of the URL that a revisit names as its original. */
+  readonly refersTo?: string | undefined;
   /**
    * True for browser-rendered text that the crawler recorded, in a separate record with its own date. Many script-built
    * pages have no words in their recorded bytes.
@@ -56,12 +58,18 @@ export interface SourceCapture {
   readonly payload: (capBytes: number, wantsAll?: (start: Uint8Array) => boolean) => Promise<SourcePayload>;
 }
 
+export type CaptureKey = Pick<SourceCapture, "urlkey" | "timestamp">;
+
 /** Created in the indexer's thread, by the module named in its options. */
 export interface IndexSource {
   /** Blobs after a sequence number, ascending. */
   readonly blobsAfter: (sequence: number, limit: number) => Promise<readonly SourceBlob[]>;
-  /** The captures of a blob, always in the same order: a resumed run skips the ones it has. */
-  readonly captures: (blob: SourceBlob, signal: AbortSignal) => AsyncIterable<SourceCapture>;
+  /**
+   * The captures of a blob, always in the same order: a resumed run skips the ones it has.
+   *
+   * @param wanted - captures of other keys and times may be left out
+   */
+  readonly captures: (blob: SourceBlob, signal: AbortSignal, wanted?: CaptureKey) => AsyncIterable<SourceCapture>;
   /** Withdrawals after a sequence number, ascending. Once one is listed here, the other methods leave out its blob. */
   readonly withdrawnAfter: (sequence: number, limit: number) => Promise<readonly WithdrawnBlob[]>;
   readonly close: () => Promise<void>;

@@ -7,6 +7,7 @@ import { all, type Buckets, type Hit, MAX_LISTED, type SearchResponse } from "./
 
 /** Up to this number of pages, OpenSearch counts distinct values almost exactly; above, within one percent. */
 const PRECISE_PAGES = 40_000;
+const PRECISE_FACET_PAGES = 3_000;
 const BELOW_ESTIMATE = 0.99;
 /** With fewer, the counts of an index with several shards would miss pages. */
 const VALUES_PER_SHARD = 1_000;
@@ -43,7 +44,7 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
   // One more, because the empty value is not shown.
   const facet = (field: string) => ({
     terms: { field, size: values + 1, shard_size: VALUES_PER_SHARD, collect_mode: "breadth_first" },
-    aggs: { ...pages(3_000) },
+    aggs: { ...pages(PRECISE_FACET_PAGES) },
   });
   const isTimed = dependsOnTime(bounds);
   const current = isTimed ? visibleDocuments(bounds, "last") : { match_all: {} };
@@ -66,14 +67,15 @@ export function countsOf(
   const isOneEach = aggregations.repeats.doc_count === 0;
   const pagesIn = (documents: number, pages: { readonly value: number } | undefined): number =>
     isOneEach ? documents : Math.min(documents, pages?.value ?? documents);
+  const facetOf = (value: string, count: number, isCut = false): FacetCount =>
+    isCut || (!isOneEach && count > PRECISE_FACET_PAGES) ? { value, count, isEstimate: true } : { value, count };
   const counts = ({ buckets }: Facet): FacetCount[] =>
-    buckets.flatMap(({ key, doc_count, pages }) =>
-      key === "" ? [] : { value: String(key), count: pagesIn(doc_count, pages) },
-    );
+    buckets.flatMap(({ key, doc_count, pages }) => (key === "" ? [] : facetOf(String(key), pagesIn(doc_count, pages))));
   const total = pagesIn(hits.total.value, aggregations.pages);
   const isEstimate = !isOneEach && total > PRECISE_PAGES;
   const years = new Map(counts(aggregations.current.year).map(({ value, count }) => [value, count]));
   for (const year of earlierYears(aggregations, bounds)) years.set(year, (years.get(year) ?? 0) + 1);
+  const areYearsCut = (aggregations.earlier?.listed.hits.hits.length ?? 0) >= MAX_LISTED;
   return {
     total: isEstimate ? Math.floor(total * BELOW_ESTIMATE) : total,
     totalIsLowerBound: isEstimate,
@@ -82,7 +84,7 @@ export function countsOf(
       type: commonest(counts(aggregations.type), values),
       language: commonest(counts(aggregations.language), values),
       year: commonest(
-        Array.from(years, ([value, count]) => ({ value, count })),
+        Array.from(years, ([value, count]) => facetOf(value, count, areYearsCut)),
         values,
       ),
       collection: commonest(counts(aggregations.collection), values),

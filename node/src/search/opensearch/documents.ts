@@ -3,6 +3,7 @@
  * only splits at spaces and adds up stored impacts. That gives the same matches and scores as the embedded index. Pure.
  */
 import { surt } from "../../archive/captures/surt.ts";
+import { timestampText } from "../../archive/captures/timestamp.ts";
 import type { IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument } from "../index/ledger.ts";
 import { POSITIONS } from "../index/postings.ts";
@@ -20,6 +21,13 @@ const VALUE_CHARS = 1_000;
 const TOKEN_CHARS = 200;
 /** In the key of a form response, this follows the address. */
 export const FORM_MARK = "?__wb_method=";
+
+/**
+ * A document with a borrowed text has two more `keys`: that of the original, and the original's time after this mark.
+ * No key of a URL begins with a space.
+ */
+export const BORROWED_MARK = " borrowed ";
+export const borrowedAt = (time: number): string => `${BORROWED_MARK}${timestampText(time)}`;
 
 const WORDS = { type: "text", analyzer: "whitespace", norms: false };
 const FILTERED = { type: "keyword", doc_values: false };
@@ -137,11 +145,14 @@ function keysOf({ urlkey, url }: LedgerDocument): readonly string[] {
 }
 
 /** The fields that change when captures are added or withdrawn. */
-function captureMembers({ sightings }: LedgerDocument, rev: number): object {
+function captureMembers(document: LedgerDocument, rev: number): object {
+  const { sightings, original } = document;
+  const borrowed = original === undefined ? [] : [keyOf(original.urlkey), borrowedAt(original.timestamp)];
   const last = sightings.at(-1)?.timestamp ?? 0;
   return {
     sightings: sightings.map(({ timestamp, file }) => ({ timestamp, file })),
-    files: [...new Set(sightings.map(({ file }) => file))],
+    keys: [...keysOf(document), ...borrowed],
+    files: [...new Set([...sightings, ...(original === undefined ? [] : [original])].map(({ file }) => file))],
     times: [...new Set(sightings.map(({ timestamp }) => timestamp))],
     captured: [...new Set(sightings.filter(({ isCapture }) => isCapture).map(({ timestamp }) => timestamp))],
     last,
@@ -159,7 +170,7 @@ export function bulkLines({ rev, doc, document }: Change): Buffer {
   const { json, page, collection, tie } = document;
   if (json === undefined) return Buffer.concat([line({ update: { _id: String(doc) } }), line({ doc: captures })]);
   const place = { doc, page, collection, tie, is_repeat: document.isRepeat, text_bytes: json.length };
-  const keys = { urlkey: keyOf(document.urlkey), keys: keysOf(document), digest: keywordOf(document.digest) };
+  const keys = { urlkey: keyOf(document.urlkey), digest: keywordOf(document.digest) };
   // Two JSON objects are joined into one.
   const more = line({ ...place, ...keys, ...captures }).subarray(1);
   return Buffer.concat([line({ index: versioned }), json.subarray(0, -1), Buffer.from(","), more]);

@@ -23,8 +23,8 @@ export function openExportTarget({ file, source, post }: TargetParts, options: E
   const running = exporter.run(stop.signal);
   const paced: IndexSource = {
     ...source,
-    captures: async function* (blob, signal) {
-      for await (const capture of source.captures(blob, signal)) {
+    captures: async function* (blob, signal, wanted) {
+      for await (const capture of source.captures(blob, signal, wanted)) {
         await exporter.room(signal);
         yield capture;
       }

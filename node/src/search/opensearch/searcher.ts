@@ -23,8 +23,8 @@ import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText, WINDOW } from "../query/shown-hits.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
-import { keyOf } from "./documents.ts";
-import { permittedDocuments, visibleDocuments } from "./filters.ts";
+import { BORROWED_MARK, keyOf } from "./documents.ts";
+import { dependsOnTime, permittedDocuments, visibleDocuments } from "./filters.ts";
 import { HitReader } from "./presentation.ts";
 import { all, type Hit, type Query, type SearchSession } from "./requests.ts";
 import { countedDocuments, frequenciesOf, lastDocumentOf, type Overview, Overviews } from "./statistics.ts";
@@ -34,11 +34,11 @@ import { matchingAt, type ResolvedWords, resolveWords } from "./words.ts";
 const ROUNDING = 1 + 1e-6;
 const TITLES_PER_REQUEST = 5_000;
 
-const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes"] as const;
-const TEXTS = ["urlkey", "digest", "host"] as const;
+const NUMBERS = ["doc", "page", "tie", "depth", "simhash_a", "simhash_b", "text_bytes", "year"] as const;
+const TEXTS = ["urlkey", "digest", "host", "mime"] as const;
 /** An index of an earlier format is searched until its replacement is verified. Format 1 has no `text_bytes` and no stored title. */
 type RankedFields = Record<Exclude<(typeof NUMBERS)[number], "text_bytes">, [number]> &
-  Record<(typeof TEXTS)[number], [string]> & { readonly text_bytes?: [number] };
+  Record<(typeof TEXTS)[number], [string]> & { readonly text_bytes?: [number]; readonly language?: [string] };
 type Match = Omit<Candidate, "score" | "positionFeatures"> & { readonly tie: number; readonly sizeBytes: number };
 
 export interface TitlesInput extends Pick<CollectionScope, "withdrawnFiles"> {
@@ -133,7 +133,10 @@ export class Searcher {
     for (let from = 0; from < urlkeys.length; from += TITLES_PER_REQUEST) {
       const urlkey = urlkeys.slice(from, from + TITLES_PER_REQUEST).map(keyOf);
       const { hits } = await session.search<Hit<never, { urlkey: [string]; title?: [string] }>>({
-        query: all([visible, { terms: { urlkey } }, { term: { has_title: true } }]),
+        query: all(
+          [visible, { terms: { urlkey } }, { term: { has_title: true } }],
+          [{ prefix: { keys: BORROWED_MARK } }],
+        ),
         size: urlkey.length,
         collapse: { field: "urlkey" },
         sort: [{ times: { order: "asc", mode: "min" } }],
@@ -218,7 +221,7 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
     ...(counting.hasRepeats && { collapse: { field: "page" } }),
     track_total_hits: true,
     stored_fields: "_none_",
-    docvalue_fields: [...NUMBERS, ...TEXTS],
+    docvalue_fields: [...NUMBERS, ...TEXTS, "language"],
     aggs: countAggregations(counting),
     ...session.timeout,
   };
@@ -234,7 +237,7 @@ async function searchLevel(session: SearchSession, level: Level, search: LevelSe
     level,
     counts: hits.length < size && counting.hasRepeats ? { ...counts, total: hits.length } : counts,
     documents: total.value,
-    matches: hits.map((hit) => matchOf(hit, level, words.units.length)),
+    matches: hits.map((hit) => ({ ...matchOf(hit, level, words.units.length), facets: facetsOf(hit, counting) })),
     rest: isOneEach ? lowest : undefined,
   };
 }
@@ -253,6 +256,12 @@ function matchOf({ fields, matched_queries }: Hit<never, RankedFields>, level: L
     level,
     impacts: Uint8Array.from({ length: units }, (_none, unit) => Math.round(matched_queries?.[unit] ?? 0)),
   };
+}
+
+/** `undefined` if the stored year may be that of a hidden capture. */
+function facetsOf({ fields }: Hit<never, RankedFields>, { bounds }: Counting): Match["facets"] {
+  if (dependsOnTime(bounds)) return undefined;
+  return { type: fields.mime[0], language: fields.language?.[0] ?? "", year: String(fields.year[0]) };
 }
 
 /** Each page once, with the strictest level at which it matches. */

@@ -15,7 +15,7 @@ interface FoundDocs {
   readonly newest: Float64Array | undefined;
 }
 
-export function commonest(counts: readonly FacetCount[], max: number): FacetCount[] {
+export function commonest<F extends FacetCount>(counts: readonly F[], max: number): F[] {
   return counts.toSorted((a, b) => b.count - a.count || (a.value < b.value ? -1 : 1)).slice(0, max);
 }
 

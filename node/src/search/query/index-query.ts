@@ -45,6 +45,7 @@ export interface RankedDocument {
 export interface FacetCount {
   readonly value: string;
   readonly count: number;
+  readonly isEstimate?: boolean;
 }
 
 export interface Facets {
@@ -90,6 +91,8 @@ export interface Candidate extends RankedDocument {
   readonly impacts: Uint8Array;
   /** Path segments of its URL. */
   readonly depth: number;
+  /** Its values in the facets, empty where it has none; absent if they are not known. */
+  readonly facets?: { readonly type: string; readonly language: string; readonly year: string } | undefined;
   /** Absent for documents ranked far below the best. */
   readonly positionFeatures: PositionFeatures | undefined;
 }

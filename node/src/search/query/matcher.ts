@@ -6,7 +6,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { countOf } from "../../protocol/document-samples.ts";
 import { POSITIONS } from "../index/postings.ts";
 import { bestMatches, type ScoredDocument } from "./best-matches.ts";
-import { DocColumns } from "./doc-columns.ts";
+import { DocColumns, yearOf } from "./doc-columns.ts";
 import { docFilters } from "./doc-filter.ts";
 import { countFacets, MERGED_FACET_VALUES, SHOWN_VALUES } from "./facets.ts";
 import { PositionFeatureReader } from "./features.ts";
@@ -138,7 +138,7 @@ export class Matcher {
       const last = tried.at(-1)?.level ?? 0;
       const candidates = ranked
         .filter(({ hit }) => matchesVisibleText(hit))
-        .map((hit): Candidate => reader.candidate(hit, levelOf.get(hit.hit.doc) ?? last));
+        .map((hit): Candidate => reader.candidate(hit, levelOf.get(hit.hit.doc) ?? last, evaluated.visibility));
       const levels = tried.map((matches) => ({
         level: matches.level,
         ...this.#counts(matches, evaluated, MERGED_FACET_VALUES),
@@ -373,8 +373,9 @@ class CandidateReader implements RankingSource<ScoredDocument> {
     };
   }
 
-  candidate(ranked: RankedHit<ScoredDocument>, level: Level): Candidate {
+  candidate(ranked: RankedHit<ScoredDocument>, level: Level, visibility: Pick<Visibility, "newest">): Candidate {
     const { hit } = ranked;
+    const { mime, mimes, language, languages } = this.#columns;
     return {
       ...this.document(ranked),
       ...this.key(hit),
@@ -382,6 +383,11 @@ class CandidateReader implements RankingSource<ScoredDocument> {
       level,
       impacts: hit.impacts,
       depth: this.depth(hit),
+      facets: {
+        type: mimes.value(mime[hit.doc] ?? 0),
+        language: languages.value(language[hit.doc] ?? 0),
+        year: String(yearOf(visibility.newest(hit.doc))),
+      },
       positionFeatures: this.#cache.get(hit.doc),
     };
   }

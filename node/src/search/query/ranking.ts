@@ -3,8 +3,10 @@
  * best hits it also considers how close together the words are, and how much of the title they cover. A node uses this
  * for its own hits and for those of its peers, so that they form one order. Pure.
  */
+
 import { IMPACT_MAX } from "../index/impact.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
+import { WINDOW } from "./shown-hits.ts";
 
 /** Name of these rules. Change it whenever a change here or in features.ts changes any score. */
 export const SCORER = "archivestream-2";
@@ -135,7 +137,10 @@ export function rankHits<H>(
   const better = (a: RankedHit<H>, b: RankedHit<H>): number =>
     b.score - a.score || source.tie(a.hit) - source.tie(b.hit) || compareKeys(source.key(a.hit), source.key(b.hit));
   const byRoughScore = hits.map((hit) => ({ hit, score: roughScore(source.impacts(hit), weights) })).toSorted(better);
-  return byRoughScore
+  // Rescoring can lower a score. Without a fixed window, such hits would sink to the end of however many were asked for,
+  // and so appear again on each further page of results.
+  const reordered = byRoughScore
+    .slice(0, WINDOW)
     .map(({ hit, score }, rank) => {
       const positionFeatures = rank < RESCORED_HITS && weights.length > 0 ? source.positionFeatures(hit) : undefined;
       return {
@@ -144,4 +149,5 @@ export function rankHits<H>(
       };
     })
     .toSorted(better);
+  return [...reordered, ...byRoughScore.slice(WINDOW)];
 }

@@ -9,13 +9,15 @@ import { prepared } from "../../archive/storage/database.ts";
 import { tuneEngineForSearch } from "../../platform/lifecycle/engine-flags.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { FullTextError } from "../index/errors.ts";
-import { inodeOf, isDamage, openReader } from "../index/schema.ts";
+import { hasBorrowedTexts, inodeOf, isDamage, openReader } from "../index/schema.ts";
 import { Matcher } from "./matcher.ts";
 import type { ReaderCalls } from "./reader-pool.ts";
 
 const TITLES = `SELECT p.urlkey, d.title, min(d.first) FROM json_each(:urlkeys) requested
   CROSS JOIN pages p ON p.collection = :collection AND p.urlkey = requested.value
-  JOIN docs d ON d.page = p.id WHERE d.title <> '' GROUP BY p.id`;
+  JOIN docs d ON d.page = p.id WHERE d.title <> ''`;
+/** The original of a borrowed text may be hidden, which the caller does not check. */
+const IS_OWN = "AND d.id NOT IN (SELECT doc FROM borrowed)";
 
 /** The titles of pages at their first capture, by key. Pages that are not indexed are omitted. */
 function pageTitles(
@@ -23,7 +25,8 @@ function pageTitles(
   collection: string,
   urlkeys: readonly string[],
 ): ReadonlyMap<string, string> {
-  const rows = prepared(database, TITLES).all({ collection, urlkeys: JSON.stringify(urlkeys) });
+  const sql = `${TITLES} ${hasBorrowedTexts(database) ? IS_OWN : ""} GROUP BY p.id`;
+  const rows = prepared(database, sql).all({ collection, urlkeys: JSON.stringify(urlkeys) });
   return new Map(rows.map((row) => [String(row["urlkey"]), String(row["title"])]));
 }
 

@@ -4,6 +4,7 @@
  */
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { surt } from "../../archive/captures/surt.ts";
+import { hasBorrowedTexts } from "../index/schema.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { CollectionScope, HiddenRange, IndexQuery } from "./index-query.ts";
 
@@ -19,6 +20,10 @@ const IN_RANGE = "SELECT id FROM pages WHERE collection = :collection AND urlkey
 const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = p.id
   WHERE p.collection = :collection AND p.urlkey >= :keyFrom AND p.urlkey < :keyTo
     AND instr(p.urlkey, '__wb_method=') > 0`;
+/** The captures of documents that have borrowed their text from a capture in a range of keys and times. */
+const BORROWED_FROM_RANGE = `SELECT s.page, s.timestamp FROM borrowed b JOIN docs d ON d.id = b.doc
+  JOIN sightings s ON s.page = d.page AND s.doc = d.id
+  WHERE b.collection = :collection AND b.urlkey >= :keyFrom AND b.urlkey < :keyTo AND b.timestamp BETWEEN :from AND :to`;
 /** Sorts after all keys with the same prefix. */
 const LAST = "\u{10ffff}";
 /** Maximum number of cached rule sets. Usually there are two: for anonymous callers, and for token holders. */
@@ -36,6 +41,7 @@ export interface HiddenPages {
 }
 
 const ALWAYS: HiddenTimes = [0, 99_999_999_999_999];
+const ALL_TIMES = { timeFrom: String(ALWAYS[0]), timeTo: String(ALWAYS[1]) };
 
 /** Whether any page of the collection may be hidden, regardless of the time of its captures. */
 export function hidesPages({ exclude, withdrawn = [] }: CollectionScope): boolean {
@@ -73,7 +79,7 @@ export class ExcludedPages {
 
   #hiddenBy(rules: readonly Required<Pick<CollectionScope, "name" | "exclude" | "withdrawn">>[]): HiddenPages {
     const pages = new Uint8Array(this.#columns.maxPage + 1);
-    const times = new Map<number, readonly HiddenTimes[]>();
+    const times = new Map<number, HiddenTimes[]>();
     for (const { name, exclude, withdrawn } of rules) {
       for (const prefix of exclude) {
         for (const page of this.#pagesIn(name, prefix, `${prefix}${LAST}`)) pages[page] = 1;
@@ -81,8 +87,22 @@ export class ExcludedPages {
       for (const range of withdrawn) {
         for (const page of this.#pagesIn(name, range.keyFrom, range.keyTo)) hide({ pages, times }, page, range);
       }
+      const excluded = exclude.map((prefix) => ({ keyFrom: prefix, keyTo: `${prefix}${LAST}`, ...ALL_TIMES }));
+      this.#hideRevisits({ pages, times }, name, [...excluded, ...withdrawn]);
     }
     return { pages, times };
+  }
+
+  /** Hides the revisits of other URLs whose originals are in these ranges. */
+  #hideRevisits(hidden: Hiding, collection: string, ranges: readonly HiddenRange[]): void {
+    if (!hasBorrowedTexts(this.#database)) return;
+    const borrowed = this.#database.prepare(BORROWED_FROM_RANGE);
+    for (const { keyFrom, keyTo, timeFrom, timeTo } of ranges) {
+      for (const row of borrowed.iterate({ collection, keyFrom, keyTo, from: Number(timeFrom), to: Number(timeTo) })) {
+        const time = String(row["timestamp"]);
+        hide(hidden, Number(row["page"]), { timeFrom: time, timeTo: time });
+      }
+    }
   }
 
   *#pagesIn(collection: string, keyFrom: string, keyTo: string): Generator<number, void> {
@@ -104,16 +124,22 @@ export class ExcludedPages {
   }
 }
 
+interface Hiding extends HiddenPages {
+  readonly times: Map<number, HiddenTimes[]>;
+}
+
 function hide(
-  { pages, times }: { readonly pages: Uint8Array; readonly times: Map<number, readonly HiddenTimes[]> },
+  { pages, times }: Hiding,
   page: number,
-  { timeFrom, timeTo }: HiddenRange,
+  { timeFrom, timeTo }: Pick<HiddenRange, "timeFrom" | "timeTo">,
 ): void {
   if (pages[page] === 1) return;
   const hidden: HiddenTimes = [Number(timeFrom), Number(timeTo)];
   const isAlways = hidden[0] <= ALWAYS[0] && hidden[1] >= ALWAYS[1];
   pages[page] = isAlways ? 1 : 2;
-  times.set(page, [...(times.get(page) ?? []), hidden]);
+  const known = times.get(page);
+  if (known === undefined) times.set(page, [hidden]);
+  else known.push(hidden);
 }
 
 /** What decides which captures a query may see. */

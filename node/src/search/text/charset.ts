@@ -61,9 +61,21 @@ function isUtf8(bytes: Uint8Array): boolean {
 /** Begins a change of character set in encodings such as ISO-2022-JP. Their bytes are also valid UTF-8. */
 const ESCAPE = 0x1b;
 
+/** The bytes that tell charsets apart. Long scripts and styles in plain ASCII may precede them. */
+function sampleOf(bytes: Uint8Array): Uint8Array {
+  let start = 0;
+  while (start < bytes.length && isAscii(bytes.subarray(start, start + DETECTION_BYTES))) start += DETECTION_BYTES;
+  if (start >= bytes.length) return bytes.subarray(0, DETECTION_BYTES);
+  const first = start + bytes.subarray(start).findIndex((byte) => byte > 0x7f);
+  const from = first < DETECTION_BYTES / 2 ? 0 : first - CONTEXT_BYTES;
+  return bytes.subarray(from, from + DETECTION_BYTES);
+}
+/** Statistics of Western languages need the ASCII letters around the others. */
+const CONTEXT_BYTES = 512;
+
 /** Detected charset: UTF-8 when the bytes are valid UTF-8 (chance agreement is negligible), else by statistics. */
 function detectCharset(bytes: Uint8Array): string {
-  const head = bytes.subarray(0, DETECTION_BYTES);
+  const head = sampleOf(bytes);
   const valid = isUtf8(head);
   if (valid && !head.includes(ESCAPE)) return "utf-8";
   const guess = chardet.detect(head)?.toLowerCase();
@@ -104,12 +116,48 @@ const WIDE_BYTES = 256;
 /** Charsets that are often declared by default. Text beyond ASCII that really uses them is hardly ever valid UTF-8. */
 const COMMON_DEFAULTS = /^(?:iso-?8859|windows-125|cp125|latin|us-ascii|ascii|x-user-defined|utf-?16|ucs-?2|unicode$)/;
 
-/** The declared charset, unless the bytes prove it wrong. */
-function corrected(declared: string, bytes: Uint8Array): string {
-  const head = bytes.subarray(0, DETECTION_BYTES);
-  const isWide = /^(?:utf-?16|ucs-?2|unicode$)/.test(declared);
-  return COMMON_DEFAULTS.test(declared) && (isWide || !isAscii(head)) && isUtf8(head) ? "utf-8" : declared;
+/** What servers send when nobody has configured them. */
+const WESTERN = /^(?:iso-?8859-1|windows-1252|cp1252|latin-?1|us-ascii|ascii)$/;
+/** With fewer bytes beyond ASCII, text in another charset can be valid UTF-8 by chance. */
+const CONVINCING_BYTES = 24;
+
+/**
+ * The declared charset, unless the bytes prove it wrong.
+ *
+ * @param inner - reads the charset that the text itself declares
+ */
+function corrected(declared: string, bytes: Uint8Array, inner: () => string | undefined): string {
+  const head = sampleOf(bytes);
+  if (/^(?:utf-?16|ucs-?2|unicode$)/.test(declared)) return isUtf8(head) ? "utf-8" : declared;
+  if (/^utf-?8$/.test(declared) || isAscii(head)) return declared;
+  const runs =
+    Buffer.from(head)
+      .toString("latin1")
+      .match(/[\x80-\xff]+/g) ?? [];
+  const beyondAscii = runs.join("").length;
+  if (isUtf8(head) && (COMMON_DEFAULTS.test(declared) || beyondAscii >= CONVINCING_BYTES)) return "utf-8";
+  return WESTERN.test(declared) ? (otherThanWestern(bytes, runs, inner()) ?? declared) : declared;
 }
+
+/**
+ * @param runs - of bytes beyond ASCII
+ * @param inner - the charset that the text itself declares
+ */
+function otherThanWestern(bytes: Uint8Array, runs: readonly string[], inner: string | undefined): string | undefined {
+  if (inner !== undefined && !WESTERN.test(inner) && !inner.startsWith("utf")) return inner;
+  // Western words have single letters beyond ASCII, not whole runs of different ones. Parts in UTF-8 have such runs too.
+  const words = runs.filter((run) => new Set(run).size > 2 && !isUtf8(Buffer.from(run, "latin1"))).join("");
+  return words.length >= CONVINCING_BYTES && words.length * 2 > runs.join("").length ? detectCharset(bytes) : undefined;
+}
+
+/** The share of the characters beyond ASCII that could not be decoded. */
+function errorShare(text: string): number {
+  if (!text.includes("\ufffd")) return 0;
+  const beyondAscii = text.replace(/[\0-\x7f]+/g, "");
+  return 1 - beyondAscii.replaceAll("\ufffd", "").length / beyondAscii.length;
+}
+/** Below this share, the charset is right, and the page includes some text in another one. */
+const MAX_ERROR_SHARE = 0.5;
 
 /** @param charset - a name that the decoder knows */
 export function decodeAs(bytes: Uint8Array, charset: string): string {
@@ -141,11 +189,13 @@ export function shownCharset(page: Uint8Array, contentType: string | undefined):
 export function decodeText(bytes: Uint8Array, contentType: string | undefined, markup: boolean): DecodedText {
   const sure = markedCharset(bytes) ?? wideCharset(bytes);
   if (sure !== undefined) return { text: decodeAs(bytes, sure), charset: sure };
-  const declared = declaredCharset(contentType) ?? (markup ? innerCharset(bytes) : undefined);
-  const charset = declared === undefined ? detectCharset(bytes) : corrected(declared, bytes);
-  const text = decodeAs(bytes, charset);
-  // If all characters beyond ASCII were decoded as U+FFFD, the declaration is wrong: pages may claim to be UTF-8.
-  if (declared === undefined || !text.includes("\ufffd") || /[^\0-\x7f\ufffd]/.test(text)) return { text, charset };
-  const detected = detectCharset(bytes);
-  return { text: decodeAs(bytes, detected), charset: detected };
+  const inner = (): string | undefined => (markup ? innerCharset(bytes) : undefined);
+  const declared = declaredCharset(contentType) ?? inner();
+  const decoded = (charset: string): DecodedText => ({ text: decodeAs(bytes, charset), charset });
+  if (declared === undefined) return decoded(detectCharset(bytes));
+  const first = decoded(corrected(declared, bytes, inner));
+  if (errorShare(first.text) <= MAX_ERROR_SHARE) return first;
+  // The declaration is wrong: many pages claim to be UTF-8.
+  const second = decoded(inner() ?? first.charset);
+  return errorShare(second.text) <= MAX_ERROR_SHARE ? second : decoded(detectCharset(bytes));
 }

@@ -1,5 +1,5 @@
 /** The page of search results: hits, filters and coverage. Pure. */
-import type { ArchiveReport, FederatedHit, FederatedResponse } from "../../archive/services/search-services.ts";
+import type { ArchiveReport, Facet, FederatedHit, FederatedResponse } from "../../archive/services/search-services.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { errorNotice, joined } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
@@ -33,6 +33,12 @@ export interface SearchPage {
   readonly addresses: readonly AddressFound[];
   /** For a query that is a single tag. */
   readonly files: readonly TaggedFile[];
+  /** Number of further files with that tag. */
+  readonly moreFiles: number;
+  /** The query in its plain spelling, which shows its filters as they were applied. */
+  readonly understood: string;
+  /** Maximum number of hits in each download. */
+  readonly downloadLimits: { readonly csv: number; readonly warc: number };
   /** When this archive captured each hit; empty for hits that only others have. */
   readonly captured: readonly (readonly string[])[];
   /** This archive's id. */
@@ -46,7 +52,7 @@ export function searchPage(page: SearchPage, language: Language): string {
   const { link, answer, refusal, addresses, files } = page;
   const main = html`<h1 class="unseen">${t.heading(link.q)}</h1>
 ${addresses.length > 0 ? addressBox(addresses, language) : undefined}
-${files.length > 0 ? fileBox(files, language) : undefined}
+${files.length > 0 ? fileBox(page, language) : undefined}
 ${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${answer === undefined || (answer.hits.length === 0 && addresses.length + files.length > 0) ? undefined : results(page, answer, language)}`;
   return pageOf({ language, title: link.q, main, query: link.q, collections: link.collection });
@@ -61,12 +67,12 @@ function addressBox(addresses: readonly AddressFound[], language: Language): Htm
   return html`<section class="box" aria-labelledby="held"><h2 id="held">${t.urlFound}</h2><ul class="plain">${rows}</ul></section>`;
 }
 
-function fileBox(files: readonly TaggedFile[], language: Language): Html {
+function fileBox({ files, moreFiles }: SearchPage, language: Language): Html {
   const t = TEXTS[language];
   const rows = files.map(
     (file) => html`<li>${fileLink(file, language)} <span class="facts">${t.inCollection(file.collection)}</span></li>`,
   );
-  return html`<section class="box" aria-labelledby="files"><h2 id="files">${t.taggedFiles}</h2><ul class="plain">${rows}</ul></section>`;
+  return html`<section class="box" aria-labelledby="files"><h2 id="files">${t.taggedFiles}</h2><ul class="plain">${rows}</ul>${moreFiles > 0 ? html`<p class="facts">${t.moreFiles(moreFiles)}</p>` : undefined}</section>`;
 }
 
 function results(page: SearchPage, response: FederatedResponse, language: Language): Html {
@@ -76,7 +82,7 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div>
 ${summary(page, response, language)}
-${activeFilters(link, language)}
+${activeFilters({ ...link, q: page.understood }, language)}
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
 ${paging(page, response, language)}${downloads(page, response, language)}
@@ -103,14 +109,17 @@ function noResults({ offset = 0 }: SearchLink, language: Language): Html {
 
 /** The number of results and the coverage in one line, which expands into a list of the archives. */
 function summary({ link, self }: SearchPage, response: FederatedResponse, language: Language): Html {
-  const t = TEXTS[language];
-  const pages = t.pages(response.total);
-  const found = response.totalIsLowerBound && response.total > 0 ? t.atLeast(pages) : pages;
   const archives = [response.coverage.local, ...response.peers];
   const rows = archives.map((archive) => archiveRow(archive, archive.node_id === self, language));
-  return html`<details class="asked"><summary><strong>${found}</strong> · ${coverageOf(link, response, language)}</summary>
+  return html`<details class="asked"><summary><strong>${totalOf(response, language)}</strong> · ${coverageOf(link, response, language)}</summary>
 ${response.notice === undefined ? undefined : html`<p>${inEnglish(capital(response.notice))}.</p>`}
 <ul>${rows}</ul></details>`;
+}
+
+function totalOf({ total, totalIsLowerBound, totalEstimate = total }: FederatedResponse, language: Language): string {
+  const t = TEXTS[language];
+  if (totalEstimate > total) return t.about(t.pages(totalEstimate));
+  return totalIsLowerBound && total > 0 ? t.atLeast(t.pages(total)) : t.pages(total);
 }
 
 const RESPONDED: ReadonlySet<string> = new Set(["ok", "partial", "not_needed"]);
@@ -239,22 +248,32 @@ function facets(link: SearchLink, { facets: found }: FederatedResponse, language
 /** One value for all hits narrows nothing. */
 function facet(
   title: string,
-  values: readonly { readonly value: string; readonly count: number }[],
+  values: readonly Facet[],
   language: Language,
   linkOf: (value: string) => SearchLink,
 ): Html | undefined {
   if (values.length < 2) return undefined;
-  const items = values.map(
-    ({ value, count }) =>
-      html`<li><a href="${searchPath(linkOf(value))}">${value}</a> <span class="count">${FORMATS[language].number(count)}</span></li>`,
-  );
+  const items = values.map(({ value, count, isEstimate }) => {
+    const number = FORMATS[language].number(count);
+    const shown = isEstimate === true ? TEXTS[language].estimate(number) : number;
+    return html`<li><a href="${searchPath(linkOf(value))}">${value}</a> <span class="count">${shown}</span></li>`;
+  });
   return html`<details open><summary>${title}</summary><ul>${items}</ul></details>`;
 }
 
-function downloads({ link }: SearchPage, { hits }: FederatedResponse, language: Language): Html | undefined {
+function downloads(
+  { link, downloadLimits: { csv, warc } }: SearchPage,
+  { hits, total, totalEstimate = total }: FederatedResponse,
+  language: Language,
+): Html | undefined {
   if (hits.length === 0) return undefined;
-  const query = searchPath({ ...link, offset: 0, snapshot: undefined }).replace("/search?", "");
-  return html`<p class="facts">${TEXTS[language].downloads(`/search.csv?${query}`, `/search.warc.gz?${query}`)}</p>`;
+  const t = TEXTS[language];
+  const { number } = FORMATS[language];
+  const path = (suffix: string, scope = link.scope): string =>
+    searchPath({ ...link, scope, offset: 0, snapshot: undefined }).replace("/search?", `/search.${suffix}?`);
+  const limits = csv < warc ? t.jointLimit(number(csv), number(warc), path("csv", "local")) : t.limit(number(csv));
+  return html`<p class="facts">${t.downloads(path("csv"), path("warc.gz"))}</p>
+${totalEstimate > csv ? html`<p class="facts">${limits}</p>` : undefined}`;
 }
 
 function paging({ link, reach }: SearchPage, response: FederatedResponse, language: Language): Html | undefined {

@@ -9,6 +9,8 @@ test.each([
   ["fern tag:shade", "local"],
   ['fern -TAG:"deep shade"', "local"],
   ['"a fern"tag:shade', "local"],
+  ["“price tag:5”", "federation"],
+  ["fern tag：shade", "local"],
   ["price tag: 5", "federation"],
   ['"price tag:5"', "federation"],
   ['title:"price tag:5" hashtag:fern', "federation"],

@@ -2,8 +2,10 @@
 import Type, { type Static } from "typebox";
 import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
 import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
-import { ANONYMOUS, type Caller } from "../../archive/caller.ts";
+import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
+
+import { canonicalQuery } from "../../search/canonical-query.ts";
 import { CollectionName } from "../responses/schemas.ts";
 import { periodIn, typedDate } from "./typed-date.ts";
 
@@ -61,15 +63,10 @@ export const SearchQuery = Type.Object(
 const QUERY_PART = /(-?tag:\S)|"[^"]*"?|[^\s"]+/giu;
 
 function hasTagFilter(query: string): boolean {
-  return [...query.matchAll(QUERY_PART)].some(([, tag]) => tag !== undefined);
+  return [...canonicalQuery(query).matchAll(QUERY_PART)].some(([, tag]) => tag !== undefined);
 }
 
-/**
- * Peers may have collections that this archive does not have, so only a local query is refused for them. A collection
- * that the caller may not read counts as one of these, so that the response does not confirm its name.
- *
- * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
- */
+/** A collection that the caller may not read is treated like one that does not exist, so that its name stays secret. */
 export function searchRequestOf(
   { collection: named, timeout_ms: timeoutMs, ...query }: Static<typeof SearchQuery>,
   caller: Caller,
@@ -77,8 +74,7 @@ export function searchRequestOf(
 ): FederatedRequest {
   // Tags exist only in this archive.
   const params = { ...query, scope: hasTagFilter(query.q) ? ("local" as const) : query.scope };
-  const held = params.scope === "local" ? named : named?.filter((name) => access.isReadable(caller, name));
-  const readable = held === undefined ? access.allReadable(caller) : held.map((name) => access.readable(caller, name));
+  const readable = access.allReadable(caller).filter(({ name }) => named?.includes(name) ?? true);
   return {
     ...params,
     from: periodIn("from", params.from)?.from,
@@ -93,21 +89,22 @@ export function searchRequestOf(
 /**
  * Searches this archive and its peers, and reports which of the named collections this archive does not have.
  *
- * @throws {AccessError} `COLLECTION_UNKNOWN` when there is no peer that could have them; whatever the search throws
+ * @throws {AccessError} `COLLECTION_UNKNOWN` when no peer has one of those either; whatever the search throws
  */
 export async function searchArchives(
   federated: FederatedSearchService,
   search: FederatedRequest,
-  access: AccessPolicy,
   signal: AbortSignal,
 ): Promise<FederatedResponse> {
+  const elsewhere = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
+  if (search.scope === "local") refuseUnknown(elsewhere);
   const result = await federated.search(search, signal);
-  const [first, ...others] = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
-  if (first === undefined) return result;
-  if (result.coverage.peers.selected === 0 && result.peers.length === 0) {
-    if (search.audience === "public") throw access.unreadable(ANONYMOUS, first);
-    throw new AccessError("COLLECTION_UNKNOWN", { collection: first });
-  }
-  const names = [first, ...others].map((name) => `"${name}"`).join(", ");
+  refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
+  if (elsewhere.length === 0) return result;
+  const names = elsewhere.map((name) => `"${name}"`).join(", ");
   return { ...result, notice: result.notice ?? `not in this archive, so only peers were asked for them: ${names}` };
+}
+
+function refuseUnknown([collection]: readonly string[]): void {
+  if (collection !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
 }

@@ -24,6 +24,7 @@ const Facets = Type.Array(
   Type.Object({
     value: Type.String({ description: "Value to add to `q`" }),
     count: Type.Integer({ minimum: 0, description: "Pages with this value" }),
+    isEstimate: Type.Optional(Type.Boolean({ description: "Present if `count` may be too high or too low" })),
   }),
 );
 
@@ -82,12 +83,16 @@ const Coverage = Type.Object({
 });
 
 const Reply = Type.Object({
-  total: Type.Integer({
-    minimum: 0,
-    description:
-      "Across several archives this is an estimate when it is a lower bound, because they can have the same pages",
-  }),
-  totalIsLowerBound: Type.Boolean(),
+  total: Type.Integer({ minimum: 0, description: "Matching pages; one that several archives have counts once" }),
+  totalIsLowerBound: Type.Boolean({ description: "False if `total` is exact. True if there may be more pages" }),
+  totalEstimate: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description:
+        "The likely number of pages in the archives that responded. Present if they may have the same pages, and " +
+        "did not send all their matches",
+    }),
+  ),
   hits: Type.Array(Hit),
   facets: Type.Object(
     {
@@ -98,9 +103,7 @@ const Reply = Type.Object({
       collection: Type.Optional(Facets),
     },
     {
-      description:
-        "The ten most frequent values of each, estimated like `total`; `collection` only if no other archive " +
-        "responded",
+      description: "The ten most frequent values of each; `collection` only if no other archive responded",
     },
   ),
   snapshot: Type.Optional(
@@ -134,7 +137,7 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
     async (request) => {
       const search = searchRequestOf(request.query, options.callerOf(request), options.access);
       const signal = deadlineSignal(request, options.deadlineMs);
-      const result = await searchArchives(options.federated, search, options.access, signal);
+      const result = await searchArchives(options.federated, search, signal);
       return shape(result, options.nodeId());
     },
   );

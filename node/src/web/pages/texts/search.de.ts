@@ -8,6 +8,7 @@ export const de: typeof en = {
   heading: (query) => `Ergebnisse für ${query}`,
   invalid: (reason) => html`Ungültige Suchanfrage: ${reason}.`,
   taggedFiles: "Dateien mit diesem Schlagwort",
+  moreFiles: (files) => `und ${count(files, "weitere Datei", "weitere Dateien")}`,
   urlFound: "Diese URL ist im Archiv",
   lastCaptured: (collection, date) => html`in ${collection}, zuletzt aufgenommen am ${date}`,
   allCaptures: "alle Aufnahmen",
@@ -17,6 +18,8 @@ export const de: typeof en = {
   tips: html`Versuchen Sie weniger Wörter, eine andere Schreibweise oder einen Wortanfang wie <code>biblio*</code>. Eine URL wie <code>example.org/about</code> findet deren Aufnahmen.`,
   pages: (pages) => count(pages, "Seite", "Seiten"),
   atLeast: (pages) => `Mindestens ${pages}`,
+  about: (pages) => `Etwa ${pages}`,
+  estimate: (count) => `ca.\u00a0${count}`,
   localOnly: "nur dieses Archiv wurde durchsucht",
   searched: (archives) => `durchsucht: ${archives}`,
   nothingSearched: "kein Archiv wurde durchsucht",
@@ -48,6 +51,10 @@ export const de: typeof en = {
   },
   downloads: (csv, warc) =>
     html`Ergebnisse <a href="${csv}" download>als CSV</a> oder ihre Aufnahmen in diesem Archiv <a href="${warc}" download>als WARC</a> herunterladen`,
+  limit: (hits) =>
+    `Downloads enthalten nur die ersten ${hits} Ergebnisse. Grenzen Sie die Suche ein, um die übrigen zu erhalten.`,
+  jointLimit: (hits, own, csv) =>
+    html`Die CSV-Datei enthält nur die ersten ${hits} Ergebnisse, weil sie andere Archive einschließt. Die WARC-Datei und eine <a href="${csv}" download>CSV-Datei nur dieses Archivs</a> enthalten bis zu ${own}.`,
   paging: "Weitere Ergebnisse",
   previous: "Vorherige Ergebnisse",
   next: "Nächste Ergebnisse",

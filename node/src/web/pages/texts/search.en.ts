@@ -7,6 +7,7 @@ export const en = {
   heading: (query: string) => `Results for ${query}`,
   invalid: (reason: Html) => html`Invalid query: ${reason}.`,
   taggedFiles: "Files with this tag",
+  moreFiles: (files: number) => `and ${count(files, "more file", "more files")}`,
   urlFound: "This URL is in the archive",
   lastCaptured: (collection: string, date: Html) => html`in ${collection}, last captured ${date}`,
   allCaptures: "all captures",
@@ -16,6 +17,8 @@ export const en = {
   tips: html`Try fewer words, another spelling, or a prefix such as <code>librar*</code>. Enter a URL such as <code>example.org/about</code> to find its captures.`,
   pages: (pages: number) => count(pages, "page", "pages"),
   atLeast: (pages: string) => `At least ${pages}`,
+  about: (pages: string) => `About ${pages}`,
+  estimate: (count: string) => `about\u00a0${count}`,
   localOnly: "only this archive was searched",
   searched: (archives: string) => `searched ${archives}`,
   nothingSearched: "no archive was searched",
@@ -47,6 +50,9 @@ export const en = {
   },
   downloads: (csv: string, warc: string) =>
     html`Download the results <a href="${csv}" download>as CSV</a>, or their captures in this archive <a href="${warc}" download>as WARC</a>`,
+  limit: (hits: string) => `Downloads have only the first ${hits} results. Narrow the search to get the others.`,
+  jointLimit: (hits: string, own: string, csv: string) =>
+    html`The CSV has only the first ${hits} results, because it includes other archives. The WARC and a <a href="${csv}" download>CSV of this archive alone</a> have up to ${own}.`,
   paging: "More results",
   previous: "Previous results",
   next: "Next results",

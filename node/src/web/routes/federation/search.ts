@@ -194,6 +194,7 @@ async function runSearch(
   return {
     ...(message.query_id === undefined ? {} : { query_id: message.query_id }),
     ...forCallerVersion(message, found),
+    ...(named === undefined ? {} : { collections: [...collections] }),
   };
 }
 

@@ -2,8 +2,8 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
-import type { FederatedHit } from "../../../archive/archive.ts";
-import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
+import type { FederatedHit, FederatedResponse } from "../../../archive/archive.ts";
+import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { CallerSlots, takeSlot } from "../../limits/caller-slots.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
@@ -12,6 +12,7 @@ import { originOf } from "../../requests/request-origin.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
 import { csvLine } from "../../responses/csv.ts";
+import { downloadHeaders, MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
 import { PAGE_ROUTE } from "../../responses/send-page.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
@@ -22,8 +23,6 @@ export interface ResultsFilesOptions extends ConsoleRoutesOptions {
 
 const { limit: _limit, offset: _offset, ...Asked } = SearchQuery.properties;
 const Query = Type.Object(Asked);
-/** Hits that can be paged to in this archive. */
-const MAX_HITS = 1_000;
 const BATCH_SIZE = 100;
 const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
 
@@ -32,52 +31,63 @@ export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> 
   const route = { config: COSTLY, schema: { ...PAGE_ROUTE.schema, querystring: Query } } as const;
 
   app.get("/search.csv", route, async (request, reply) => {
-    const hits = await allHits(request, request.query, options);
+    const { hits, response } = await allHits(request, request.query, options);
     const origin = originOf(request);
-    const lines = hits.map((hit) => csvLine(cellsOf(hit, origin)));
+    const lines = hits.map((hit) => csvLine(cellsOf(hit, origin, options.nodeId())));
     return reply
       .type("text/csv; charset=utf-8")
-      .header("content-disposition", 'attachment; filename="search.csv"')
+      .headers(downloadHeaders(response, hits.length, "csv"))
       .send([csvLine(COLUMNS), ...lines].join(""));
   });
 
   app.get("/search.warc.gz", route, async (request, reply) => {
     takeSlot(request, reply, options.callerOf(request), slots);
     // Captures held by peers are not included.
-    const hits = await allHits(request, { ...request.query, scope: "local" }, options);
-    reply.headers({
-      "content-type": "application/warc",
-      "content-disposition": 'attachment; filename="search.warc.gz"',
-    });
+    const { hits, response } = await allHits(request, { ...request.query, scope: "local" }, options);
+    reply.headers({ "content-type": "application/warc", ...downloadHeaders(response, hits.length, "warc.gz") });
     return sendStream(reply, options.services.captureRecords.copy(hits, requestSignal(request)));
   });
 };
 
-/** A federated search can page through fewer hits. */
+interface AllHits {
+  readonly hits: readonly FederatedHit[];
+  /** For the totals, and the archives that responded. */
+  readonly response: FederatedResponse;
+}
+
 async function allHits(
   request: FastifyRequest,
   query: Static<typeof Query>,
   options: ConsoleRoutesOptions,
-): Promise<readonly FederatedHit[]> {
+): Promise<AllHits> {
   const { access, callerOf, federated, deadlineMs } = options;
   const signal = deadlineSignal(request, deadlineMs);
-  const hits: FederatedHit[] = [];
-  for (let snapshot = query.snapshot; ; ) {
-    const more = { limit: BATCH_SIZE, offset: hits.length, ...(snapshot === undefined ? {} : { snapshot }) };
-    const searchQuery = searchRequestOf({ ...query, ...more, collapse: "none" }, callerOf(request), access);
-    const result = await searchArchives(federated, searchQuery, access, signal);
-    hits.push(...result.hits);
-    const most = searchQuery.scope === "local" ? MAX_HITS : SEARCH_LIMITS.size;
-    if (result.hits.length < BATCH_SIZE || hits.length >= most) return hits.slice(0, most);
-    snapshot = result.snapshot ?? snapshot;
+  const search = searchRequestOf(
+    { ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" },
+    callerOf(request),
+    access,
+  );
+  const first = await searchArchives(federated, search, signal);
+  if (first.total <= first.hits.length || maxHitsOf(first) <= BATCH_SIZE) return { hits: first.hits, response: first };
+  // All hits are of this archive. Its own order may differ from one in which the words of peers count.
+  const isLocal = first.snapshot !== undefined;
+  const local = { ...search, scope: "local" } as const;
+  const start = isLocal ? first : await federated.search(local, signal);
+  const hits = [...start.hits];
+  let { coverage } = start;
+  for (let offset = BATCH_SIZE; offset < Math.min(start.total, MAX_LOCAL_HITS); offset += BATCH_SIZE) {
+    const next = await federated.search({ ...local, offset, snapshot: start.snapshot }, signal);
+    hits.push(...next.hits);
+    if (next.coverage.local.status !== "ok") ({ coverage } = next);
   }
+  return { hits, response: { ...start, coverage, peers: first.peers } };
 }
 
-function cellsOf(hit: FederatedHit, origin: string): readonly string[] {
-  const { url, timestamp, title, collection, mime, language = "", captures, here } = hit;
-  const shown = here ?? { collection, timestamp, url };
+function cellsOf(hit: FederatedHit, origin: string, self: string): readonly string[] {
+  const { url, timestamp, title, collection, mime, language = "", captures, here, sources } = hit;
+  const shown = here ?? { collection: sources.includes(self) ? collection : ALL_ARCHIVES, timestamp, url };
   const [, year, month, day, hour, minute, second] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)$/.exec(timestamp) ?? [];
   const time = year === undefined ? timestamp : `${year}-${month}-${day} ${hour}:${minute}:${second}`;
-  const page = `${origin}${pagePath(shown.collection, shown.timestamp, shown.url)}`;
+  const page = hit.isOutOfReach === true ? "" : `${origin}${pagePath(shown.collection, shown.timestamp, shown.url)}`;
   return [time, url, title, collection, mime, language, String(captures.count), page];
 }

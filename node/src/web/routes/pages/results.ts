@@ -4,12 +4,13 @@ import Type from "typebox";
 import type { FederatedRequest, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import { SEARCH_LIMITS } from "../../../protocol/search-messages.ts";
+import { canonicalQuery } from "../../../search/canonical-query.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
-import { type AddressFound, HITS, searchPage } from "../../pages/search-page.ts";
-import type { TaggedFile } from "../../pages/tags-page.ts";
+import { type AddressFound, HITS, type SearchPage, searchPage } from "../../pages/search-page.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
+import { MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
 import { toProblem } from "../../responses/error-mapping.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
@@ -37,7 +38,7 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       if (asked.q.trim() === "") return reply.redirect("/");
       const signal = deadlineSignal(request, options.deadlineMs);
       const searchQuery = searchRequestOf({ ...request.query, limit: HITS }, options.callerOf(request), options.access);
-      const [found, addresses, files] = await Promise.all([
+      const [found, addresses, tagged] = await Promise.all([
         runSearch(searchQuery, options, signal),
         addressesOf(searchQuery, options, signal),
         filesOf(searchQuery, options.callerOf(request), options, signal),
@@ -45,7 +46,18 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
       const captured = await timesOf(found.answer, options, signal);
       const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
       if (shown.refusal !== undefined) reply.code(400);
-      const page = { ...shown, addresses, files, captured, self: options.nodeId(), reach: SEARCH_LIMITS.size };
+      const understood = canonicalQuery(asked.q);
+      const csvHits = found.answer === undefined ? 0 : maxHitsOf(found.answer);
+      const page = {
+        ...shown,
+        understood,
+        downloadLimits: { csv: csvHits, warc: MAX_LOCAL_HITS },
+        addresses,
+        ...tagged,
+        captured,
+        self: options.nodeId(),
+        reach: SEARCH_LIMITS.size,
+      };
       return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
     },
   );
@@ -54,11 +66,11 @@ export const resultsRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
 /** An invalid query is reported next to the search field. */
 async function runSearch(
   searchQuery: FederatedRequest,
-  { federated, access }: ConsoleRoutesOptions,
+  { federated }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FederatedResponse | undefined; readonly refusal?: string }> {
   try {
-    return { answer: await searchArchives(federated, searchQuery, access, signal) };
+    return { answer: await searchArchives(federated, searchQuery, signal) };
   } catch (error) {
     const problem = toProblem(error);
     if (problem.code !== "bad-query") throw error;
@@ -93,12 +105,13 @@ async function filesOf(
   caller: Caller,
   { services, access }: ConsoleRoutesOptions,
   signal: AbortSignal,
-): Promise<readonly TaggedFile[]> {
-  const [, quoted, tag = quoted] = SINGLE_TAG.exec(q.trim()) ?? [];
-  if (tag === undefined) return [];
+): Promise<Pick<SearchPage, "files" | "moreFiles">> {
+  const [, quoted, tag = quoted] = SINGLE_TAG.exec(canonicalQuery(q).trim()) ?? [];
+  if (tag === undefined) return { files: [], moreFiles: 0 };
   const whole = access.allDownloadable(caller).flatMap(({ name }) => (collections.includes(name) ? name : []));
   const files = services.tags.having(whole, tag).filter(({ file }) => file !== undefined);
-  return taggedFiles(files.slice(0, LISTED_FILES), services.blobs, signal);
+  const listed = files.slice(0, LISTED_FILES);
+  return { files: await taggedFiles(listed, services.blobs, signal), moreFiles: files.length - listed.length };
 }
 
 async function timesOf(

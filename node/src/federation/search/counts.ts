@@ -1,0 +1,142 @@
+/**
+ * Counts the pages that several archives found together, in total and per facet. Archives hold copies of each other's
+ * pages and send only their best hits, so the numbers are exact only if all matches were sent, or one archive has them
+ * all. Otherwise there is a lower bound and an estimate. Pure.
+ */
+import type { Facet, SearchResult } from "../../archive/archive.ts";
+import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
+import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
+import { commonest, SHOWN_VALUES } from "../../search/query/facets.ts";
+import type { Level } from "../../search/query/index-query.ts";
+import { MIN_MATCHES } from "../../search/query/relaxation.ts";
+import type { Leaf, LeafHit } from "./leaf-response.ts";
+
+export type PageCounts = Pick<SearchResult, "total" | "totalIsLowerBound" | "totalEstimate" | "facets">;
+type FacetName = keyof LevelMessage["facets"];
+
+export interface MergedHits {
+  /** Strictest level with enough hits. */
+  readonly level: Level;
+  /** Whether the merged list uses a hit that can be ranked. */
+  readonly isUsed: (hit: LeafHit) => boolean;
+  readonly untrusted: ReadonlySet<string>;
+}
+
+/** What one archive contributes. */
+interface Share {
+  /** Its hits in the merged list. */
+  readonly hits: readonly LeafHit[];
+  /** Number of its matches. */
+  readonly count: number;
+  readonly facets: LevelMessage["facets"] | undefined;
+  readonly stats: StatsMessage | undefined;
+  /** Whether it sent all matches that it found. */
+  readonly isAllSent: boolean;
+  /** Whether it found all its matches. */
+  readonly isAllFound: boolean;
+  /** Whether its counts are of distinct pages that this archive would show. */
+  readonly isReliable: boolean;
+}
+
+export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCounts {
+  const all = leaves.map((leaf) => shareOf(leaf, merged));
+  const shares = all.filter(({ count, hits }) => count > 0 || hits.length > 0);
+  const isAllFound = all.every((share) => share.isAllFound);
+  const isAllSent = shares.every((share) => share.isAllSent);
+  const sent = pagesOf(shares.flatMap(({ hits }) => hits));
+  const total = Math.max(sent, ...shares.map((share) => (share.isReliable && !share.isAllSent ? share.count : 0)));
+  const isKnown = isAllSent || (shares.length === 1 && shares.every(({ isReliable }) => isReliable));
+  const novelty = noveltyOf(shares, sent, isAllSent);
+  const counts = shares.map((share) => (share.isAllSent ? pagesOf(share.hits) : share.count));
+  const facet = (name: FacetName): readonly Facet[] =>
+    commonest((isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, novelty), SHOWN_VALUES);
+  return {
+    total,
+    totalIsLowerBound: !isKnown || !isAllFound,
+    ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, novelty)) }),
+    facets: { host: facet("host"), type: facet("type"), language: facet("language"), year: facet("year") },
+  };
+}
+
+function pagesOf(hits: readonly LeafHit[]): number {
+  return new Set(hits.map(({ urlkey }) => urlkey)).size;
+}
+
+function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
+  const { nodeId, stats, rest } = leaf;
+  // If it did not try that level, the loosest of the stricter ones counts.
+  const entry = leaf.levels.findLast((one) => one.level <= level);
+  const { value, relation } = entry?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" };
+  const matches = leaf.hits.filter(({ features }) => (features?.level ?? 0) <= level);
+  // An index counts a URL once for each collection that has it, but the merged list has it once.
+  const texts = new Set(matches.map(({ urlkey, digest }) => `${urlkey}\n${digest}`)).size;
+  const hasNothing = rest === 0 && stats?.docs === 0;
+  // Without words all scores are 0, so `rest` says nothing.
+  const hasNoOthers = rest === 0 && stats !== undefined && stats.units.length > 0;
+  const hasStoppedEarly = entry !== undefined && entry.level < level && value >= MIN_MATCHES;
+  return {
+    hits: stats === undefined ? matches : matches.filter(isUsed),
+    count: texts === matches.length ? value : Math.round((value * texts) / matches.length),
+    facets: entry?.facets,
+    stats,
+    isAllSent: hasNoOthers || pagesOf(matches) >= value,
+    isAllFound: hasNothing || (relation === "eq" && !hasStoppedEarly),
+    isReliable: stats !== undefined && texts === matches.length && !untrusted.has(nodeId) && !leaf.hasWithheld,
+  };
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+
+/** The size of a union lies between that of the largest set and the sum of all. @param novelty - where, from 0 to 1 */
+function unionOf(sizes: readonly number[], novelty: number): number {
+  const largest = Math.max(0, ...sizes);
+  return Math.round(largest + novelty * (sum(sizes) - largest));
+}
+
+/** The reverse of {@link unionOf}. */
+function noveltyIn(sizes: readonly number[], union: number): number {
+  const largest = Math.max(0, ...sizes);
+  return sum(sizes) === largest ? 1 : Math.min(1, Math.max(0, (union - largest) / (sum(sizes) - largest)));
+}
+
+/**
+ * The share of the smaller archives' matches that are not copies. Both ways to measure it err upwards: the best hits of
+ * two archives overlap less than all their matches, and samples count two texts of a page as two pages.
+ */
+function noveltyOf(shares: readonly Share[], sent: number, isAllSent: boolean): number {
+  const ofHits = noveltyIn(
+    shares.map(({ hits }) => pagesOf(hits)),
+    sent,
+  );
+  if (isAllSent || shares.length < 2) return ofHits;
+  const samples = shares.flatMap(({ stats }) => stats?.samples ?? []);
+  if (samples.length < shares.length) return ofHits;
+  // The documents with the rarest word are the nearest to the matches.
+  const ofUnits = (samples[0]?.units ?? []).map((_sample, unit) => samples.map(({ units }) => units[unit] ?? ""));
+  const [rarest = []] = [samples.map(({ docs }) => docs), ...ofUnits]
+    .filter((packed) => !packed.includes(""))
+    .map((packed) => packed.map(unpackSample))
+    .toSorted((a, b) => sum(a.map(countOf)) - sum(b.map(countOf)));
+  return Math.min(ofHits, noveltyIn(rarest.map(countOf), countOf(joinSamples(rarest))));
+}
+
+/** Counts the values of the hits themselves; `undefined` if an archive did not send them all. */
+function countedFacet(shares: readonly Share[], name: FacetName): readonly Facet[] | undefined {
+  const hits = shares.flatMap((share) => share.hits);
+  const byValue = Map.groupBy(hits, (hit) => (name === "host" ? hit.host : hit.facets?.[name]));
+  if (byValue.has(undefined)) return undefined;
+  return [...byValue].flatMap(([value = "", same]) => (value === "" ? [] : { value, count: pagesOf(same) }));
+}
+
+/** Combines the archives' own counts. A value that only one of them has keeps its count. */
+function addedFacet(shares: readonly Share[], name: FacetName, novelty: number): readonly Facet[] {
+  const reported = shares.flatMap((share) => (share.facets?.[name] ?? []).map((facet) => ({ ...facet, share })));
+  // These may have a value without listing it.
+  const unlisted = shares.filter(({ facets }) => (facets?.[name].length ?? Infinity) >= SEARCH_LIMITS.facetValues);
+  return [...Map.groupBy(reported, ({ value }) => value)].map(([value, same]) => {
+    const holders = new Set([...same.map(({ share }) => share), ...unlisted]);
+    const isExact = holders.size === 1 && same.every(({ share }) => share.isReliable);
+    const counts = same.map(({ count }) => count);
+    return { value, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };
+  });
+}

@@ -1,0 +1,49 @@
+import { expect, test } from "vitest";
+import { canonicalQuery } from "./canonical-query.ts";
+import { parsePeerQuery, parseQuery } from "./query-parser.ts";
+
+test.each(["“”", "„“", "””", "«»", "»«", '“"', '"”', "＂＂", "「」", "‘’", "‚‘", "‹›"])(
+  "%s enclose a phrase",
+  (marks) => {
+    const typed = `fern -title:${marks[0]}green woodpecker${marks[1]} moss`;
+    expect(canonicalQuery(typed)).toBe('fern -title:"green woodpecker" moss');
+    expect(parseQuery(typed).excluded).toEqual([
+      { kind: "words", field: "title", text: "green woodpecker", exact: true },
+    ]);
+  },
+);
+
+test.each([
+  ["«he said “no” twice»", '"he said “no” twice"'],
+  ['“a b" “c d"', '"a b" "c d"'],
+  ["‘it’s late’", '"it’s late"'],
+  ["“not closed", '"not closed"'],
+  ["fern –moss −type:pdf", "fern -moss -type:pdf"],
+  ["year:2010–2014 botan＊", "year:2010-2014 botan*"],
+  ["\u200esite：example.org\u200e", "site:example.org"],
+  ["site:https://user@WWW.Example.org:8443/news/?a=1#b", "site:www.example.org"],
+  ["site: example.org/ fern", "site:example.org fern"],
+  ["-site:https://Bücher.example/", "-site:xn--bcher-kva.example -site:bücher.example"],
+  ["host:xn--bcher-kva.example.", "host:xn--bcher-kva.example host:bücher.example"],
+  ["FileType:PDF ext:.txt", "type:pdf type:text/plain"],
+  ["filetype:odt", "type:application/vnd.oasis.opendocument.text"],
+  ["intitle:fern lang:de-AT", "title:fern lang:de"],
+])("%s means %s", (typed, meant) => {
+  expect(canonicalQuery(typed)).toBe(meant);
+});
+
+test.each([
+  'fern OR moss* -"a b" title:c year:2010..2014 type:image',
+  '"he said “no” twice"',
+  "rock ’n’ roll it’s l’eau ‘tis",
+  "1914–1918 a – b --verbose",
+  "url:https://example.org/«a»?site:b",
+  "building site: closed next:step",
+  "Donau\u200bdampf",
+])("%s stays as it is", (typed) => {
+  expect(canonicalQuery(typed)).toBe(typed);
+});
+
+test("the query of a peer is not rewritten, so that both count the same words", () => {
+  expect(parsePeerQuery("filetype:pdf", {})).toMatchObject({ filters: [], groups: [[{ text: "filetype:pdf" }]] });
+});

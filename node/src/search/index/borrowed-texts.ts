@@ -1,0 +1,152 @@
+/**
+ * Keeps track of revisits that refer to another URL, inside the writer's transaction. Such a revisit waits like any
+ * other. Once its original is indexed in the same collection, it is due to get a document of its own, which borrows the
+ * original's text (`resolve-revisits.ts`). That document is hidden and removed together with the original.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { timestampText } from "../../archive/captures/timestamp.ts";
+import type { SourceBlob } from "./source.ts";
+
+/** One text of one page. */
+export interface TextKey {
+  readonly collection: string;
+  readonly urlkey: string;
+  readonly digest: string;
+}
+
+/** The capture that holds a borrowed text. */
+export interface Original {
+  readonly blob: SourceBlob;
+  readonly urlkey: string;
+  /** 14 digits. */
+  readonly timestamp: string;
+}
+
+export interface DueRevisit extends TextKey {
+  readonly url: string;
+  /** Key of the URL that it refers to. */
+  readonly target: string;
+  readonly blob: number;
+}
+
+export interface ResolvedRevisit {
+  readonly blob: SourceBlob;
+  /** 14 digits. */
+  readonly timestamp: string;
+  readonly original: Original;
+}
+
+const OF_TEXT = "collection = :collection AND urlkey = :urlkey AND digest = :digest";
+
+const statements = (database: DatabaseSync) => ({
+  any: database.prepare("SELECT 1 FROM revisit_targets LIMIT 1"),
+  note: database.prepare(
+    `INSERT OR REPLACE INTO revisit_targets(collection, urlkey, digest, blob, target, url, due_ms)
+     VALUES (:collection, :urlkey, :digest, :blob, :target, :url, 0)`,
+  ),
+  dueByTarget: database.prepare(
+    `UPDATE revisit_targets INDEXED BY revisit_targets_by_target SET due_ms = 0
+     WHERE collection = :collection AND target = :urlkey AND digest = :digest`,
+  ),
+  dueByText: database.prepare(`UPDATE revisit_targets SET due_ms = 0 WHERE ${OF_TEXT}`),
+  next: database.prepare(
+    "SELECT collection, urlkey, digest, blob, target, url FROM revisit_targets WHERE due_ms <= ? LIMIT 1",
+  ),
+  setDue: database.prepare(
+    `UPDATE revisit_targets SET due_ms = :dueMs WHERE ${OF_TEXT} AND blob = :blob AND target = :target`,
+  ),
+  waiting: database.prepare(
+    `SELECT timestamp, hash FROM waiting JOIN blob_stats USING (blob) WHERE ${OF_TEXT} AND blob = :blob
+     ORDER BY timestamp DESC LIMIT 1`,
+  ),
+  // The earliest, and not of a later day than the revisit: an embargo that has ended for the revisit then has ended for
+  // the original too. Within one crawl, the original can be dated a moment later.
+  original: database.prepare(
+    `SELECT s.timestamp, s.blob, b.hash FROM pages p JOIN docs d ON d.page = p.id
+       JOIN sightings s ON s.page = p.id AND s.doc = d.id JOIN blob_stats b ON b.blob = s.blob
+     WHERE ${OF_TEXT} AND s.text = 1 AND s.timestamp <= :endOfDay ORDER BY s.timestamp LIMIT 1`,
+  ),
+  borrow: database.prepare(
+    `INSERT INTO borrowed(doc, collection, urlkey, timestamp, blob)
+     SELECT d.id, :collection, :target, :timestamp, :blob FROM pages p JOIN docs d ON d.page = p.id WHERE ${OF_TEXT}`,
+  ),
+  own: database.prepare("DELETE FROM borrowed WHERE doc = ?"),
+  borrowers: database.prepare("SELECT doc, page FROM borrowed b JOIN docs d ON d.id = doc WHERE b.blob = ? LIMIT ?"),
+  text: database.prepare("SELECT collection, urlkey, digest FROM docs d JOIN pages p ON p.id = d.page WHERE d.id = ?"),
+  forget: database.prepare("DELETE FROM revisit_targets WHERE blob = ?"),
+});
+
+export class BorrowedTexts {
+  readonly #sql: ReturnType<typeof statements>;
+  /** False until a revisit refers to another URL. Many archives have none, and need not look for them. */
+  #hasAny: boolean;
+
+  constructor(database: DatabaseSync) {
+    this.#sql = statements(database);
+    this.#hasAny = this.#sql.any.get() !== undefined;
+  }
+
+  noteRevisit(revisit: DueRevisit): void {
+    this.#hasAny = true;
+    this.#sql.note.run({ ...revisit });
+  }
+
+  /** Records a capture that holds the payload itself. Its document borrows nothing from now on, and can lend its text. */
+  notePayload(text: TextKey, doc: number): void {
+    if (!this.#hasAny) return;
+    this.#sql.own.run(doc);
+    this.#sql.dueByTarget.run({ ...text });
+  }
+
+  /** Records that the document of a revisit, which was just added, has the text of this original. */
+  noteBorrowed(text: TextKey, { blob, urlkey: target, timestamp }: Original): void {
+    const { collection, urlkey, digest } = text;
+    this.#sql.borrow.run({ collection, urlkey, digest, target, timestamp: Number(timestamp), blob: blob.sequence });
+  }
+
+  /** Call it before a document is removed. Its revisits may get the text from elsewhere. */
+  noteRemoved(doc: number): void {
+    if (!this.#hasAny) return;
+    this.#sql.own.run(doc);
+    const text = this.#sql.text.get(doc);
+    if (text !== undefined) this.#sql.dueByText.run(text);
+  }
+
+  /** @param nowMs - since 1970 */
+  nextDue(nowMs: number): DueRevisit | undefined {
+    // The columns are those of the type.
+    return this.#hasAny ? (this.#sql.next.get(nowMs) as DueRevisit | undefined) : undefined;
+  }
+
+  /** @param dueMs - since 1970; `undefined`: not before the original or the revisit's document changes */
+  postpone({ collection, urlkey, digest, blob, target }: DueRevisit, dueMs: number | undefined): void {
+    this.#sql.setDue.run({ collection, urlkey, digest, blob, target, dueMs: dueMs ?? null });
+  }
+
+  /** `undefined` if the revisit has its text already, or its original is not indexed. */
+  resolve({ collection, urlkey, digest, target, blob }: DueRevisit): ResolvedRevisit | undefined {
+    const waiting = this.#sql.waiting.get({ collection, urlkey, digest, blob });
+    if (waiting === undefined) return undefined;
+    const timestamp = digitsOf(waiting["timestamp"]);
+    const endOfDay = Number(`${timestamp.slice(0, 8)}235959`);
+    const found = this.#sql.original.get({ collection, urlkey: target, digest, endOfDay });
+    if (found === undefined) return undefined;
+    const holder = { sequence: Number(found["blob"]), hash: String(found["hash"]), collection };
+    return {
+      blob: { sequence: blob, hash: String(waiting["hash"]), collection },
+      timestamp,
+      original: { blob: holder, urlkey: target, timestamp: digitsOf(found["timestamp"]) },
+    };
+  }
+
+  /** The documents that have their text from this blob. */
+  borrowersOf(blob: number, limit: number): readonly { readonly doc: number; readonly page: number }[] {
+    return this.#sql.borrowers.all(blob, limit).map((row) => ({ doc: Number(row["doc"]), page: Number(row["page"]) }));
+  }
+
+  forgetRevisitsOf(blob: number): void {
+    this.#sql.forget.run(blob);
+  }
+}
+
+const digitsOf = (time: unknown): string => timestampText(Number(time));

@@ -1,0 +1,122 @@
+/** Counts and downloads of searches over two real indexes that hold copies of each other's pages. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { federationOf, type PeerHandler, SELF } from "../../../../../test/testkit/federation-in-process.ts";
+import { type FullTextArchive, temporaryFullTextArchive } from "../../../../../test/testkit/full-text-archive.ts";
+import { AccessPolicy } from "../../../archive/access.ts";
+import type { FederatedResponse } from "../../../archive/archive.ts";
+import { ANONYMOUS } from "../../../archive/caller.ts";
+import { createLogger } from "../../../platform/observability/logging.ts";
+import { createRegistry } from "../../../platform/observability/registry.ts";
+import { createApp } from "../../app.ts";
+import { createHttpMetrics } from "../../metrics.ts";
+import { searchRoutes } from "../search.ts";
+import { resultsRoutes } from "./results.ts";
+import { type ResultsFilesOptions, resultsFilesRoutes } from "./results-files.ts";
+
+/** All have `fern`, every tenth `moss`, and those below 250 `ivy`. */
+const pages = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_none, at) => from + at).map((n) => ({
+    url: `https://${n < 800 ? "a" : "b"}.example/${n}`,
+    timestamp: `${2020 + (n % 3)}0101000000`,
+    digest: String(n),
+    mime: "text/plain",
+    text: `fern w${n} ${n % 10 === 0 ? "moss" : ""} ${n < 250 ? "ivy" : ""}`,
+  }));
+
+let archives: AsyncDisposableStack;
+let own: FullTextArchive;
+let other: FullTextArchive;
+
+beforeAll(async () => {
+  archives = new AsyncDisposableStack();
+  own = archives.use(await temporaryFullTextArchive({}));
+  other = archives.use(await temporaryFullTextArchive({}));
+  await Promise.all([own.add(pages(0, 1_100)), other.add(pages(700, 1_300))]);
+  await other.add(pages(700, 1_300), "copy");
+}, 120_000);
+afterAll(() => archives.disposeAsync());
+
+const peerWith =
+  (...collections: string[]): PeerHandler =>
+  async ({ query, size = 20, languages = [] }, signal) => {
+    const asked = { query: other.leaf.parse(query, {}), collections, size, languages, features: true, stats: true };
+    return { status: 200, body: await other.leaf.ask({ ...asked, budgetMs: 60_000 }, signal) };
+  };
+
+async function get(path: string, peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") }) {
+  const metrics = createHttpMetrics(createRegistry());
+  await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
+  const options = {
+    federated: federationOf(own, { peers, settings: { timeoutMs: 60_000 } }),
+    access: new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]),
+    callerOf: () => ANONYMOUS,
+    nodeId: () => SELF,
+    deadlineMs: 120_000,
+    untrusted: {},
+  } as unknown as ResultsFilesOptions;
+  await app.register(searchRoutes, options);
+  await app.register(resultsRoutes, options);
+  await app.register(resultsFilesRoutes, options);
+  return await app.inject(path);
+}
+
+const search = async (q: string, peers?: Readonly<Record<string, PeerHandler>>) =>
+  (await get(`/api/v1/search?q=${q}`, peers)).json<FederatedResponse>();
+
+test("when all matches are sent, each count is the number of results that it leads to", async () => {
+  const found = await search("moss");
+  expect(found).toMatchObject({ total: 130, totalIsLowerBound: false });
+  expect(found).not.toHaveProperty("totalEstimate");
+  expect([found.facets.host.length, found.facets.year.length]).toEqual([2, 3]);
+  for (const field of ["host", "year", "type"] as const) {
+    for (const facet of found.facets[field]) {
+      expect(facet).toEqual({ value: facet.value, count: (await search(`moss+${field}:${facet.value}`)).total });
+    }
+  }
+});
+
+test("otherwise the total is a true lower bound, and estimates are marked", async () => {
+  const found = await search("fern");
+  expect(found).toMatchObject({ total: 1_100, totalIsLowerBound: true });
+  expect(Math.abs((found.totalEstimate ?? 0) - 1_300)).toBeLessThan(100);
+  expect(found.facets.host).toMatchObject([{ isEstimate: true }, { isEstimate: true }]);
+  const { body } = await get("/search?q=fern");
+  expect(body).toMatch(/<strong>About 1,\d{3} pages/);
+  expect(body).toMatch(/class="count">about\s\d+/);
+  expect(body).toContain("The CSV has only the first 100 results");
+});
+
+test("the counts of the only archive with matches are exact", async () => {
+  const found = await search("ivy");
+  expect([found.total, found.totalIsLowerBound, found.facets.host]).toEqual([
+    250,
+    false,
+    [{ value: "a.example", count: 250 }],
+  ]);
+});
+
+test("pages that a peer has in two collections do not raise the lower bound", async () => {
+  const found = await search("host:b.example", { peer: peerWith("web", "copy") });
+  expect(found.totalIsLowerBound).toBe(true);
+  expect(found.total).toBeLessThanOrEqual(500);
+});
+
+const failing: PeerHandler = async () => ({ status: 500, body: undefined });
+
+test.each([
+  ["ivy", {}, 250, /"search\.csv"/],
+  ["ivy", undefined, 250, /"search\.csv"/],
+  ["ivy", { failing }, 250, /"search-not-all-archives\.csv"/],
+  ["fern", {}, 1_000, /"search-first-1000-of-1100\.csv"/],
+  ["moss", undefined, 100, /"search-first-100-of-130\.csv"/],
+  ["fern", undefined, 100, /"search-first-100-of-about-\d+\.csv"/],
+])("the CSV for %s has all hits, or says that it has not (%#)", async (q, peers, rows, name) => {
+  const { body, headers } = await get(`/search.csv?q=${q}`, peers);
+  expect(new Set(body.trim().split("\r\n").slice(1)).size).toBe(rows);
+  expect(headers["content-disposition"]).toMatch(name);
+  expect(headers["results-incomplete"] === undefined).toBe(name.test('"search.csv"'));
+});
+
+test("the CSV links a page that only a peer has to the view of all archives", async () => {
+  expect((await get("/search.csv?q=w1200")).body).toContain("/memento/20200101000000/https://b.example/1200");
+});
