@@ -162,7 +162,8 @@ async function expectSameTotals(whole: IndexInProcess, [first, ...others]: reado
     const central = await whole.search.search(federatedRequest(q, { limit: SHOWN }), signal);
     const found = await federation.search(federatedRequest(q, { limit: SHOWN, timeoutMs: SEARCH_MS }), signal);
     expect(found.peers.map(({ status }) => status)).toEqual(["ok", "ok"]);
-    expect(found.total, q).toBe(central.total);
+    expect(found.totalEstimate ?? found.total, q).toBe(central.total);
+    expect(found.total, q).toBeLessThanOrEqual(central.total);
     if (found.ranking !== "exact") continue;
     exact += 1;
     expect(

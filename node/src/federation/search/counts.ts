@@ -1,8 +1,9 @@
 /**
  * Counts the pages that several archives found together, in total and per facet. Archives hold copies of each other's
- * pages and send only their best hits, so the numbers are exact only if all matches were sent, or one archive has them
- * all. Otherwise there is a lower bound and an estimate. Pure.
+ * pages and send only their best hits, so the numbers are exact only if all matches were sent, or no two archives have
+ * matches of the same site. Otherwise there is a lower bound and an estimate. Pure.
  */
+import { domainToASCII } from "node:url";
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
@@ -44,22 +45,42 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
   const isAllFound = all.every((share) => share.isAllFound);
   const isAllSent = shares.every((share) => share.isAllSent);
   const sent = pagesOf(shares.flatMap(({ hits }) => hits));
-  const total = Math.max(sent, ...shares.map((share) => (share.isReliable && !share.isAllSent ? share.count : 0)));
-  const isKnown = isAllSent || (shares.length === 1 && shares.every(({ isReliable }) => isReliable));
-  const novelty = noveltyOf(shares, sent, isAllSent);
   const counts = shares.map((share) => (share.isAllSent ? pagesOf(share.hits) : share.count));
+  const total = isAllSent ? sent : lowerBoundOf(shares, sent);
+  const isDisjoint = total === sum(counts) && shares.every(({ isReliable, isAllSent }) => isReliable || isAllSent);
+  const isKnown = isAllSent || isDisjoint;
+  const overlap = { isDisjoint, novelty: isDisjoint ? 1 : noveltyOf(shares, sent, isAllSent) };
   const facet = (name: FacetName): readonly Facet[] =>
-    commonest((isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, novelty), SHOWN_VALUES);
+    commonest((isAllSent ? countedFacet(shares, name) : undefined) ?? addedFacet(shares, name, overlap), SHOWN_VALUES);
   return {
     total,
     totalIsLowerBound: !isKnown || !isAllFound,
-    ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, novelty)) }),
+    ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, overlap.novelty)) }),
     facets: { host: facet("host"), type: facet("type"), language: facet("language"), year: facet("year") },
   };
 }
 
 function pagesOf(hits: readonly LeafHit[]): number {
   return new Set(hits.map(({ urlkey }) => urlkey)).size;
+}
+
+/** Pages of different sites are different pages. So each site has at least as many as any one archive has of it. */
+function lowerBoundOf(shares: readonly Share[], sent: number): number {
+  const counted = shares.filter(({ isReliable, isAllSent }) => isReliable && !isAllSent);
+  const hosts = new Map(shares.flatMap(({ hits }) => hits.map(({ urlkey, host }) => [urlkey, host] as const)));
+  const bySite = new Map([...Map.groupBy(hosts.values(), siteOfHost)].map(([site, same]) => [site, same.length]));
+  for (const { facets } of counted) {
+    for (const [site, same] of Map.groupBy(facets?.host ?? [], ({ value }) => siteOfHost(value))) {
+      bySite.set(site, Math.max(bySite.get(site) ?? 0, sum(same.map(({ count }) => count))));
+    }
+  }
+  return Math.max(sent, sum([...bySite.values()]), ...counted.map(({ count }) => count));
+}
+
+/** Hosts whose pages can have the same keys are one site. */
+function siteOfHost(host: string): string {
+  const ascii = /^[a-z0-9.-]*$/.test(host) ? host : domainToASCII(host);
+  return ascii.replace(/^(?:www\d*\.)+|\.$/g, "");
 }
 
 function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
@@ -128,14 +149,22 @@ function countedFacet(shares: readonly Share[], name: FacetName): readonly Facet
   return [...byValue].flatMap(([value = "", same]) => (value === "" ? [] : { value, count: pagesOf(same) }));
 }
 
+interface Overlap {
+  /** Whether no two archives have the same match. */
+  readonly isDisjoint: boolean;
+  readonly novelty: number;
+}
+
 /** Combines the archives' own counts. A value that only one of them has keeps its count. */
-function addedFacet(shares: readonly Share[], name: FacetName, novelty: number): readonly Facet[] {
+function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, novelty }: Overlap): readonly Facet[] {
   const reported = shares.flatMap((share) => (share.facets?.[name] ?? []).map((facet) => ({ ...facet, share })));
   // These may have a value without listing it.
   const unlisted = shares.filter(({ facets }) => (facets?.[name].length ?? Infinity) >= SEARCH_LIMITS.facetValues);
   return [...Map.groupBy(reported, ({ value }) => value)].map(([value, same]) => {
     const holders = new Set([...same.map(({ share }) => share), ...unlisted]);
-    const isExact = holders.size === 1 && same.every(({ share }) => share.isReliable);
+    const isExact =
+      (holders.size === 1 || (isDisjoint && holders.size === same.length)) &&
+      same.every(({ share }) => share.isReliable);
     const counts = same.map(({ count }) => count);
     return { value, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };
   });

@@ -13,14 +13,14 @@ import { searchRoutes } from "../search.ts";
 import { resultsRoutes } from "./results.ts";
 import { type ResultsFilesOptions, resultsFilesRoutes } from "./results-files.ts";
 
-/** All have `fern`, every tenth `moss`, and those below 250 `ivy`. */
+/** All have `fern`, every tenth `moss`, those below 250 `ivy`, and those of the peer alone `oak`. */
 const pages = (from: number, to: number) =>
   Array.from({ length: to - from }, (_none, at) => from + at).map((n) => ({
     url: `https://${n < 800 ? "a" : "b"}.example/${n}`,
     timestamp: `${2020 + (n % 3)}0101000000`,
     digest: String(n),
     mime: "text/plain",
-    text: `fern w${n} ${n % 10 === 0 ? "moss" : ""} ${n < 250 ? "ivy" : ""}`,
+    text: `fern w${n} ${n % 10 === 0 ? "moss" : ""} ${n < 250 ? "ivy" : ""} ${n >= 1_100 && n < 1_300 ? "oak" : ""}`,
   }));
 
 let archives: AsyncDisposableStack;
@@ -31,7 +31,7 @@ beforeAll(async () => {
   archives = new AsyncDisposableStack();
   own = archives.use(await temporaryFullTextArchive({}));
   other = archives.use(await temporaryFullTextArchive({}));
-  await Promise.all([own.add(pages(0, 1_100)), other.add(pages(700, 1_300))]);
+  await Promise.all([own.add([...pages(0, 1_100), ...pages(1_300, 1_400)]), other.add(pages(700, 1_300))]);
   await other.add(pages(700, 1_300), "copy");
 }, 120_000);
 afterAll(() => archives.disposeAsync());
@@ -65,7 +65,7 @@ const search = async (q: string, peers?: Readonly<Record<string, PeerHandler>>) 
 
 test("when all matches are sent, each count is the number of results that it leads to", async () => {
   const found = await search("moss");
-  expect(found).toMatchObject({ total: 130, totalIsLowerBound: false });
+  expect(found).toMatchObject({ total: 140, totalIsLowerBound: false });
   expect(found).not.toHaveProperty("totalEstimate");
   expect([found.facets.host.length, found.facets.year.length]).toEqual([2, 3]);
   for (const field of ["host", "year", "type"] as const) {
@@ -77,8 +77,8 @@ test("when all matches are sent, each count is the number of results that it lea
 
 test("otherwise the total is a true lower bound, and estimates are marked", async () => {
   const found = await search("fern");
-  expect(found).toMatchObject({ total: 1_100, totalIsLowerBound: true });
-  expect(Math.abs((found.totalEstimate ?? 0) - 1_300)).toBeLessThan(100);
+  expect(found).toMatchObject({ total: 1_300, totalIsLowerBound: true });
+  expect(Math.abs((found.totalEstimate ?? 0) - 1_400)).toBeLessThan(100);
   expect(found.facets.host).toMatchObject([{ isEstimate: true }, { isEstimate: true }]);
   const { body } = await get("/search?q=fern");
   expect(body).toMatch(/<strong>About 1,\d{3} pages/);
@@ -95,10 +95,16 @@ test("the counts of the only archive with matches are exact", async () => {
   ]);
 });
 
+test("archives that match on different sites add up exactly", async () => {
+  const found = await search("ivy+OR+oak");
+  expect(found).toMatchObject({ total: 450, totalIsLowerBound: false });
+  expect(found.facets.type).toEqual([{ value: "text/plain", count: 450 }]);
+});
+
 test("pages that a peer has in two collections do not raise the lower bound", async () => {
   const found = await search("host:b.example", { peer: peerWith("web", "copy") });
   expect(found.totalIsLowerBound).toBe(true);
-  expect(found.total).toBeLessThanOrEqual(500);
+  expect(found.total).toBeLessThanOrEqual(600);
 });
 
 const failing: PeerHandler = async () => ({ status: 500, body: undefined });
@@ -107,8 +113,8 @@ test.each([
   ["ivy", {}, 250, /"search\.csv"/],
   ["ivy", undefined, 250, /"search\.csv"/],
   ["ivy", { failing }, 250, /"search-not-all-archives\.csv"/],
-  ["fern", {}, 1_000, /"search-first-1000-of-1100\.csv"/],
-  ["moss", undefined, 100, /"search-first-100-of-130\.csv"/],
+  ["fern", {}, 1_000, /"search-first-1000-of-1200\.csv"/],
+  ["moss", undefined, 100, /"search-first-100-of-140\.csv"/],
   ["fern", undefined, 100, /"search-first-100-of-about-\d+\.csv"/],
 ])("the CSV for %s has all hits, or says that it has not (%#)", async (q, peers, rows, name) => {
   const { body, headers } = await get(`/search.csv?q=${q}`, peers);
