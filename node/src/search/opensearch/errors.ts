@@ -15,6 +15,8 @@ interface OpenSearchErrorDetails {
   readonly OVERLOADED: Reason;
   readonly INDEX_MISSING: Reason;
   readonly TOO_MANY_CLAUSES: Reason;
+  /** The number of copies of a shard must be a multiple of the number of zones. */
+  readonly UNBALANCED_ZONES: { readonly zones: number };
   /** Any other error response. */
   readonly REJECTED: Reason;
   /** Another archive uses the same index name. */
@@ -35,6 +37,8 @@ const MESSAGES: { readonly [C in Code]: (details: OpenSearchErrorDetails[C]) => 
   INDEX_MISSING: ({ reason }) => `the index is missing in OpenSearch (${reason}): the primary creates it again`,
   TOO_MANY_CLAUSES: () =>
     "the query and the access rules have too many parts for OpenSearch: use fewer words and prefixes, or have indices.query.bool.max_clause_count raised",
+  UNBALANCED_ZONES: ({ zones }) =>
+    `OpenSearch requires a copy of each shard in each of its ${zones} zones: check the index templates that match the index`,
   REJECTED: ({ reason }) => `OpenSearch rejects a request (${reason}): see its log`,
   CONFLICT: ({ index }) =>
     `the index ${index} in OpenSearch belongs to another archive: choose another index name, or delete that index`,
@@ -55,6 +59,7 @@ const FAULTS: Readonly<Record<Code, OpenSearchFault>> = {
   OVERLOADED: "Overloaded",
   INDEX_MISSING: "Incomplete",
   TOO_MANY_CLAUSES: "Rejected",
+  UNBALANCED_ZONES: "Rejected",
   REJECTED: "Rejected",
   CONFLICT: "Conflict",
   FILLING: "Incomplete",
@@ -81,6 +86,9 @@ function causesOf(error: ErrorBody | undefined): readonly ErrorBody[] {
     : [error, ...(error.root_cause ?? []).flatMap(causesOf), ...causesOf(error.caused_by)];
 }
 
+/** From `AwarenessReplicaBalance` of OpenSearch. */
+const ZONES = /multiple of total awareness attributes \[([1-9]\d?)\]/;
+
 /** Classifies an error response. Only error types are quoted: reasons may contain text of pages and queries. */
 export function responseError(status: number, error: ErrorBody | undefined): OpenSearchError {
   const types = [...new Set(causesOf(error).flatMap(({ type }) => type ?? []))].join(", ");
@@ -88,12 +96,14 @@ export function responseError(status: number, error: ErrorBody | undefined): Ope
   if (causesOf(error).some((cause) => cause.reason?.includes("maxClauseCount is set to"))) {
     return new OpenSearchError("TOO_MANY_CLAUSES", { reason: types });
   }
+  const [zones] = causesOf(error).flatMap((cause) => ZONES.exec(cause.reason ?? "")?.[1] ?? []);
+  if (zones !== undefined) return new OpenSearchError("UNBALANCED_ZONES", { zones: Number(zones) });
   const reason = `${status} ${types}`.trim();
   const [, code = "REJECTED"] = RESPONSES.find(([pattern]) => pattern.test(reason)) ?? [];
   return new OpenSearchError(code, { reason: reason.slice(0, 300) });
 }
 
-type ResponseCode = Exclude<Code, "CONFLICT" | "FILLING" | "INCOMPLETE">;
+type ResponseCode = Exclude<Code, "CONFLICT" | "FILLING" | "INCOMPLETE" | "UNBALANCED_ZONES">;
 
 /** Matched against the status and the error types; the first rule counts. */
 const RESPONSES: readonly (readonly [RegExp, ResponseCode])[] = [

@@ -13,6 +13,7 @@ import { type IndexMapping, MAX_LISTED, markOf, ownerOf, type Shards, searchAlia
 const REQUEST_MS = 120_000;
 /** How long a write waits for an unavailable shard. */
 const SHARD_WAIT = "5s";
+const DEFAULT_COPIES = 2;
 
 interface IndexDescription extends IndexMapping {
   readonly aliases: Readonly<Record<string, unknown>>;
@@ -73,11 +74,25 @@ export class RemoteIndex {
     };
   }
 
+  /**
+   * A cluster that balances replicas across zones, as Amazon OpenSearch Service does, requires a copy for each zone. The
+   * number is taken from its refusal, because the archive's user may not read the cluster's settings.
+   */
   async create(): Promise<void> {
+    try {
+      await this.#create(DEFAULT_COPIES);
+    } catch (error) {
+      if (!(error instanceof OpenSearchError && error.code === "UNBALANCED_ZONES")) throw error;
+      await this.#create(error.details.zones);
+    }
+  }
+
+  /** @param copies - of each shard, including the primary; fewer while the cluster has fewer nodes */
+  async #create(copies: number): Promise<void> {
     const { config, owner } = this.#options;
     const settings = {
       number_of_shards: config.shards ?? 1,
-      auto_expand_replicas: "0-1",
+      auto_expand_replicas: `0-${copies - 1}`,
       // The primary refreshes when it has finished a file.
       refresh_interval: "30s",
       max_inner_result_window: MAX_LISTED,

@@ -61,6 +61,29 @@ export function sharingCases({ server, newIndex }: OpenSearchUnderTest): void {
     await expect.poll(first.status, PATIENTLY).toEqual({ phase: "Serving", embeddedIndex: "Current" });
   });
 
+  test("a cluster that requires a copy in each of three zones accepts the index", async () => {
+    const awareness = (attributes: string | null, zones: string | null, balance: boolean | null) =>
+      server().call("PUT", "/_cluster/settings", {
+        transient: {
+          cluster: {
+            routing: {
+              allocation: { awareness: { attributes, balance, "force.shard_indexing_pressure_enabled.values": zones } },
+            },
+          },
+        },
+      });
+    await using cleanUp = new AsyncDisposableStack();
+    cleanUp.defer(async () => void (await awareness(null, null, null)));
+    // Every node has this attribute, so it can stand in for the zone.
+    await awareness("shard_indexing_pressure_enabled", "true,b,c", true);
+    const openSearch = newIndex();
+    const archive = cleanUp.use(await temporaryFullTextArchive({ openSearch }));
+    await archive.add([{ url: "https://example.org/", timestamp: "20200101000000", digest: "a", text: "<p>apples" }]);
+    expect((await archive.ask("apples")).total).toBe(1);
+    const settings = await server().call("GET", `/${openSearch.index}.search/_settings`);
+    expect(JSON.stringify(settings)).toContain('"auto_expand_replicas":"0-2"');
+  });
+
   test("a search sends one request at a time, and needs four while the index is unchanged", async () => {
     const { index } = newIndex();
     await using folder = await tempDir("credentials");
