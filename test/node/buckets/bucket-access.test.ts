@@ -1,6 +1,9 @@
 /** Access requirements of real S3 buckets: a role instead of access keys, checksums, and virtual-host addressing. */
 import { randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import {
@@ -11,6 +14,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { afterEach, expect, test, vi } from "vitest";
 import { Bucket, type BucketSettings } from "../../../node/src/archive/s3/bucket.ts";
+import { bucketCredentials } from "../../../node/src/archive/s3/credentials.ts";
 import { fingerprint, sendFile } from "../../../node/src/archive/s3/send-file.ts";
 import { configuredBucket } from "../../../node/src/archive/s3/settings.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -65,6 +69,45 @@ test.skipIf(S3_PROGRAM === undefined)("a bucket that stays open gets new credent
   await writeFile(tokenFile, await s3.token(nowSeconds() + 3_600));
   await waitUntil("the credentials to expire with their token", async () => nowSeconds() > until + 1, BUCKET_WAIT);
   expect(await bucket.find("one", signal)).toBeUndefined();
+});
+
+test.skipIf(S3_PROGRAM === undefined)("without access keys, those of a Pod Identity agent are used", async () => {
+  await using s3 = await s3Bucket();
+  await using folder = await tempDir("agent");
+  const tokenFile = join(folder.path, "token");
+  await writeFile(tokenFile, await s3.token(nowSeconds() + 3_600));
+  vi.stubEnv("AWS_ROLE_ARN", S3_ROLE);
+  vi.stubEnv("AWS_WEB_IDENTITY_TOKEN_FILE", tokenFile);
+  vi.stubEnv("AWS_ENDPOINT_URL_STS", s3.endpoint);
+  const keys = (await bucketCredentials(undefined).credentials?.()) as Readonly<Record<string, unknown>> | undefined;
+  vi.unstubAllEnvs();
+
+  let served = { token: "first", validSeconds: 120 };
+  let requests = 0;
+  await using agent = createServer(({ headers }, response) => {
+    requests += 1;
+    const Expiration = new Date(Date.now() + served.validSeconds * 1_000).toISOString();
+    const { accessKeyId: AccessKeyId, secretAccessKey: SecretAccessKey, sessionToken: Token } = keys ?? {};
+    if (headers.authorization !== served.token) response.writeHead(400).end();
+    else response.end(JSON.stringify({ AccessKeyId, SecretAccessKey, Token, Expiration }));
+  });
+  await once(agent.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(agent.address() as AddressInfo).port}/v1/credentials`;
+  vi.stubEnv("AWS_CONTAINER_CREDENTIALS_FULL_URI", url);
+  vi.stubEnv("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", tokenFile);
+  await using bucket = new Bucket(configuredBucket({ endpoint: s3.endpoint, bucket: s3.name }));
+  await expect(bucket.find("one", signal)).rejects.toThrow(`no credentials could be obtained from ${url}`);
+  await writeFile(tokenFile, "first");
+  await bucket.write("one", Readable.from([Buffer.from("content")]), signal);
+
+  // Keys that expire soon stay in use until the agent accepts the rotated token.
+  served = { token: "second", validSeconds: 3_600 };
+  expect(await bucket.find("one", signal)).toBeDefined();
+  await writeFile(tokenFile, "second");
+  await bucket.find("one", signal);
+  const renewals = requests;
+  expect(await bucket.find("one", signal)).toBeDefined();
+  expect(requests).toBe(renewals);
 });
 
 test.skipIf(S3_PROGRAM === undefined)(

@@ -5,7 +5,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
-import { webIdentity } from "../../platform/config/env.ts";
+import { credentialAgent, type WebIdentity, webIdentity } from "../../platform/config/env.ts";
+import { agentCredentials } from "./agent-credentials.ts";
 import { BucketError } from "./errors.ts";
 import { RequestHandler } from "./request-handler.ts";
 
@@ -73,40 +74,64 @@ interface RoleUse extends Pick<BucketCredentials, "ca"> {
   readonly region: string | undefined;
 }
 
+type KeyProvider = () => Promise<Keys>;
+
 interface Role {
-  /** @throws {BucketError} `NO_ROLE` */
-  readonly credentials: () => Promise<Keys>;
+  /** @throws {BucketError} `NO_ROLE`, `NO_AGENT_CREDENTIALS` */
+  readonly credentials: KeyProvider;
   /** Makes the next call request new credentials. */
   readonly forget: () => void;
 }
 
 /** Process-wide, because a bucket is opened for each poll and role credentials are valid for an hour. */
-const providers = new Map<string, () => Promise<Keys>>();
+const providers = new Map<string, KeyProvider>();
 
-/** @returns `undefined` when the environment gives this process no role */
-function roleOf({ folder, region, ca }: RoleUse): Role | undefined {
+/**
+ * Web identity comes first, as in the AWS SDKs.
+ *
+ * @returns `undefined` when the environment gives this process no role
+ */
+function roleOf(use: RoleUse): Role | undefined {
   const identity = webIdentity();
-  if (identity === undefined) return undefined;
-  const { roleArn, tokenFile: webIdentityTokenFile } = identity;
-  const name = JSON.stringify([identity, folder, region]);
-  const provider = async () => {
-    const { fromTokenFile } = await import("@aws-sdk/credential-provider-web-identity");
-    const clientConfig = {
-      requestHandler: new RequestHandler({ ca }),
-      region: region ?? identity.region ?? DEFAULT_REGION,
-    };
-    // Reads the token whenever it renews the credentials, which is before they expire.
-    return fromTokenFile({ roleArn, webIdentityTokenFile, clientConfig });
+  if (identity !== undefined) {
+    return cachedRole(
+      JSON.stringify([identity, use.folder, use.region]),
+      () => webIdentityProvider(identity, use),
+      (reason, cause) => new BucketError("NO_ROLE", { role: identity.roleArn, reason }, { cause }),
+    );
+  }
+  const agent = credentialAgent();
+  if (agent === undefined) return undefined;
+  return cachedRole(
+    JSON.stringify(agent),
+    async () => agentCredentials(agent),
+    (reason, cause) => new BucketError("NO_AGENT_CREDENTIALS", { agent: agent.url, reason }, { cause }),
+  );
+}
+
+async function webIdentityProvider(identity: WebIdentity, { region, ca }: RoleUse): Promise<KeyProvider> {
+  const { fromTokenFile } = await import("@aws-sdk/credential-provider-web-identity");
+  const clientConfig = {
+    requestHandler: new RequestHandler({ ca }),
+    region: region ?? identity.region ?? DEFAULT_REGION,
   };
+  // Reads the token whenever it renews the credentials, which is before they expire.
+  return fromTokenFile({ roleArn: identity.roleArn, webIdentityTokenFile: identity.tokenFile, clientConfig });
+}
+
+function cachedRole(
+  name: string,
+  createProvider: () => Promise<KeyProvider>,
+  failure: (reason: string, cause: unknown) => BucketError,
+): Role {
   return {
     credentials: async () => {
       try {
-        const credentials = providers.get(name) ?? (await provider());
+        const credentials = providers.get(name) ?? (await createProvider());
         providers.set(name, credentials);
         return await credentials();
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
-        throw new BucketError("NO_ROLE", { role: roleArn, reason }, { cause: error });
+        throw failure(error instanceof Error ? error.message : String(error), error);
       }
     },
     forget: () => void providers.delete(name),

@@ -14,6 +14,8 @@ export interface BucketErrorDetails {
   readonly EXPIRED_CREDENTIALS: BucketLocation;
   /** The environment specifies a role, but no credentials could be obtained for it. */
   readonly NO_ROLE: { readonly role: string; readonly reason: string };
+  /** The environment names an agent for credentials, but it gave none. */
+  readonly NO_AGENT_CREDENTIALS: { readonly agent: string; readonly reason: string };
   /** The key is valid but lacks the permission. */
   readonly DENIED: BucketLocation & { readonly action: string };
   /** A file of the mounted Secret is not there. */
@@ -39,6 +41,8 @@ const MESSAGES: { readonly [C in BucketErrorCode]: (details: BucketErrorDetails[
     `the credentials for bucket ${bucket} of ${endpoint} have expired: write new ones into the Secret, with their session-token`,
   NO_ROLE: ({ role, reason }) =>
     `no credentials could be obtained for role ${role} (${reason}): check that its trust policy names the ServiceAccount of the pod and the audience of its token`,
+  NO_AGENT_CREDENTIALS: ({ agent, reason }) =>
+    `no credentials could be obtained from ${agent} (${reason}): check that the Pod Identity agent runs, and that the role's trust policy names pods.eks.amazonaws.com`,
   DENIED: ({ endpoint, bucket, action }) =>
     `${endpoint} does not allow ${action} in bucket ${bucket}: grant the access key that permission, or use a Secret with a key that has it`,
   NO_SETTING: ({ name }) => `the Secret of the bucket has no key ${name}: add it`,

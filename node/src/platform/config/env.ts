@@ -56,3 +56,19 @@ export function webIdentity(): WebIdentity | undefined {
   const { AWS_ROLE_ARN: roleArn = "", AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile = "" } = process.env;
   return roleArn === "" || tokenFile === "" ? undefined : { roleArn, tokenFile, region: process.env["AWS_REGION"] };
 }
+
+export interface CredentialAgent {
+  readonly url: string;
+  /** Holds the token for the agent, which its issuer rotates before it expires. */
+  readonly tokenFile: string | undefined;
+  /** Used without `tokenFile`. */
+  readonly token: string | undefined;
+}
+
+/** The service that gives AWS credentials to this container, such as the agent of EKS Pod Identity. */
+export function credentialAgent(): CredentialAgent | undefined {
+  const [url, tokenFile, token] = ["CREDENTIALS_FULL_URI", "AUTHORIZATION_TOKEN_FILE", "AUTHORIZATION_TOKEN"].map(
+    (name) => process.env[`AWS_CONTAINER_${name}`] || undefined,
+  );
+  return url === undefined ? undefined : { url, tokenFile, token };
+}
