@@ -3,6 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PrimaryAssignment } from "../../../node/src/contract/primary-assignment.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { makeCollection, publicCollections } from "../../testkit/made-collection.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
@@ -58,11 +59,14 @@ test("a planned promotion pauses uploads, serves readers, and loses nothing", as
 test("a former primary hands over the files and withdrawals that only it has, and follows the new one", async () => {
   const stranded = file("stranded");
   const later = file("later");
+  const secret = file("secret");
   const [hidden = "", visible = ""] = shared.urls;
   await zero.place.kill();
   expect((await atOne.upload(stranded.bytes, "default", "?filename=stranded.warc.gz")).status).toBe(201);
   expect((await atOne.withdraw(second.sha256)).status).toBe(204);
   expect((await atOne.send("POST", PAGES, { address: hidden, reason: "personal data" })).status).toBe(200);
+  await makeCollection(atOne, "reports", "Private");
+  expect((await atOne.upload(secret.bytes, "reports")).status).toBe(201);
   await one.place.kill();
 
   atZero = await zero.start();
@@ -73,6 +77,8 @@ test("a former primary hands over the files and withdrawals that only it has, an
   await assign(zero, 2, "Active");
   expect((await atZero.upload(later.bytes)).status).toBe(201);
   expect(await atZero.state(stranded.sha256)).toBeUndefined();
+  await makeCollection(atZero, "reports", "Public");
+  expect(await publicCollections(zero.place.node)).toContain("reports");
 
   // It is ready only when it has rejoined.
   atOne = await one.start();
@@ -82,6 +88,9 @@ test("a former primary hands over the files and withdrawals that only it has, an
     expect(await at.cdx(hidden)).toEqual([]);
     expect(await at.cdx(visible)).toHaveLength(1);
   }
+  expect(await atZero.hashes("reports")).toEqual([secret.sha256]);
+  for (const { place } of [zero, one]) expect(await publicCollections(place.node)).toEqual(["default"]);
+  expect(one.place.node.log()).not.toMatch(/upload (it|them) again/);
   await atOne.searchable(stranded.sha256);
   expect(await atOne.search(stranded.word)).toHaveLength(2);
   await waitUntil("equal journals", async () => (await journalOf(one)) === (await journalOf(zero)), SOON);

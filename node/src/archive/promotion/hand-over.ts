@@ -9,10 +9,10 @@ import type { MemberConnection, MemberRequest } from "../../platform/outgoing/me
 import type { StoredFiles } from "../archive.ts";
 import type { Edit, JournalEntry, Withdrawal } from "../catalog/journal.ts";
 import { journalPosition } from "../catalog/journal-page.ts";
-import { finalState, type JournalState, parsedLines } from "../catalog/journal-state.ts";
+import { finalState, parsedLines } from "../catalog/journal-state.ts";
 import { keyOf } from "../catalog/superseded-lines.ts";
 import type { Primary } from "../replica/primary.ts";
-import { freedKey, isFreeing } from "../withdrawals/freed-copies.ts";
+import { withoutFreeing } from "../withdrawals/freed-copies.ts";
 
 export interface HandOverParts {
   /** Path of this member's journal. */
@@ -72,6 +72,7 @@ async function lineStart(journal: string, position: number): Promise<number> {
  */
 export async function handOver(parts: HandOverParts, start: number, signal: AbortSignal): Promise<HandedOver> {
   const tail = await finalState(createReadStream(parts.journal, { start }));
+  // The primary keeps its copy of a file that this member only freed.
   const { files, withdrawals, edits } = withoutFreeing(tail);
   // First: they create collections for the files, and hide pages in them.
   for (const batch of editBatches(edits.values())) {
@@ -89,16 +90,6 @@ export async function handOver(parts: HandOverParts, start: number, signal: Abor
   for (const entry of files.values()) if (!(await sendFile(parts, entry, signal))) refused.push(entry);
   const skipped = await sendAgain(parts, refused, start, signal);
   return { files: files.size - skipped.length, skipped, withdrawals: withdrawals.size, edits: edits.size };
-}
-
-/** The primary keeps its copy of a file that this member only freed: it would take the withdrawal for a permanent one. */
-function withoutFreeing({ files, withdrawals, edits }: JournalState): JournalState {
-  const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
-  return {
-    files,
-    withdrawals: new Map([...withdrawals].filter(([, withdrawal]) => !freed.has(freedKey(withdrawal)))),
-    edits: new Map([...edits].filter(([, edit]) => !isFreeing(edit))),
-  };
 }
 
 /**

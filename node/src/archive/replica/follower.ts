@@ -140,7 +140,11 @@ export class Follower implements Component {
     else await this.#ingestMissing(signal);
     this.#reportProblem(undefined);
     const end = place.bytes + page.lines.length;
-    if (end >= this.#goal) await this.#becomeReady();
+    if (end >= this.#goal) {
+      // Not earlier: a later line may withdraw a file that the primary could not serve.
+      this.#reportMissing();
+      await this.#becomeReady();
+    }
     if (end >= page.end) {
       this.#behind = 0;
       this.#currentMs = this.#parts.monotonicMs();
@@ -165,7 +169,6 @@ export class Follower implements Component {
         });
       this.#attempts.clear();
       for (const { hash } of last) this.#postponed.delete(hash);
-      this.#reportMissing();
       this.#behind -= group.count;
     }
   }

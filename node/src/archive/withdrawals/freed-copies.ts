@@ -2,6 +2,7 @@
  * Records in the journal which withdrawals only freed a copy that peers keep, so that a promoted replica knows it, too. The
  * value is `true` for a freed copy, and `false` once the file was withdrawn for good.
  */
+import type { JournalState } from "../catalog/journal-state.ts";
 import type { Edit, EditService } from "../edits/edits.ts";
 
 type Edits = Pick<EditService, "get" | "write">;
@@ -16,6 +17,16 @@ export const FREED_COPY = "freed-copy";
 export const freedKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
 
 export const isFreeing = ({ kind, value }: Edit): boolean => kind === FREED_COPY && value === true;
+
+/** Leaves out the withdrawals that only freed a copy. Applied to another journal, they would count as permanent. */
+export function withoutFreeing({ files, withdrawals, edits }: JournalState): JournalState {
+  const freed = new Set([...edits.values()].filter(isFreeing).map(({ key }) => key));
+  return {
+    files,
+    withdrawals: new Map([...withdrawals].filter(([, withdrawal]) => !freed.has(freedKey(withdrawal)))),
+    edits: new Map([...edits].filter(([, edit]) => !isFreeing(edit))),
+  };
+}
 
 /** @returns `undefined` if the journal does not say, as for copies that an earlier version freed */
 export async function isFreed(edits: Edits, file: FileName): Promise<boolean | undefined> {

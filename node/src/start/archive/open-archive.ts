@@ -143,7 +143,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const collectionList = new CollectionList(config.collections, edits);
   const edited = (taken: Parameters<Edits["updateCaches"]>[0]): void => edits.updateCaches(taken);
   const missing = new Set<string>();
-  const report = (event: RecoveryEvent) => reportRecovery(logger, missing, event);
+  const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
   const stop = async (): Promise<void> => {
     volume.stop();
     await fullText.stop();
@@ -250,13 +250,20 @@ function createIngest(
 }
 
 /** @param missing - receives the files whose bytes are unavailable */
-function reportRecovery(logger: Logger, missing: Set<string>, event: RecoveryEvent): void {
+function reportRecovery(
+  { logger, isReplica }: { readonly logger: Logger; readonly isReplica?: boolean },
+  missing: Set<string>,
+  event: RecoveryEvent,
+): void {
   if (event.kind === "missing" || event.kind === "lost") missing.add(event.hash);
   if (event.kind === "unreadable") {
     logger.error(
       { journalEnd: event.journalEnd },
       "a line of the journal cannot be read; archive-node rebuild imports its file",
     );
+  } else if (event.kind === "missing" && isReplica === true) {
+    // A former primary has cut off the lines that withdrew such files, and gets them again from the new primary.
+    logger.warn({ hash: event.hash }, "a file of the journal is not on this read replica; it may have been withdrawn");
   } else if (event.kind === "missing") {
     const message = "a file of the journal is missing from the volume and is not served; upload it again";
     logger.error({ hash: event.hash }, message);

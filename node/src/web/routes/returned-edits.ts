@@ -2,6 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { Edit, EditService } from "../../archive/edits/edits.ts";
+import { mergeReturned } from "../../archive/edits/merge-edits.ts";
 import { RETURNED_EDITS_PATH } from "../../contract/primary-assignment.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { onlyMembers } from "./members.ts";
@@ -31,13 +32,12 @@ export const returnedEditRoutes: FastifyPluginAsyncTypebox<ReturnedEditsOptions>
       onRequest: onlyMembers(callerOf),
     },
     async (request, reply) => {
-      const newer: Edit[] = [];
+      const changes: Edit[] = [];
       for (const { kind, key, value, collection, author, editedAt } of request.body) {
-        const stored = await edits.get(kind, key);
-        if (stored !== undefined && Date.parse(stored.editedAt) >= Date.parse(editedAt)) continue;
-        newer.push({ kind, key, value, collection, author, editedAt });
+        const merged = mergeReturned(await edits.get(kind, key), { kind, key, value, collection, author, editedAt });
+        if (merged !== undefined) changes.push(merged);
       }
-      if (newer.length > 0) await edits.write(...newer);
+      if (changes.length > 0) await edits.write(...changes);
       return reply.code(204).send();
     },
   );

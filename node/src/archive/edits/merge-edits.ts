@@ -1,0 +1,79 @@
+/**
+ * Decides which value applies when two histories of an archive meet: after a forced promotion, or in a restore. The
+ * stricter value wins, whatever its time, because the author of the other one did not see what it would reveal. Pure.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { Edit } from "../catalog/journal.ts";
+import { editKey } from "../catalog/journal-state.ts";
+import { areAsStrict, areCollectionRules, stricterRules } from "../collections/stricter-rules.ts";
+import { FREED_COPY } from "../withdrawals/freed-copies.ts";
+
+/** @returns the preferred value, with the restrictions of the other one */
+type Merge = (preferred: unknown, other: unknown) => unknown;
+
+const MERGES: ReadonlyMap<string, Merge> = new Map<string, Merge>([
+  ["collection", mergeRules],
+  ["collection-description", (preferred, other) => keepFlag("isSilent", true, preferred, other)],
+  ["withdrawn-page", (preferred, other) => keepFlag("tellReaders", false, preferred ?? other, other)],
+  // Revoked.
+  ["token", (preferred, other) => (other === null ? null : preferred)],
+  // Withdrawn permanently.
+  [FREED_COPY, (preferred, other) => (other === false ? false : preferred)],
+]);
+
+/** The kinds whose values can restrict access. */
+export const RESTRICTING_KINDS: ReadonlySet<string> = new Set(MERGES.keys());
+
+/**
+ * Adds the restrictions of a backup to an archive's own values.
+ *
+ * @param own - oldest first
+ * @returns the own values that change
+ */
+export function restrictedEdits(own: readonly Edit[], restored: readonly Edit[]): readonly Edit[] {
+  const values = new Map(own.map((edit) => [editKey(edit), edit]));
+  const changed = new Map<string, Edit>();
+  for (const edit of restored) {
+    const key = editKey(edit);
+    const before = changed.get(key) ?? values.get(key);
+    const after = before && withRestrictionsOf(before, edit);
+    if (after !== undefined && after !== before) changed.set(key, after);
+  }
+  return [...changed.values()];
+}
+
+/** @returns `preferred` itself if `other` adds no restriction to it */
+function withRestrictionsOf(preferred: Edit, other: Edit): Edit {
+  const merge = MERGES.get(preferred.kind);
+  const value = merge === undefined ? preferred.value : merge(preferred.value, other.value);
+  if (isDeepStrictEqual(value, preferred.value)) return preferred;
+  return isDeepStrictEqual(value, other.value) ? other : { ...preferred, value };
+}
+
+/**
+ * Among values that restrict nothing, the later one wins.
+ *
+ * @returns what to store; `undefined` if the stored value stays
+ */
+export function mergeReturned(stored: Edit | undefined, returned: Edit): Edit | undefined {
+  if (stored === undefined) return returned;
+  const isLater = Date.parse(returned.editedAt) > Date.parse(stored.editedAt);
+  const merged = isLater ? withRestrictionsOf(returned, stored) : withRestrictionsOf(stored, returned);
+  return isDeepStrictEqual(merged.value, stored.value) ? undefined : merged;
+}
+
+function mergeRules(preferred: unknown, other: unknown): unknown {
+  // Rules that this version cannot read hide the collection.
+  if (!areCollectionRules(preferred)) return preferred;
+  if (!areCollectionRules(other)) return other;
+  return areAsStrict(preferred, other) ? preferred : stricterRules(preferred, other);
+}
+
+function keepFlag(name: string, strict: boolean, preferred: unknown, other: unknown): unknown {
+  const isStrict = isRecord(other) && other[name] === strict;
+  return isStrict && isRecord(preferred) ? { ...preferred, [name]: strict } : preferred;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
+}
