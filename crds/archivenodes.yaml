@@ -1834,7 +1834,7 @@ spec:
                       type: object
                       required:
                         - request
-                      description: "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Removes nothing and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
+                      description: "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result. Absent: No restore."
                       properties:
                         request:
                           type: string
@@ -1846,13 +1846,23 @@ spec:
                           type: string
                           maxLength: 20
                           pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                          description: "One of `status.backup.available`. Absent: The newest backup."
+                          description: "One of `status.backup.available` or `status.backup.uncontinued`. Absent: The default backup, usually the newest."
                         archive:
                           type: string
                           minLength: 64
                           maxLength: 128
                           pattern: ^[0-9a-f]{64}$
                           description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive, else the only one in the bucket."
+                    supersede:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      description: "Backups in `status.backup.uncontinued` without which the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket. Absent: No backup is superseded by one that lacks its files."
+                      items:
+                        type: string
+                        maxLength: 20
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                        description: Name of a backup.
                     retention:
                       type: object
                       description: "Which backups are kept, besides the newest. Absent: All of them."
@@ -1880,7 +1890,7 @@ spec:
                       reason: FieldValueRequired
                 restoreFrom:
                   type: object
-                  description: "Restores a new node from a backup or a peer. Can be set only at creation. Absent: The node starts empty."
+                  description: "Restores a new node from a backup or a peer. Without `ifPresent`, it can be set only at creation. Absent: The node starts empty."
                   properties:
                     backupRef:
                       type: object
@@ -1899,7 +1909,10 @@ spec:
                       type: string
                       maxLength: 20
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
-                      description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The newest backup."
+                      description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn. Absent: The default backup, usually the newest."
+                    ifPresent:
+                      type: boolean
+                      description: "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup of an archive with this name or node id. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest. Absent: `false`: a missing backup stops the pod."
                     peerRef:
                       type: object
                       required:
@@ -1920,6 +1933,10 @@ spec:
                     - rule: "!has(self.backup) || has(self.backupRef)"
                       message: "restoreFrom.backup selects a backup in a bucket: set restoreFrom.backupRef, or remove it"
                       fieldPath: .backup
+                      reason: FieldValueInvalid
+                    - rule: "!has(self.ifPresent) || has(self.backupRef)"
+                      message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it"
+                      fieldPath: .ifPresent
                       reason: FieldValueInvalid
                 failover:
                   type: object
@@ -2568,8 +2585,8 @@ spec:
                 - rule: (has(self.identity) && has(self.identity.secretRef)) == (has(oldSelf.identity) && has(oldSelf.identity.secretRef))
                   message: "identity.secretRef cannot be added or removed after creation: restore its old state, or create a new ArchiveNode"
                   reason: FieldValueForbidden
-                - rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom)"
-                  message: "restoreFrom works only at creation: remove it or restore its old value, or create a new ArchiveNode"
+                - rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom) || (has(self.restoreFrom.ifPresent) && self.restoreFrom.ifPresent)"
+                  message: "restoreFrom works only at creation: set restoreFrom.ifPresent, remove it or restore its old value, or create a new ArchiveNode"
                   fieldPath: .restoreFrom
                   reason: FieldValueForbidden
             status:
@@ -2837,12 +2854,72 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic
-                      description: "The archive's backups after the last one that succeeded: the newest 64, newest first."
+                      description: "The archive's backups when the bucket was last read: the newest 64, newest first."
                       items:
                         type: string
                         maxLength: 20
                         pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                         description: "Name of a backup: the time at which it began."
+                    backups:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: The backups of `available`, with their numbers of files.
+                      items:
+                        type: object
+                        required:
+                          - backup
+                          - archive
+                          - files
+                        description: One backup.
+                        properties:
+                          backup:
+                            type: string
+                            maxLength: 20
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                            description: Its name.
+                          archive:
+                            type: string
+                            minLength: 64
+                            maxLength: 128
+                            pattern: ^[0-9a-f]{64}$
+                            description: Node id of the archive that made it.
+                          files:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Number of files in it.
+                    uncontinued:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.
+                      items:
+                        type: object
+                        required:
+                          - backup
+                          - archive
+                          - files
+                        description: One backup.
+                        properties:
+                          backup:
+                            type: string
+                            maxLength: 20
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                            description: Its name.
+                          archive:
+                            type: string
+                            minLength: 64
+                            maxLength: 128
+                            pattern: ^[0-9a-f]{64}$
+                            description: Node id of the archive that made it.
+                          files:
+                            type: integer
+                            format: int32
+                            minimum: 0
+                            maximum: 2147483647
+                            description: Number of files in it.
                     requested:
                       type: object
                       required:

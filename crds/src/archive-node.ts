@@ -64,8 +64,9 @@ const SPEC_RULES: readonly CelRule[] = [
   }),
   cel({
     id: "restore-only-at-creation",
-    rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom)",
-    message: "restoreFrom works only at creation: remove it or restore its old value, or create a new ArchiveNode",
+    rule: "!has(self.restoreFrom) || (has(oldSelf.restoreFrom) && self.restoreFrom == oldSelf.restoreFrom) || (has(self.restoreFrom.ifPresent) && self.restoreFrom.ifPresent)",
+    message:
+      "restoreFrom works only at creation: set restoreFrom.ifPresent, remove it or restore its old value, or create a new ArchiveNode",
     fieldPath: ".restoreFrom",
     reason: "FieldValueForbidden",
   }),

@@ -97,6 +97,12 @@ const PLANTED: readonly (readonly [path: string, change: string, ...Edit])[] = [
     ["name", "access", "embargo"],
   ],
   [".spec.tls", "rule added or changed: false", `${SPEC}/tls/x-kubernetes-validations/1`, { rule: "false" }],
+  [
+    ".spec.tls",
+    "rule added or changed: !has(self.secretRef) || false",
+    `${SPEC}/tls/x-kubernetes-validations/1`,
+    { rule: "!has(self.secretRef) || false" },
+  ],
   ["v1alpha1", "version no longer served", "spec/versions/0/served", false],
   ["subresources.scale", "changed", "spec/versions/0/subresources/scale", REMOVED],
   ["subresources.status", "changed", "spec/versions/0/subresources/status", REMOVED],

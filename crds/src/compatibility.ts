@@ -93,7 +93,9 @@ function fieldChanges(before: JsonSchema, after: JsonSchema): readonly string[] 
     ...mapKeyChange(before, after),
     ...enumChanges(before, after),
     ...added(after.required, before.required).map((name) => `${name} became required`),
-    ...added(rulesOf(after), rulesOf(before)).map((rule) => `rule added or changed: ${rule}`),
+    ...added(rulesOf(after), rulesOf(before))
+      .filter((rule) => !acceptsReleased(rule, before))
+      .map((rule) => `rule added or changed: ${rule}`),
   ];
 }
 
@@ -117,6 +119,15 @@ function enumChanges(before: JsonSchema, after: JsonSchema): readonly string[] {
 
 function rulesOf(schema: JsonSchema): readonly string[] {
   return ((schema["x-kubernetes-validations"] ?? []) as readonly { rule: string }[]).map(({ rule }) => rule);
+}
+
+/** Whether a new rule only adds alternatives to a released one, or applies only where a new field is set. */
+function acceptsReleased(rule: string, before: JsonSchema): boolean {
+  // The conditional operator binds less tightly than `||`.
+  if (rule.includes("?")) return false;
+  const [, field] = /^!has\(self\.(\w+)\) \|\| /.exec(rule) ?? [];
+  const isForNewField = field !== undefined && !Object.hasOwn(before.properties ?? {}, field);
+  return isForNewField || rulesOf(before).some((released) => rule.startsWith(`${released} || `));
 }
 
 function acceptsValue(schema: JsonSchema, value: string): boolean {

@@ -15,7 +15,7 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
   why SHA256                         why a file was not copied
   upload ARCHIVE FILE... [-c NAME]   stores WARC, ARC and WACZ files; -c: the collection, default: the first one
   backup ARCHIVE                     makes a backup now
-  backups ARCHIVE                    lists the backups in its bucket
+  backups ARCHIVE                    lists the backups in its bucket, with their numbers of files
   promote ARCHIVE [POD]              makes a read replica the primary, after stating what could be lost;
                                      --dry-run: only states it; --yes: accepts a loss without asking
   logs ARCHIVE [-f]                  logs of all pods of an archive

@@ -14,13 +14,16 @@ export function requestName(docs: Docs) {
 export const restore = object(
   {
     description:
-      "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Removes nothing and restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
+      "Adds to the running archive what a backup at `destinationRef` has and the archive lacks, except what was withdrawn. Its restrictions apply to the archive, too. Restarts no pod. The condition `BackupRestored` and `status.backup.restore` report progress and result.",
     absent: "No restore.",
   },
   {
     required: { request: requestName({ description: "Any name. Each new value starts one restore." }) },
     optional: {
-      backup: backupName({ description: "One of `status.backup.available`.", absent: "The newest backup." }),
+      backup: backupName({
+        description: "One of `status.backup.available` or `status.backup.uncontinued`.",
+        absent: "The default backup, usually the newest.",
+      }),
       archive: nodeID({
         description: "Node id of the archive that made the backup.",
         absent: "The key `archive` of the Secret, else this archive, else the only one in the bucket.",
@@ -50,13 +53,27 @@ export const failover = object(
   },
 );
 
+function countedBackups(docs: Docs) {
+  const required = {
+    backup: backupName({ description: "Its name." }),
+    archive: nodeID({ description: "Node id of the archive that made it." }),
+    files: count({ description: "Number of files in it." }),
+  };
+  return atomicList(docs, object({ description: "One backup." }, { required }), { maxItems: 64 });
+}
+
 /** Members of `status.backup`. */
 export const backupResults = {
   available: atomicList(
-    { description: "The archive's backups after the last one that succeeded: the newest 64, newest first." },
+    { description: "The archive's backups when the bucket was last read: the newest 64, newest first." },
     backupName({ description: "Name of a backup: the time at which it began." }),
     { maxItems: 64 },
   ),
+  backups: countedBackups({ description: "The backups of `available`, with their numbers of files." }),
+  uncontinued: countedBackups({
+    description:
+      "Backups of this archive with files or withdrawals that its volume never had. They are not superseded and do not expire.",
+  }),
   requested: object(
     { description: "The backup of `spec.backup.request`." },
     {

@@ -232,6 +232,15 @@ export const backup = object(
         absent: "Scheduled backups only.",
       }),
       restore,
+      supersede: set(
+        {
+          description:
+            "Backups in `status.backup.uncontinued` without which the archive continues on purpose. A new backup starts, and becomes the default for restores. The named ones stay in the bucket.",
+          absent: "No backup is superseded by one that lacks its files.",
+        },
+        backupName({ description: "Name of a backup." }),
+        { maxItems: 64 },
+      ),
       retention: object(
         { description: "Which backups are kept, besides the newest.", absent: "All of them." },
         {
@@ -247,7 +256,7 @@ export const backup = object(
 
 export const restoreFrom = object(
   {
-    description: "Restores a new node from a backup or a peer. Can be set only at creation.",
+    description: "Restores a new node from a backup or a peer. Without `ifPresent`, it can be set only at creation.",
     absent: "The node starts empty.",
     cel: [
       cel({
@@ -263,6 +272,13 @@ export const restoreFrom = object(
         fieldPath: ".backup",
         reason: "FieldValueInvalid",
       }),
+      cel({
+        id: "restore-if-present-needs-bucket",
+        rule: "!has(self.ifPresent) || has(self.backupRef)",
+        message: "restoreFrom.ifPresent looks for a backup in a bucket: set restoreFrom.backupRef, or remove it",
+        fieldPath: ".ifPresent",
+        reason: "FieldValueInvalid",
+      }),
     ],
   },
   {
@@ -273,7 +289,12 @@ export const restoreFrom = object(
       }),
       backup: backupName({
         description: "Name of the backup at `backupRef`. What later backups record as withdrawn stays withdrawn.",
-        absent: "The newest backup.",
+        absent: "The default backup, usually the newest.",
+      }),
+      ifPresent: boolean({
+        description:
+          "`true` restores whenever the volume never had files, and starts empty if the bucket has no backup of an archive with this name or node id. A bucket that cannot be read stops the pod. With it, `restoreFrom` can be added later and stay in the manifest.",
+        absent: "`false`: a missing backup stops the pod.",
       }),
       peerRef: reference({
         description:

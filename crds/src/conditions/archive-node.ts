@@ -242,11 +242,16 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   BackupHealthy: {
-    meaning: "The last backup succeeded. Does not gate Ready.",
+    meaning:
+      "The bucket can be used, the last backup succeeded, and the archive continues its earlier backups. Does not gate Ready.",
     reasons: {
       Succeeded: "Nothing to do.",
       Pending: READY_PENDING,
       NeverRan: "No backup has run yet. Wait for `spec.backup.schedule`.",
+      BucketUnusable:
+        "The next backup would fail, for example because of a wrong access key. Fix the cause that the message names; the bucket is checked again.",
+      NotContinued:
+        "The archive lacks files or withdrawals of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour.",
       Incomplete:
         "Some files are damaged on the volume and not in the backup. Upload them again, or copy them from a peer.",

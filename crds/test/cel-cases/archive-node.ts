@@ -101,6 +101,7 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
         old: { restoreFrom: { backupRef: ref("b") } },
         spec: { restoreFrom: { backupRef: ref("b") }, suspend: true },
       },
+      { why: "added later, if present", old: {}, spec: { restoreFrom: { backupRef: ref("b"), ifPresent: true } } },
       { why: "removed when done", old: { restoreFrom: { backupRef: ref("b") } }, spec: {} },
     ],
     [
@@ -117,6 +118,10 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "both", spec: { restoreFrom: { backupRef: ref("b"), peerRef: ref("p") } } },
       { why: "none", spec: { restoreFrom: {} } },
     ],
+  ),
+  "restore-if-present-needs-bucket": node(
+    [{ why: "in a bucket", spec: { restoreFrom: { backupRef: ref("b"), ifPresent: true } } }],
+    [{ why: "at a peer", spec: { restoreFrom: { peerRef: ref("p"), ifPresent: true } } }],
   ),
   "restore-backup-needs-bucket": node(
     [{ why: "in a bucket", spec: { restoreFrom: { backupRef: ref("b"), backup: "2026-12-20T02:30:00Z" } } }],

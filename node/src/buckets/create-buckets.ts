@@ -29,7 +29,12 @@ export interface Buckets extends Pick<Offloading, "recover"> {
 
 export function createBuckets({ services, registry, ...parts }: BucketsParts): Buckets {
   const { stored } = services;
-  const restores: Restores = new Restores({ ...parts, services, backupEnded: () => backups.idle() });
+  const restores: Restores = new Restores({
+    ...parts,
+    services,
+    backupEnded: () => backups.idle(),
+    onRestored: () => backups.checkAgain(),
+  });
   const isRestoring = () => restores.isActive;
   const backups = createBackups({ ...parts, stored, isRestoring, metrics: () => createBackupMetrics(registry) });
   const offloading = createOffloading({ ...parts, services, metrics: () => createOffloadMetrics(registry) });

@@ -15,7 +15,7 @@ const Count = Type.Integer({ minimum: 0 });
 
 export const RestoreRequestSchema = Type.Object({
   request: RequestId,
-  /** Absent: the newest backup. */
+  /** Absent: the default backup. */
   backup: Type.Optional(BackupName),
   /** Node id of the archive that made the backup; absent: as for `restoreFrom`. */
   archive: Type.Optional(Sha256Hex),
@@ -25,12 +25,28 @@ export type RestoreRequest = Static<typeof RestoreRequestSchema>;
 export const BackupRequestsSchema = Type.Object({
   backup: Type.Optional(RequestId),
   restore: Type.Optional(RestoreRequestSchema),
+  /** Backups that the archive does not continue, and that its next backup supersedes nevertheless. */
+  supersede: Type.Optional(Type.Array(BackupName, { maxItems: LISTED_BACKUPS })),
 });
 export type BackupRequests = Static<typeof BackupRequestsSchema>;
 
+const CountedBackupSchema = Type.Object({
+  backup: BackupName,
+  /** Node id of the archive that made it. */
+  archive: Sha256Hex,
+  files: Count,
+});
+export type CountedBackup = Static<typeof CountedBackupSchema>;
+
 /** Members of the backup status. */
 export const BACKUP_REPORT = {
-  /** Names of this archive's backups after the last successful one, newest first. */
+  /** Why the bucket cannot be used. It is checked at start, and when its settings change. */
+  problem: Type.Optional(Message),
+  /** As `available`, with the numbers of files. Absent until the bucket was read. */
+  backups: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
+  /** Backups of this archive with files or withdrawals that its volume never had. Absent if there are none. */
+  uncontinued: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
+  /** Names of this archive's backups when the bucket was last read, newest first. */
   available: Type.Optional(Type.Array(BackupName, { maxItems: LISTED_BACKUPS })),
   /** The last requested backup. One that failed is retried. */
   requested: Type.Optional(

@@ -485,7 +485,7 @@ export const NodeConfigSchema = Type.Object({
       ...PATH,
       description:
         "Folder with the same files as `backup.destination`. An archive without any files is restored from the " +
-        "newest backup there.",
+        "default backup there.",
       "x-absent": "the archive starts empty",
     }),
   ),
@@ -493,7 +493,14 @@ export const NodeConfigSchema = Type.Object({
     Type.String({
       pattern: BACKUP_NAME_PATTERN,
       description: "Name of the backup that `restoreFrom` restores, such as `2026-12-20T02:30:00Z`.",
-      "x-absent": "the newest",
+      "x-absent": "the default backup, usually the newest",
+    }),
+  ),
+  restoreIfPresent: Type.Optional(
+    Type.Boolean({
+      description:
+        "Starts empty if the bucket of `restoreFrom` has no backup of this archive. A bucket that cannot be read still stops the node.",
+      "x-absent": "a missing backup stops the node",
     }),
   ),
   listen: Type.Object(

@@ -60,7 +60,8 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     const { backup } = await node.until("its status", () => true);
     expect(backup).toMatchObject({ available: [newest, older], requested: { request: "second", state: "Succeeded" } });
     const listed: unknown = JSON.parse((await node.command("backups", "--json")).stdout);
-    expect(listed).toEqual([newest, older].map((name) => ({ backup: name, archive: source.nodeId })));
+    const row = { archive: source.nodeId, files: 3, isUncontinued: false };
+    expect(listed).toEqual([newest, older].map((name) => ({ ...row, backup: name, isDefault: name === newest })));
   });
 
   test("a new archive is restored from a selected backup, without what was withdrawn later", async () => {

@@ -10,22 +10,32 @@ import { BucketError } from "../../archive/s3/errors.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/s3/send-file.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
-import type { BackupConfig } from "../../contract/config-schema.ts";
+import type { CollectionConfig } from "../../contract/config-schema.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
-import { fileKey, filesFolder, journalKey, storedBackups } from "./bucket-layout.ts";
-import { heldFiles, journalOfBackup, journalUpTo, namesFiles } from "./journal-lines.ts";
+import { readBackups } from "./backup-reader.ts";
+import { fileKey, filesFolder, journalKey } from "./bucket-layout.ts";
+import {
+  type BucketFindings,
+  type Comparison,
+  compareWithBucket,
+  findingsOf,
+  type Inspected,
+} from "./inspect-bucket.ts";
+import { firstFileAt, heldFiles, journalOfBackup, journalUpTo, namesFiles } from "./journal-lines.ts";
 import { removeOldBackups } from "./remove-old.ts";
+import { type BackupOrigin, writeSummary } from "./summary.ts";
 
-interface BackupParts {
-  readonly place: BackupConfig;
-  /** Node id. */
-  readonly archive: string;
-  /** Path of the journal. */
-  readonly journal: string;
+export interface BackupParts extends Inspected {
+  /** Those of the configuration. */
+  readonly collections: readonly CollectionConfig[];
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
   /** RFC 3339, whole seconds. */
   readonly at: string;
+  /** Names of the backups to supersede even if the archive does not continue them. */
+  readonly supersede: readonly string[];
   readonly sent: (bytes: number) => void;
+  /** Called before the files are sent, and again when the backup is complete. */
+  readonly onFindings: (findings: BucketFindings) => void;
   /** Called when the backup is complete. */
   readonly mayDeleteOld: () => boolean;
 }
@@ -34,26 +44,48 @@ interface MadeBackup {
   readonly name: string;
   /** Hashes of stored files that are not in the backup because they are damaged. */
   readonly damaged: readonly string[];
-  /** Names of the archive's backups, newest first. */
-  readonly available: readonly string[];
 }
 
 interface Sending extends BackupParts {
   readonly bucket: Bucket;
+  /** Length of the journal when the backup began. */
+  readonly end: number;
+  readonly origin: BackupOrigin;
 }
 
 /** @throws {BucketError} {PeerError} no backup was created */
 export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<MadeBackup> {
-  const { place, archive } = parts;
+  const { place, own, collections, supersede, onFindings } = parts;
+  const archive = own.nodeId;
   await using bucket = new Bucket(await bucketSettings(place.destination));
-  const names = async () =>
-    (await storedBackups(bucket, signal)).flatMap((one) => (one.archive === archive ? one.at : [])).toReversed();
-  const at = nameOf(parts.at, (await names())[0]);
-  const damaged = await sendArchive({ ...parts, at, bucket }, signal);
+  // Read first, because every file that the journal lists at this point is on the volume.
+  const end = (await stat(parts.journal)).size;
+  const compared = await compareWithBucket(bucket, { ...parts, end }, signal);
+  onFindings(await findingsOf(compared, archive));
+  await addSummaries(bucket, compared, archive, signal);
+  const { backups, predecessors, firstBackup } = compared.history;
+  const at = nameOf(parts.at, backups.at(-1)?.at);
+  const uncontinued = compared.uncontinued.filter((backup) => !supersede.includes(backup.at));
+  const origin = {
+    name: own.name,
+    firstBackup: firstBackup ?? at,
+    collections: [...collections],
+    predecessors: [...predecessors],
+    uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
+  };
+  const damaged = await sendArchive({ ...parts, at, bucket, end, origin }, signal);
   if (parts.mayDeleteOld()) {
     await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
   }
-  return { name: at, damaged, available: await names() };
+  onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued }, archive));
+  return { name: at, damaged };
+}
+
+/** For the backups of earlier versions, so that their files are counted only once. */
+async function addSummaries(bucket: Bucket, { reader }: Comparison, archive: string, signal: AbortSignal) {
+  for (const backup of reader.backups.filter((one) => one.archive === archive && one.summary === undefined)) {
+    await writeSummary(bucket, backup, await reader.summary(backup), signal);
+  }
 }
 
 /**
@@ -66,10 +98,10 @@ export function nameOf(at: string, newest: string | undefined): string {
 }
 
 async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonly string[]> {
-  const { bucket, archive, journal, at } = parts;
-  // Read first, because every file that the journal lists at this point is on the volume.
-  const end = (await stat(journal)).size;
+  const { bucket, journal, at, end, origin } = parts;
+  const archive = parts.own.nodeId;
   const missing = await heldFiles(journalUpTo(journal, end));
+  const held = missing.size;
   const folder = filesFolder(archive);
   for await (const { key, sizeBytes } of bucket.list(folder, signal)) {
     const hash = key.slice(folder.length);
@@ -79,8 +111,11 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonl
   await copyConcurrently(missing, async ([hash, size]) => {
     if (!(await send(parts, { hash, size }, signal))) damaged.push(hash);
   });
-  // A node that lost its volume has no files. If its backup included the settings made since, it would be restored
-  // instead of an earlier backup.
+  const first = await firstFileAt(journalUpTo(journal, end));
+  const summary = { files: held - damaged.length, ...(first === undefined ? {} : { firstFileAt: first }), origin };
+  await writeSummary(bucket, { archive, at }, summary, signal);
+  // A node that lost its volume has no files. If its backup included the settings made since, earlier versions
+  // would restore it instead of the backup before.
   const lines = (await namesFiles(journalUpTo(journal, end))) ? journalOfBackup(journal, end) : journalUpTo(journal, 0);
   await bucket.write(journalKey(archive, at), inParts(lines, PART_BYTES), signal);
   return damaged;
@@ -88,12 +123,12 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<readonl
 
 /** @returns false if the archive holds the file but it is damaged */
 async function send(
-  { bucket, archive, stored, sent }: Sending,
+  { bucket, own, stored, sent }: Sending,
   { hash, size }: { readonly hash: string; readonly size: number },
   signal: AbortSignal,
 ): Promise<boolean> {
   try {
-    await sendFile(bucket, { key: fileKey(archive, hash), hash, size }, await stored.read(hash), signal);
+    await sendFile(bucket, { key: fileKey(own.nodeId, hash), hash, size }, await stored.read(hash), signal);
     sent(size);
     return true;
   } catch (error) {

@@ -6,16 +6,17 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import { journalBytes } from "../../archive/catalog/journal-bytes.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { type AdminBackup, AdminBackupSchema } from "../../contract/admin-api.ts";
-import { LISTED_BACKUPS } from "../../contract/backup-requests.ts";
 import type { BackupConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import type { NodeState } from "../../platform/lifecycle/node-state.ts";
+import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import type { ListedBackup } from "./bucket-layout.ts";
+import type { BackupParts } from "./back-up.ts";
+import { BucketState, uncontinuedMessage } from "./bucket-state.ts";
+import type { BucketFindings, Inspected, ListedBackup } from "./inspect-bucket.ts";
 import { namesFiles } from "./journal-lines.ts";
 import type { BackupMetrics } from "./metrics.ts";
 import { messageOf, parseReport, type RequestSource } from "./requests.ts";
@@ -40,11 +41,18 @@ export interface Backups extends Component {
   readonly onDemand: BackupsOnDemand | undefined;
   /** Resolves when the backup that is running, if any, has ended. */
   readonly idle: () => Promise<void>;
+  /** Compares the archive with its backups again. */
+  readonly checkAgain: () => void;
 }
 
 export interface BackupsOnDemand {
-  /** Starts a backup, or queues one after the running one. @returns the number of ended backups once it has ended */
-  readonly begin: () => number;
+  /**
+   * Starts a backup, or queues one after the running one.
+   *
+   * @param supersede - names of backups to supersede even if the archive does not continue them
+   * @returns the number of ended backups once it has ended
+   */
+  readonly begin: (supersede: readonly string[]) => number;
   /** The number of backups that have ended since the node started, and the result of the last. */
   readonly progress: () => { readonly ended: number; readonly last: AdminBackup };
   /** The backups of all archives in the bucket, newest first. */
@@ -56,6 +64,7 @@ const DAY_MS = 24 * 3_600_000;
 const RETRY_MS = 3_600_000;
 /** The clock may be corrected while the node waits. */
 const CHECK_INTERVAL_MS = 3_600_000;
+const SETTINGS_POLL_MS = 5_000;
 
 /**
  * When the next backup starts, epoch milliseconds. It is due immediately if one was missed while the node was down, or
@@ -82,85 +91,148 @@ function plannedMs(schedule: string | undefined, last: AdminBackup, startedMs: n
 }
 
 export function createBackups(parts: BackupsParts): Backups {
-  const { config, state, logger } = parts;
-  const { backup } = config;
-  const metrics = backup === undefined ? undefined : parts.metrics();
-  const file = dataFiles(config.dataDir).backup;
-  const lifetime = new AbortController();
-  const { signal } = lifetime;
-  let last: AdminBackup = {};
-  let ended = 0;
-  let running: Promise<unknown> | undefined;
-  /** Aborted to end the pause when a backup is requested. */
-  let requested = new AbortController();
-  let following: Promise<void> = Promise.resolve();
+  const { backup: place } = parts.config;
+  if (place !== undefined) return new ScheduledBackups(parts, place);
+  const nothing = async () => undefined;
+  const absent = { status: () => undefined, onDemand: undefined, checkAgain: () => undefined };
+  return { name: "backups", ...absent, idle: nothing, start: nothing, stop: nothing };
+}
 
-  const updateMetrics = () =>
-    metrics?.ended(
-      last.result === "Succeeded" && last.message === undefined,
-      last.lastSuccess === undefined ? undefined : Date.parse(last.lastSuccess),
-    );
-  const isNew = (request: string | undefined) => request !== undefined && request !== last.requested?.request;
-  const wakeForRequest = (): void => {
-    if (isNew(parts.requests.current()?.backup)) requested.abort();
+class ScheduledBackups implements Backups {
+  readonly name = "backups";
+  readonly #parts: BackupsParts;
+  readonly #place: BackupConfig;
+  readonly #metrics: BackupMetrics;
+  readonly #note: Report;
+  readonly #bucket = new BucketState(() => this.#publish());
+  readonly #lifetime = new AbortController();
+  #last: AdminBackup = {};
+  #ended = 0;
+  #running: Promise<unknown> | undefined;
+  /** Aborted to end the pause when a backup is requested. */
+  #requested = new AbortController();
+  /** From the command line, for the next backup. */
+  #supersede: readonly string[] = [];
+  #following: Promise<void> = Promise.resolve();
+
+  constructor(parts: BackupsParts, place: BackupConfig) {
+    this.#parts = parts;
+    this.#place = place;
+    this.#metrics = parts.metrics();
+    this.#note = parts.state.note();
+  }
+
+  readonly status = (): AdminBackup => ({ ...this.#last, ...this.#bucket.report });
+  readonly idle = async (): Promise<void> => void (await this.#running);
+  readonly checkAgain = (): void => this.#bucket.expire();
+
+  readonly onDemand: BackupsOnDemand = {
+    begin: (supersede) => {
+      this.#supersede = [...this.#supersede, ...supersede];
+      this.#requested.abort();
+      return this.#ended + (this.#running === undefined ? 1 : 2);
+    },
+    progress: () => ({ ended: this.#ended, last: this.status() }),
+    list: async (signal) => (await import("./inspect-bucket.ts")).listBackups(this.#inspected, signal),
   };
-  const run = async (place: BackupConfig): Promise<void> => {
-    const begun = wholeSeconds(new Date());
-    requested = new AbortController();
-    const request = openRequest(parts.requests, last);
-    if (request !== undefined && isNew(request)) last = { ...last, requested: { request, state: "Running" } };
-    const attempted = attempt({ ...parts, place, begun, sent: (bytes) => metrics?.sent(bytes) }, signal);
-    running = attempted;
-    const outcome = await attempted;
-    running = undefined;
-    if (signal.aborted) return;
-    last = reportAfter(last, { begun, request }, outcome);
-    ended += 1;
-    updateMetrics();
-    await writeDurably(file, JSON.stringify(last)).catch((error: unknown) =>
-      logger.warn({ err: error }, "could not save the result of the backup; it is lost at the next start"),
+
+  async start(): Promise<void> {
+    const { state, requests } = this.#parts;
+    const problem = scheduleProblem(this.#place.schedule);
+    if (problem !== undefined) state.note()(`backup: ${problem}; until then a backup is made once a day`);
+    this.#last = parseReport(AdminBackupSchema, await readIfExists(this.#file)) ?? {};
+    const wakeForRequest = (): void => {
+      if (this.#isNew(requests.current()?.backup)) this.#requested.abort();
+    };
+    requests.onChange(wakeForRequest);
+    wakeForRequest();
+    this.#publish();
+    this.#following = this.#follow(this.#lifetime.signal);
+  }
+
+  async stop(): Promise<void> {
+    this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
+    await this.#following;
+  }
+
+  get #file(): string {
+    return dataFiles(this.#parts.config.dataDir).backup;
+  }
+
+  get #inspected(): Inspected {
+    const { config, nodeId } = this.#parts;
+    const own = { nodeId: nodeId(), name: config.name };
+    return { place: this.#place, own, journal: dataFiles(config.dataDir).journal };
+  }
+
+  #isNew(request: string | undefined): boolean {
+    return request !== undefined && request !== this.#last.requested?.request;
+  }
+
+  /** After a failure, the retry supersedes them. */
+  get #hasBackupsToSupersede(): boolean {
+    const { result, uncontinued = [] } = this.status();
+    const names = this.#parts.requests.current()?.supersede ?? [];
+    return result !== "Failed" && uncontinued.some(({ backup }) => names.includes(backup));
+  }
+
+  #publish(): void {
+    const { result, message, lastSuccess, problem, uncontinued } = this.status();
+    const finding = problem === undefined ? uncontinuedMessage(uncontinued) : `backups will fail: ${problem}`;
+    this.#note(finding);
+    this.#metrics.ended(
+      result === "Succeeded" && message === undefined && finding === undefined,
+      lastSuccess === undefined ? undefined : Date.parse(lastSuccess),
     );
-  };
-  const follow = async (place: BackupConfig): Promise<void> => {
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
     let startedMs = Date.now();
     while (!signal.aborted) {
       const nowMs = Date.now();
       startedMs = Math.min(startedMs, nowMs);
-      const pauseMs = nextBackupMs(place.schedule, last, { nowMs, startedMs }) - nowMs;
-      if (pauseMs <= 0 || requested.signal.aborted) await run(place);
-      else {
-        const woken = AbortSignal.any([signal, requested.signal]);
-        await delay(Math.min(pauseMs, CHECK_INTERVAL_MS), undefined, { signal: woken }).catch(() => undefined);
-      }
+      const pauseMs = nextBackupMs(this.#place.schedule, this.#last, { nowMs, startedMs }) - nowMs;
+      if (pauseMs <= 0 || this.#requested.signal.aborted || this.#hasBackupsToSupersede) await this.#run(signal);
+      else await this.#pause(Math.min(pauseMs, CHECK_INTERVAL_MS), signal);
     }
-  };
-  return {
-    name: "backups",
-    status: () => (backup === undefined ? undefined : last),
-    onDemand: backup && {
-      begin: () => {
-        requested.abort();
-        return ended + (running === undefined ? 1 : 2);
-      },
-      progress: () => ({ ended, last }),
-      list: async (during) => (await import("./list-backups.ts")).listBackups(backup.destination, during),
-    },
-    idle: async () => void (await running),
-    start: async () => {
-      if (backup === undefined) return;
-      const problem = scheduleProblem(backup.schedule);
-      if (problem !== undefined) state.note()(`backup: ${problem}; until then a backup is made once a day`);
-      last = parseReport(AdminBackupSchema, await readIfExists(file)) ?? {};
-      parts.requests.onChange(wakeForRequest);
-      wakeForRequest();
-      updateMetrics();
-      following = follow(backup);
-    },
-    stop: async () => {
-      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
-      await following;
-    },
-  };
+  }
+
+  /** Checks the bucket in the meantime. Ends early when a backup is requested. */
+  async #pause(pauseMs: number, signal: AbortSignal): Promise<void> {
+    const woken = AbortSignal.any([signal, this.#requested.signal]);
+    const endMs = performance.now() + pauseMs;
+    while (!woken.aborted && performance.now() < endMs && !this.#hasBackupsToSupersede) {
+      if (await this.#bucket.checkIfDue(this.#inspected, woken)) continue;
+      const leftMs = Math.max(1, endMs - performance.now());
+      await delay(Math.min(leftMs, SETTINGS_POLL_MS), undefined, { signal: woken }).catch(() => undefined);
+    }
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { requests, logger } = this.#parts;
+    const begun = wholeSeconds(new Date());
+    this.#requested = new AbortController();
+    const request = openRequest(requests, this.#last);
+    if (request !== undefined && this.#isNew(request)) {
+      this.#last = { ...this.#last, requested: { request, state: "Running" } };
+    }
+    const supersede = [...this.#supersede, ...(requests.current()?.supersede ?? [])];
+    this.#supersede = [];
+    const sent = (bytes: number) => this.#metrics.sent(bytes);
+    const onFindings = (findings: BucketFindings) => this.#bucket.record(findings);
+    const attempted = attempt(this.#parts, { ...this.#inspected, at: begun, supersede, sent, onFindings }, signal);
+    this.#running = attempted;
+    const outcome = await attempted;
+    this.#running = undefined;
+    if (signal.aborted) return;
+    this.#last = reportAfter(this.#last, { begun, request }, outcome);
+    this.#ended += 1;
+    this.#publish();
+    const { available } = this.status();
+    await writeDurably(this.#file, JSON.stringify({ ...this.#last, available })).catch((error: unknown) =>
+      logger.warn({ err: error }, "could not save the result of the backup; it is lost at the next start"),
+    );
+  }
 }
 
 /** The request that the next backup fulfils. After a failure that is the retry. */
@@ -169,7 +241,7 @@ function openRequest(requests: RequestSource, { requested }: AdminBackup): strin
   return requested?.state === "Succeeded" && requested.request === request ? undefined : request;
 }
 
-interface Outcome extends Pick<AdminBackup, "message" | "available"> {
+interface Outcome extends Pick<AdminBackup, "message"> {
   readonly result: "Succeeded" | "Failed";
   /** Name of the backup that was made. */
   readonly name?: string;
@@ -190,23 +262,17 @@ function reportAfter(
   };
 }
 
-interface Attempt extends BackupsParts {
-  readonly place: BackupConfig;
-  readonly begun: string;
-  readonly sent: (bytes: number) => void;
-}
-
 async function attempt(
-  { config, stored, nodeId, logger, place, begun: at, sent, isRestoring }: Attempt,
+  { config: { collections }, stored, logger, isRestoring }: BackupsParts,
+  run: Omit<BackupParts, "collections" | "stored" | "mayDeleteOld">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   try {
     // Loaded lazily: most nodes have no backups, and the S3 client takes memory and time to load.
     const { backUp } = await import("./back-up.ts");
-    const archive = { archive: nodeId(), journal: dataFiles(config.dataDir).journal, stored };
     const mayDeleteOld = () => !isRestoring();
-    const { name, damaged, available } = await backUp({ ...archive, place, at, sent, mayDeleteOld }, signal);
-    const made = { result: "Succeeded", name, available: available.slice(0, LISTED_BACKUPS) } as const;
+    const { name, damaged } = await backUp({ ...run, collections, stored, mayDeleteOld }, signal);
+    const made = { result: "Succeeded", name } as const;
     logger.info({ damaged: damaged.length }, "the archive is backed up");
     if (damaged.length === 0) return made;
     const message = `${damaged.length} files of the archive are damaged or missing and not in the backup, such as ${damaged[0]}: upload them again, or copy them from a peer`;

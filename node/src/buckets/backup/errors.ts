@@ -10,6 +10,8 @@ export interface BackupErrorDetails {
   readonly SEVERAL_ARCHIVES: { readonly bucket: string; readonly archives: readonly string[] };
   /** `available`: the newest backups of that archive. */
   readonly BACKUP_UNKNOWN: { readonly bucket: string; readonly backup: string; readonly available: readonly string[] };
+  /** None of these backups continues the others, and none is the default. */
+  readonly BACKUPS_DIVERGE: { readonly bucket: string; readonly backups: readonly string[] };
   readonly RESTORE_RUNNING: object;
   readonly NO_SOURCE: object;
   /** A file in the backup does not have its original content. */
@@ -19,11 +21,13 @@ export type BackupErrorCode = keyof BackupErrorDetails;
 
 const MESSAGES: { readonly [C in BackupErrorCode]: (details: BackupErrorDetails[C]) => string } = {
   NO_BACKUP: ({ bucket }) =>
-    `bucket ${bucket} holds no backup: correct bucket or prefix in the Secret, or start without restoreFrom`,
+    `bucket ${bucket} holds no backup: correct bucket or prefix in the Secret, or restore only if a backup is present (restoreFrom.ifPresent, restoreIfPresent, --if-present)`,
   SEVERAL_ARCHIVES: ({ bucket, archives }) =>
-    `bucket ${bucket} holds backups of other archives only: write the node id of the one to restore into the key archive of the Secret (${archives.join(", ")})`,
+    `bucket ${bucket} holds backups of other archives only, or of several that could be this one: write the node id of the one to restore into the key archive of the Secret (${archives.join(", ")})`,
   BACKUP_UNKNOWN: ({ bucket, backup, available }) =>
     `bucket ${bucket} has no backup ${backup} of this archive: select another, such as ${available.join(", ")}`,
+  BACKUPS_DIVERGE: ({ bucket, backups }) =>
+    `bucket ${bucket} has backups of this archive that do not continue each other: name the one to restore, then restore the others into the running archive: ${backups.join(", ")}`,
   RESTORE_RUNNING: () => "another restore is running: wait until it has ended",
   NO_SOURCE: () => "no bucket to restore from: set `backup` in the configuration, or use --from",
   NOT_AS_STORED: ({ key }) =>

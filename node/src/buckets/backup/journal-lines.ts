@@ -3,8 +3,8 @@
  */
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
-import { parseLine } from "../../archive/catalog/journal.ts";
-import { linesOf } from "../../archive/catalog/journal-state.ts";
+import { type Edit, parseLine } from "../../archive/catalog/journal.ts";
+import { linesOf, parsedLines } from "../../archive/catalog/journal-state.ts";
 
 interface Held {
   readonly size: number;
@@ -37,18 +37,17 @@ export async function namesFiles(journal: Readable): Promise<boolean> {
   return false;
 }
 
-/** The last line that added a file; `undefined` if there is none. */
-export async function lastEntry(journal: Readable): Promise<string | undefined> {
-  let last: string | undefined;
-  for await (const line of linesOf(journal)) if (parseLine(line).entry !== undefined) last = line;
-  return last;
+/** When the first file was added; `undefined` if none was. */
+export async function firstFileAt(journal: Readable): Promise<string | undefined> {
+  for await (const { entry } of parsedLines(journal)) if (entry !== undefined) return entry.receivedAt;
+  return undefined;
 }
 
-/** Those of these lines that are in the journal. */
-export async function linesIn(journal: Readable, lines: ReadonlySet<string>): Promise<ReadonlySet<string>> {
-  const found = new Set<string>();
-  for await (const line of linesOf(journal)) if (lines.has(line)) found.add(line);
-  return found;
+/** All values of these kinds, oldest first. */
+export async function editsIn(journal: Readable, kinds: ReadonlySet<string>): Promise<readonly Edit[]> {
+  const edits: Edit[] = [];
+  for await (const { edit } of parsedLines(journal)) if (edit !== undefined && kinds.has(edit.kind)) edits.push(edit);
+  return edits;
 }
 
 /** The lines of a journal up to a position. */

@@ -16,7 +16,7 @@ export function createBackupMetrics(registry: Registry): BackupMetrics {
   });
   const up = new Gauge({
     name: "archivestream_backup_up",
-    help: "1 when the last backup succeeded, 0 when it failed, lacks damaged files, or there was none yet",
+    help: "1 when the last backup succeeded, 0 when it failed, lacks damaged files, or there was none yet, and while the bucket cannot be used or has a backup that the archive does not continue",
     registers,
   });
   const success = new Gauge({

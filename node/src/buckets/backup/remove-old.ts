@@ -7,7 +7,8 @@
 import type { Bucket } from "../../archive/s3/bucket.ts";
 import type { BackupConfig } from "../../contract/config-schema.ts";
 import { filesFolder, type StoredBackup, storedBackups } from "./bucket-layout.ts";
-import { heldFiles, lastEntry, linesIn } from "./journal-lines.ts";
+import { continues, finalFacts, knownFacts } from "./continuity.ts";
+import { heldFiles } from "./journal-lines.ts";
 
 export type Retention = Pick<BackupConfig, "copies" | "ageSeconds">;
 
@@ -44,7 +45,10 @@ export async function removeOldBackups(
   if (newest?.at !== at) return;
   const old = new Set(await continued(oldBackups(backups, keep, nowMs), newest, bucket, signal));
   if (old.size === 0) return;
-  for (const { journal } of old) await bucket.delete(journal.key, signal);
+  for (const { journal, summary } of old) {
+    await bucket.delete(journal.key, signal);
+    if (summary !== undefined) await bucket.delete(summary.key, signal);
+  }
   const needed = new Set<string>();
   for (const { journal } of backups.filter((one) => !old.has(one))) {
     for (const hash of (await heldFiles(bucket.read(journal, signal))).keys()) needed.add(hash);
@@ -55,7 +59,7 @@ export async function removeOldBackups(
   }
 }
 
-/** The backups that the newest one continues: journals only grow, so it contains the last file added to them. */
+/** The backups that the newest one continues. */
 async function continued(
   backups: readonly StoredBackup[],
   newest: StoredBackup,
@@ -63,14 +67,8 @@ async function continued(
   signal: AbortSignal,
 ): Promise<readonly StoredBackup[]> {
   if (backups.length === 0) return [];
-  const ends = new Map<StoredBackup, string>();
-  for (const one of backups) {
-    const end = await lastEntry(bucket.read(one.journal, signal));
-    if (end !== undefined) ends.set(one, end);
-  }
-  const found = await linesIn(bucket.read(newest.journal, signal), new Set(ends.values()));
-  return backups.filter((one) => {
-    const end = ends.get(one);
-    return end === undefined || found.has(end);
-  });
+  const known = await knownFacts(bucket.read(newest.journal, signal));
+  const found: StoredBackup[] = [];
+  for (const one of backups) if (continues(known, await finalFacts(bucket.read(one.journal, signal)))) found.push(one);
+  return found;
 }

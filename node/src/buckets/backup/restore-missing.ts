@@ -1,63 +1,69 @@
 /**
- * Restores a backup into a running archive: adds the files and settings that the archive lacks, through the upload
- * path. It removes and overwrites nothing, so it can be repeated after an interruption.
+ * Restores a backup into a running archive: adds the files, settings and restrictions that the archive lacks, through
+ * the upload path. It can be repeated after an interruption.
  */
-import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
-import type { ArchiveServices } from "../../archive/archive.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
-import { editKey, finalState, type JournalState, parsedLines } from "../../archive/catalog/journal-state.ts";
+import { finalState, type JournalState } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
 import { Bucket, type StoredObject } from "../../archive/s3/bucket.ts";
 import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import { optionalSetting } from "../../archive/s3/credentials.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
+import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
-import { filesFolder, type StoredBackup, storedBackups } from "./bucket-layout.ts";
-import { laterWithdrawals, selectBackup } from "./select-backup.ts";
+import type { CollectionConfig } from "../../contract/config-schema.ts";
+import { type BackupReader, readBackups } from "./backup-reader.ts";
+import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
+import type { ArchiveIdentity } from "./history.ts";
+import { laterRestrictions } from "./later-restrictions.ts";
+import {
+  batches,
+  prepareCollection,
+  type RestoreTarget,
+  restoreSettings,
+  restoreWithdrawals,
+} from "./restore-restrictions.ts";
+import { type SelectedBackup, selectBackup } from "./select-backup.ts";
 
 export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
 
-export interface RestoreMissingParts extends Omit<RestoreRequest, "request"> {
+export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, RestoreTarget {
   /** Folder with the settings of the bucket. */
   readonly from: string;
-  readonly nodeId: string;
-  /** Path of the archive's journal. */
-  readonly journal: string;
-  readonly services: Pick<ArchiveServices, "uploads" | "holdings" | "edits" | "collectionList">;
+  readonly own: ArchiveIdentity;
+  /** Whether it is no error if the archive has no backup. */
+  readonly ifPresent?: boolean;
   readonly onProgress: (progress: RestoreProgress) => void;
 }
 
-/** Settings that describe or restrict content. Tokens, logins and logs belong to the archive that made the backup. */
-const RESTORED_KINDS: ReadonlySet<string> = new Set([
-  "collection",
-  "collection-description",
-  "withdrawn-page",
-  "tags",
-  "capture-review",
-]);
-const PER_CALL = 1_000;
+interface RestorePlan {
+  readonly missing: readonly JournalEntry[];
+  readonly withdrawn: number;
+  /** By collection: why no files may be added to it. */
+  readonly refusals: ReadonlyMap<string, string | undefined>;
+}
 
 /** @throws {BackupError} {BucketError} {PeerError} {StorageError} the files added so far stay */
 export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSignal): Promise<RestoreProgress> {
   const settings = await bucketSettings(parts.from);
   await using bucket = new Bucket(settings);
   const named = parts.archive ?? (await optionalSetting(parts.from, "archive"));
-  const backups = await storedBackups(bucket, signal);
-  const backup = selectBackup(backups, { named, own: parts.nodeId, at: parts.backup }, settings.bucket);
-  const read = ({ journal }: StoredBackup) => bucket.read(journal, signal);
-  const state = await finalState(read(backup));
-  const later = await finalState(Readable.from(await laterWithdrawals(backup, backups, read), { objectMode: false }));
-  // First, so that withdrawn pages are never visible.
-  await restoreSettings(parts, new Map([...state.edits, ...later.edits]));
-  const { missing, withdrawn } = await missingFiles(parts, state.files, later.withdrawals, signal);
+  const reader = await readBackups(bucket, signal);
+  const { own, backup: at, ifPresent } = parts;
+  const selected = await selectBackup(reader, { own, named, at, ifPresent }, settings.bucket);
+  if (selected === undefined) return { missing: 0, added: 0, withdrawn: 0, failed: 0 };
+  const { backup } = selected;
+  const { missing, withdrawn, refusals } = await prepare(parts, reader, selected, signal);
   const objects = await objectsOf(bucket, backup, missing, signal);
   let progress: RestoreProgress = { backup: backup.at, missing: missing.length, added: 0, withdrawn, failed: 0 };
   parts.onProgress(progress);
   await copyConcurrently(missing, async (entry) => {
     const object = objects.get(entry.hash);
-    const outcome = await restoreFile(parts, entry, object && (() => bucket.read(object, signal)), signal);
+    const problem = refusals.get(entry.collection);
+    const open = object && (() => bucket.read(object, signal));
+    const outcome = problem === undefined ? await restoreFile(parts, entry, open, signal) : { problem };
     progress =
       typeof outcome === "string"
         ? { ...progress, [outcome]: progress[outcome] + 1 }
@@ -67,11 +73,40 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   return progress;
 }
 
-/** A value that was ever set or deleted in this archive stays as it is. */
-async function restoreSettings({ journal, services }: RestoreMissingParts, edits: JournalState["edits"]) {
-  const lacking = new Map([...edits].filter(([, { kind, value }]) => RESTORED_KINDS.has(kind) && value !== null));
-  for await (const { edit } of parsedLines(createReadStream(journal))) if (edit) lacking.delete(editKey(edit));
-  for (const batch of batches([...lacking.values()])) await services.edits.write(...batch);
+/** Restrictions are restored before any file, so that nothing is visible in between. */
+async function prepare(
+  parts: RestoreMissingParts,
+  reader: BackupReader,
+  selected: SelectedBackup,
+  signal: AbortSignal,
+): Promise<RestorePlan> {
+  const { backup } = selected;
+  const state = withoutFreeing(await finalState(reader.journal(backup)));
+  const { withdrawals: lines, rules } = await laterRestrictions(reader, selected);
+  const later = await finalState(Readable.from(lines, { objectMode: false }));
+  const made = await restoreSettings(parts, [...new Map([...state.edits, ...later.edits]).values()], rules);
+  const isOwn = backup.archive === parts.own.nodeId || (await reader.origin(backup))?.name === parts.own.name;
+  await restoreWithdrawals(parts, [...new Map([...state.withdrawals, ...later.withdrawals]).values()], isOwn, signal);
+  const { missing, withdrawn } = await missingFiles(parts, state.files, later.withdrawals, signal);
+  const declared = await declaredCollections(reader, selected);
+  // The configuration overrides the rules of a collection that a user made with the same name.
+  const required = [...declared, ...made.filter(({ name }) => !declared.some((one) => one.name === name))];
+  const refusals = new Map<string, string | undefined>();
+  for (const name of new Set(missing.map(({ collection }) => collection))) {
+    refusals.set(name, await prepareCollection(parts, name, required));
+  }
+  return { missing, withdrawn, refusals };
+}
+
+/** The latest rules from the configuration of the archive that made the backup. */
+async function declaredCollections(
+  reader: BackupReader,
+  { backup, history }: SelectedBackup,
+): Promise<readonly CollectionConfig[]> {
+  const collectionsOf = async (one: StoredBackup) => (await reader.origin(one))?.collections ?? [];
+  const latest = (await Promise.all(history.heads.map(collectionsOf))).flat();
+  const removed = (await collectionsOf(backup)).filter(({ name }) => !latest.some((one) => one.name === name));
+  return [...latest, ...removed];
 }
 
 async function missingFiles(
@@ -119,9 +154,6 @@ async function restoreFile(
   open: (() => Readable) | undefined,
   signal: AbortSignal,
 ): Promise<"added" | "withdrawn" | { readonly problem: string }> {
-  if (!services.collectionList.all().some(({ name }) => name === collection)) {
-    return { problem: `the archive has no collection "${collection}": add it and restore again` };
-  }
   const remedy = "upload it again, or restore it from a peer";
   if (open === undefined) return { problem: `file ${hash} is not in the bucket: ${remedy}` };
   const body = open();
@@ -134,8 +166,4 @@ async function restoreFile(
   } finally {
     body.destroy();
   }
-}
-
-function* batches<T>(items: readonly T[]): Generator<readonly T[], void> {
-  for (let at = 0; at < items.length; at += PER_CALL) yield items.slice(at, at + PER_CALL);
 }

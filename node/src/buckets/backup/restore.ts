@@ -5,6 +5,9 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
+import type { Edit } from "../../archive/catalog/journal.ts";
+import { editKey } from "../../archive/catalog/journal-state.ts";
+import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { Bucket, type StoredObject } from "../../archive/s3/bucket.ts";
 import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
 import { optionalSetting } from "../../archive/s3/credentials.ts";
@@ -16,11 +19,13 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
-import { filesFolder, storedBackups } from "./bucket-layout.ts";
+import { readBackups } from "./backup-reader.ts";
+import { filesFolder } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
-import { heldFiles } from "./journal-lines.ts";
+import { editsIn, heldFiles } from "./journal-lines.ts";
+import { laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
-import { laterWithdrawals, selectBackup } from "./select-backup.ts";
+import { selectBackup } from "./select-backup.ts";
 
 interface RestoreParts {
   readonly config: NodeConfig;
@@ -37,12 +42,19 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   const settings = await bucketSettings(from);
   await using bucket = new Bucket(settings);
   const named = await optionalSetting(from, "archive");
-  const backups = await storedBackups(bucket, signal);
-  const backup = selectBackup(backups, { named, own: nodeId(), at: config.restoreBackup }, settings.bucket);
+  const reader = await readBackups(bucket, signal);
+  const { name, restoreBackup: at, restoreIfPresent: ifPresent } = config;
+  const own = { nodeId: nodeId(), name };
+  const selected = await selectBackup(reader, { own, named, at, ifPresent }, settings.bucket);
+  if (selected === undefined) {
+    logger.info({ bucket: settings.bucket }, "the bucket has no backup of this archive; starting empty");
+    return;
+  }
+  const { backup } = selected;
   logger.info({ archive: backup.archive, backupOf: backup.at }, "restoring a backup");
   const draft = `${journal}.restored`;
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
-  const withdrawals = await laterWithdrawals(backup, backups, (later) => bucket.read(later.journal, signal));
+  const { withdrawals, rules } = await laterRestrictions(reader, selected);
   await appendFile(draft, withdrawals, { flush: true });
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
@@ -58,16 +70,26 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
-  await keepOwnValues(dataDir, draft);
+  await keepOwnValues(dataDir, draft, rules);
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
-/** Settings made before the restore take precedence over those in the backup. */
-async function keepOwnValues(dataDir: string, draft: string): Promise<void> {
+/**
+ * Settings made before the restore take precedence over those in the backup, unless they are less strict.
+ *
+ * @param laterRules - of later backups
+ */
+async function keepOwnValues(dataDir: string, draft: string, laterRules: readonly Edit[]): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);
-  await appendFile(draft, (await readIfExists(journal)) ?? "", { flush: true });
+  const edits = () => editsIn(createReadStream(draft), RESTRICTING_KINDS);
+  const restored = new Map((await edits()).map((edit) => [editKey(edit), edit]));
+  const own = (await readIfExists(journal)) ?? "";
+  // Without a line that a crash left incomplete.
+  await appendFile(draft, own.slice(0, own.lastIndexOf("\n") + 1));
+  const stricter = restrictedEdits(await edits(), [...restored.values(), ...laterRules]);
+  await appendFile(draft, stricter.map((edit) => `${JSON.stringify(edit)}\n`).join(""), { flush: true });
   // Its values came from a different journal.
   for (const suffix of ["", "-wal", "-shm"]) await rm(`${catalog}${suffix}`, { force: true });
 }

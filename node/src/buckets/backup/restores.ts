@@ -18,11 +18,15 @@ export interface RestoresParts extends Pick<RestoreMissingParts, "services"> {
   readonly logger: Logger;
   /** Resolves when the backup that is running, if any, has ended: it may delete old backups. */
   readonly backupEnded: () => Promise<void>;
+  /** Called after a restore that did not fail. */
+  readonly onRestored: () => void;
 }
 
 export interface RestoreOptions extends Omit<RestoreRequest, "request"> {
   /** Folder with the settings of the bucket; absent: `backup.destination`. */
   readonly from?: string;
+  /** Whether it is no error if the archive has no backup. */
+  readonly ifPresent?: boolean;
 }
 
 const RETRY_MS = 10 * 60_000;
@@ -139,9 +143,11 @@ export class Restores implements Component {
       await backupEnded();
       const { restoreMissing } = await import("./restore-missing.ts");
       const { journal } = dataFiles(config.dataDir);
-      const parts = { ...selection, from: folder, nodeId: nodeId(), journal, services, onProgress };
+      const own = { nodeId: nodeId(), name: config.name };
+      const parts = { ...selection, from: folder, own, journal, services, onProgress };
       const result = await restoreMissing(parts, signal);
       logger.info(result, "the backup is restored into the archive");
+      this.#parts.onRestored();
       return { request, state: result.failed === 0 ? "Succeeded" : "Incomplete", ...result };
     } catch (error) {
       if (!signal.aborted) logger.error({ err: error }, "the restore failed");

@@ -1,42 +1,250 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import type { StoredBackup } from "./bucket-layout.ts";
-import { laterWithdrawals, selectBackup } from "./select-backup.ts";
+import { readBackups } from "./backup-reader.ts";
+import { journalKey, summaryKey } from "./bucket-layout.ts";
+import { knownFacts } from "./continuity.ts";
+import { readHistory, uncontinuedBackups } from "./history.ts";
+import { laterRestrictions } from "./later-restrictions.ts";
+import { type Selection, selectBackup } from "./select-backup.ts";
 
-function backup(archive: string, day: number, sizeBytes = 9): StoredBackup {
-  return { archive, at: `2026-12-0${day}T00:00:00Z`, journal: { key: "", etag: "", sizeBytes } };
+const id = (letter: string) => letter.repeat(64);
+const time = (day: number) => `2026-12-0${day}T00:00:00Z`;
+const line = (value: object) => `${JSON.stringify(value)}\n`;
+const streamOf = (text: string) => Readable.from([Buffer.from(text)], { objectMode: false });
+/** Each digit is a file. */
+const files = (digits: string, day = 1) =>
+  [...digits].map((digit) => line({ collection: "web", hash: id(digit), size: 1, receivedAt: time(day) })).join("");
+const withdrawn = (digit: string) => line({ collection: "web", hash: id(digit), withdrawnAt: time(2) });
+const edit = (kind: string, key: string, value: unknown) => line({ kind, key, value, author: "", editedAt: time(2) });
+
+/** Without a name, it is a backup of a version that wrote no summaries. */
+type Made = readonly [archive: string, journal: string, name?: string];
+
+/** One backup a day. */
+async function bucketWith(...made: readonly Made[]) {
+  const objects = new Map<string, string>();
+  const bucket = {
+    list: async function* () {
+      for (const [key, text] of objects) yield { key, sizeBytes: text.length, etag: "" };
+    },
+    read: ({ key }: { readonly key: string }) => streamOf(objects.get(key) ?? ""),
+  };
+  const read = () => readBackups(bucket, new AbortController().signal);
+  for (const [index, [letter, journal, name]] of made.entries()) {
+    const before = await read();
+    objects.set(journalKey(id(letter), time(index + 1)), journal);
+    if (name === undefined) continue;
+    const history = await readHistory(before, { nodeId: id(letter), name });
+    const uncontinued = await uncontinuedBackups(before, history, await knownFacts(streamOf(journal)));
+    const after = await read();
+    const [counts] = await Promise.all(after.backups.slice(-1).map(after.summary));
+    const firstBackup = history.firstBackup ?? time(index + 1);
+    const origin = { name, firstBackup, collections: [], predecessors: history.predecessors, uncontinued };
+    objects.set(summaryKey(id(letter), time(index + 1)), JSON.stringify({ ...counts, origin }));
+  }
+  return read();
 }
-const BACKUPS = [backup("a", 1), backup("a", 2), backup("b", 3)];
-const unnamed = (own: string) => ({ named: undefined, own });
 
-test("an archive selects its own newest backup, or that of the only other one", () => {
-  expect(selectBackup(BACKUPS, unnamed("a"), "bucket")).toEqual(BACKUPS[1]);
-  expect(selectBackup(BACKUPS.slice(0, 2), unnamed("c"), "bucket")).toEqual(BACKUPS[1]);
+const as = (letter: string, name = "library") => ({ own: { nodeId: id(letter), name } });
+
+/** @returns the day of the selected backup */
+async function selected(made: readonly Made[], selection: Selection): Promise<number | undefined> {
+  const result = await selectBackup(await bucketWith(...made), selection, "bucket");
+  return result && Number(result.backup.at.slice(8, 10));
+}
+
+const UNNAMED: readonly Made[] = [
+  ["a", files("1")],
+  ["a", files("12")],
+  ["b", files("3")],
+];
+
+test("an archive selects its own newest backup, or that of the only other one", async () => {
+  expect(await selected(UNNAMED, as("a"))).toBe(2);
+  expect(await selected(UNNAMED.slice(0, 2), as("c"))).toBe(2);
+  expect(await selected([["a", files("1"), "annex"]], as("c"))).toBe(1);
 });
 
-test("an explicitly named archive is selected, with no fallback to another", () => {
-  expect(selectBackup(BACKUPS, { named: "b", own: "a" }, "bucket")).toEqual(BACKUPS[2]);
-  expect(() => selectBackup(BACKUPS.slice(0, 2), { named: "c", own: "a" }, "bucket")).toThrow(
-    /other archives only.*\(a\)/,
-  );
+test("an explicitly named archive is selected, with no fallback to another", async () => {
+  expect(await selected(UNNAMED, { ...as("a"), named: id("b") })).toBe(3);
+  const unknown = selected(UNNAMED.slice(0, 2), { ...as("a"), named: id("c") });
+  await expect(unknown).rejects.toThrow(/other archives only.*\(a+\)/);
 });
 
-test("no backup is selected if several other archives have one", () => {
-  expect(() => selectBackup(BACKUPS, unnamed("c"), "bucket")).toThrow(/other archives only.*\(a, b\)/);
-  expect(() => selectBackup([], unnamed("c"), "bucket")).toThrow("holds no backup");
+test.each([false, true])(
+  "no backup is selected if several archives could be meant (ifPresent: %s)",
+  async (ifPresent) => {
+    await expect(selected(UNNAMED, { ...as("c"), ifPresent })).rejects.toThrow(/other archives only.*\(a+, b+\)/);
+  },
+);
+
+test("only with ifPresent may an archive have no backup, and then it takes none of another name", async () => {
+  await expect(selected([], as("c"))).rejects.toThrow("holds no backup");
+  expect(await selected([], { ...as("c"), ifPresent: true })).toBeUndefined();
+  expect(await selected([["a", files("1"), "annex"]], { ...as("c"), ifPresent: true })).toBeUndefined();
 });
 
-test("an empty archive is restored only when there never was another", () => {
-  const empty = backup("a", 4, 0);
-  expect(selectBackup([...BACKUPS, empty], unnamed("a"), "bucket")).toEqual(BACKUPS[1]);
-  expect(selectBackup([empty], unnamed("a"), "bucket")).toEqual(empty);
+const L = "library";
+
+test.each<[string, readonly Made[], string, number]>([
+  ["was empty, and nothing else", [["a", ""]], "a", 1],
+  [
+    "lost its volume and is empty",
+    [
+      ["a", files("12")],
+      ["a", ""],
+    ],
+    "a",
+    1,
+  ],
+  [
+    "lost its volume in an earlier version",
+    [
+      ["a", files("123")],
+      ["a", files("4", 2)],
+    ],
+    "a",
+    1,
+  ],
+  [
+    "lost its volume",
+    [
+      ["a", files("123"), L],
+      ["a", files("4", 2), L],
+      ["a", files("45", 2), L],
+    ],
+    "a",
+    1,
+  ],
+  [
+    "was rolled back",
+    [
+      ["a", files("1"), L],
+      ["a", files("12"), L],
+      ["a", files("1"), L],
+    ],
+    "a",
+    2,
+  ],
+  [
+    "lost its identity, too",
+    [
+      ["a", files("123"), L],
+      ["b", files("4", 2), L],
+    ],
+    "b",
+    1,
+  ],
+  [
+    "lost its identity with an upgrade",
+    [
+      ["a", files("123")],
+      ["b", files("4", 2), L],
+    ],
+    "b",
+    1,
+  ],
+  [
+    "lost its identity twice",
+    [
+      ["a", files("123")],
+      ["b", files("4", 2), L],
+    ],
+    "c",
+    1,
+  ],
+  [
+    "restored the rest",
+    [
+      ["a", files("123"), L],
+      ["b", files("4", 2), L],
+      ["b", files("4123", 2), L],
+    ],
+    "c",
+    3,
+  ],
+  [
+    "was restored after a detour",
+    [
+      ["a", files("12"), L],
+      ["b", files("4", 2), L],
+      ["c", files("123"), L],
+    ],
+    "d",
+    3,
+  ],
+  [
+    "got its first identity back",
+    [
+      ["a", files("1"), L],
+      ["b", files("12"), L],
+    ],
+    "a",
+    2,
+  ],
+  [
+    "withdrew everything",
+    [
+      ["a", files("1"), L],
+      ["a", files("1") + withdrawn("1"), L],
+    ],
+    "a",
+    2,
+  ],
+  [
+    "shares the bucket",
+    [
+      ["a", files("12"), "annex"],
+      ["b", files("3", 2), L],
+    ],
+    "c",
+    2,
+  ],
+  [
+    "has a namesake that is alive",
+    [
+      ["a", files("12"), L],
+      ["b", files("3", 2), L],
+      ["a", files("12"), L],
+      ["a", files("124"), L],
+    ],
+    "b",
+    2,
+  ],
+])("the default backup of an archive that %s", async (_name, made, own, day) => {
+  for (const ifPresent of [false, true]) expect(await selected(made, { ...as(own), ifPresent })).toBe(day);
 });
 
-test("the withdrawal of a copy that an older backup knows as freed applies to that backup", async () => {
-  const older = backup("a", 1);
-  const newer = backup("a", 2);
-  const edit = { kind: "freed-copy", key: "web/a", value: false, author: "", editedAt: "2026-01-02T00:00:00Z" };
-  const line = `${JSON.stringify(edit)}\n`;
-  const read = () => Readable.from([Buffer.from(line)], { objectMode: false });
-  expect(await laterWithdrawals(older, [older, newer], read)).toBe(line);
+test("there is no default if an archive has outgrown a backup that it does not continue", async () => {
+  const made: readonly Made[] = [
+    ["a", files("1"), L],
+    ["a", files("23", 2), L],
+  ];
+  await expect(selected(made, as("a"))).rejects.toThrow(`${time(1)} (1 files), ${time(2)} (2 files)`);
+  expect(await selected(made, { ...as("a"), at: time(2) })).toBe(2);
+});
+
+const REVOKED = edit("freed-copy", `web/${id("1")}`, false);
+
+test.each([
+  ["withdrew a file", [withdrawn("1")], withdrawn("1")],
+  ["withdrew a file, and was rolled back", [withdrawn("1"), ""], withdrawn("1")],
+  ["withdrew a file, and took it again", [withdrawn("1"), withdrawn("1") + files("1", 3)], ""],
+  ["only freed a copy", [edit("freed-copy", `web/${id("1")}`, true) + withdrawn("1")], ""],
+  ["withdrew a freed copy", [REVOKED], REVOKED],
+])("the withdrawals to add to a backup of an archive that later %s", async (_name, later, expected) => {
+  const reader = await bucketWith(...["", ...later].map((lines): Made => ["a", files("1") + lines, L]));
+  const first = await selectBackup(reader, { ...as("a"), at: time(1) }, "bucket");
+  expect(first && (await laterRestrictions(reader, first)).withdrawals).toBe(expected);
+});
+
+test("two archives of the same name that both make backups end up apart", async () => {
+  const round: readonly Made[] = [
+    ["a", files("1"), L],
+    ["b", files("2"), L],
+  ];
+  const reader = await bucketWith(...round, ...round, ...round);
+  for (const letter of ["a", "b"]) {
+    expect((await readHistory(reader, as(letter).own)).heads).toMatchObject([{ archive: id(letter) }]);
+  }
 });

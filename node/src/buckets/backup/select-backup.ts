@@ -1,76 +1,96 @@
-/** Selects the backup to restore, and finds what was withdrawn after it was made. */
-import type { Readable } from "node:stream";
-import { editKey, type ParsedLine, parsedLines } from "../../archive/catalog/journal-state.ts";
-import { keyOf } from "../../archive/catalog/superseded-lines.ts";
-import { FREED_COPY, isFreeing } from "../../archive/withdrawals/freed-copies.ts";
-import type { StoredBackup } from "./bucket-layout.ts";
+/** Selects the backup to restore. */
+import type { BackupReader } from "./backup-reader.ts";
+import type { BackupId, StoredBackup } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
+import { type ArchiveIdentity, type History, readHistory } from "./history.ts";
+import type { BackupSummary } from "./summary.ts";
 
-interface Selection {
+export interface Selection {
+  readonly own: ArchiveIdentity;
   /** Node id of the archive that the user named. */
-  readonly named: string | undefined;
-  /** The node's own id. */
-  readonly own: string;
+  readonly named?: string | undefined;
   /** Name of the backup that the user selected. */
   readonly at?: string | undefined;
+  /** Whether the archive may have no backup yet. Then it never takes one that has another archive's name. */
+  readonly ifPresent?: boolean | undefined;
+}
+
+export interface SelectedBackup {
+  readonly backup: StoredBackup;
+  readonly history: History;
 }
 
 const NAMES_IN_ERROR = 10;
 
 /**
- * Without a name, the newest backup with anything in it: a node that lost its volume backs up an empty archive before a
- * user restores the one it had.
- *
- * @throws {BackupError}
+ * @returns `undefined` only with `ifPresent`, if the archive has no backup
+ * @throws {BackupError} {BucketError} {PeerError}
  */
-export function selectBackup(
-  backups: readonly StoredBackup[],
-  { named, own, at }: Selection,
+export async function selectBackup(
+  reader: BackupReader,
+  selection: Selection,
   bucket: string,
-): StoredBackup {
-  const archives = [...new Set(backups.map(({ archive }) => archive))];
+): Promise<SelectedBackup | undefined> {
+  const { own, named, ifPresent = false } = selection;
+  const archives = archivesIn(reader);
+  if (archives.length === 0 && ifPresent) return undefined;
   if (archives.length === 0) throw new BackupError("NO_BACKUP", { bucket });
-  const chosen = named ?? (archives.includes(own) || archives.length !== 1 ? own : archives[0]);
-  const theirs = backups.filter(({ archive }) => archive === chosen);
-  const newest = theirs.findLast(({ journal }) => journal.sizeBytes > 0) ?? theirs.at(-1);
-  if (newest === undefined) throw new BackupError("SEVERAL_ARCHIVES", { bucket, archives });
-  if (at === undefined) return newest;
-  const selected = theirs.find((backup) => backup.at === at);
+  if (named !== undefined && !archives.includes(named)) throw new BackupError("SEVERAL_ARCHIVES", { bucket, archives });
+  const only = archives.length === 1 && !ifPresent ? archives[0] : undefined;
+  const nodeId = named ?? only ?? own.nodeId;
+  const history = await readHistory(reader, { ...own, nodeId });
+  if (history.backups.length === 0 && ifPresent) return undefined;
+  return { history, backup: await selectFrom(reader, history, { ...selection, own: { ...own, nodeId } }, bucket) };
+}
+
+const archivesIn = ({ backups }: BackupReader): readonly string[] => [
+  ...new Set(backups.map(({ archive }) => archive)),
+];
+
+async function selectFrom(
+  reader: BackupReader,
+  history: History,
+  { own, named, at, ifPresent = false }: Selection,
+  bucket: string,
+): Promise<StoredBackup> {
+  const archives = archivesIn(reader);
+  // A setting that stays in place must also find the backups that were made after the last restore.
+  const isExact = named !== undefined && !ifPresent;
+  const eligible = history.backups.filter(({ archive }) => !isExact || archive === named);
+  if (eligible.length === 0) throw new BackupError("SEVERAL_ARCHIVES", { bucket, archives });
+  if (at !== undefined) return namedBackup(eligible, { archive: own.nodeId, at }, bucket);
+  const heads = history.heads.filter((head) => eligible.includes(head));
+  if (heads.some(({ archive }) => history.uncertain.includes(archive))) {
+    throw new BackupError("SEVERAL_ARCHIVES", { bucket, archives });
+  }
+  return defaultBackup(reader, heads.length === 0 ? eligible.slice(-1) : heads, bucket);
+}
+
+function namedBackup(backups: readonly StoredBackup[], { archive, at }: BackupId, bucket: string): StoredBackup {
+  const matching = backups.filter((backup) => backup.at === at);
+  const selected = matching.find((backup) => backup.archive === archive) ?? matching[0];
   if (selected !== undefined) return selected;
-  const available = theirs.map((backup) => backup.at).slice(-NAMES_IN_ERROR);
+  const available = backups.map((backup) => backup.at).slice(-NAMES_IN_ERROR);
   throw new BackupError("BACKUP_UNKNOWN", { bucket, backup: at, available });
 }
 
 /**
- * Journal lines that must follow those of a backup so that restoring it publishes nothing that was withdrawn later:
- * withdrawals of files and pages, and revocations of tokens. Every later backup is read, because after a lost volume
- * the newest does not continue the others.
+ * Among backups that do not continue each other, that of the original archive stays the default. Once another has more
+ * files, either choice would lose much, so the user has to choose.
+ *
+ * @param heads - oldest first
  */
-export async function laterWithdrawals(
-  selected: StoredBackup,
-  backups: readonly StoredBackup[],
-  read: (backup: StoredBackup) => Readable,
-): Promise<string> {
-  const lines = new Map<string, string>();
-  const later = backups.filter(({ archive, at }) => archive === selected.archive && at > selected.at);
-  for (const backup of later) {
-    for await (const line of parsedLines(read(backup))) {
-      const key = subjectOf(line);
-      if (key === undefined) continue;
-      if (isWithdrawal(line)) lines.set(key, `${JSON.stringify(line.withdrawal ?? line.edit)}\n`);
-      else lines.delete(key);
-    }
-  }
-  return [...lines.values()].join("");
-}
-
-function subjectOf({ entry, withdrawal, edit }: ParsedLine): string | undefined {
-  const file = entry ?? withdrawal;
-  return file === undefined ? edit && editKey(edit) : keyOf(file);
-}
-
-function isWithdrawal({ withdrawal, edit }: ParsedLine): boolean {
-  if (edit === undefined) return withdrawal !== undefined;
-  if (edit.kind === FREED_COPY) return !isFreeing(edit);
-  return edit.kind === (edit.value === null ? "token" : "withdrawn-page");
+async function defaultBackup(
+  reader: BackupReader,
+  heads: readonly StoredBackup[],
+  bucket: string,
+): Promise<StoredBackup> {
+  const [first, second] = heads;
+  if (first !== undefined && second === undefined) return first;
+  const described = await Promise.all(heads.map(async (backup) => ({ backup, ...(await reader.summary(backup)) })));
+  const startMs = ({ firstFileAt }: BackupSummary) => Date.parse(firstFileAt ?? "") || Number.MAX_SAFE_INTEGER;
+  const [original] = described.toSorted((one, other) => startMs(one) - startMs(other));
+  if (original !== undefined && described.every(({ files }) => files <= original.files)) return original.backup;
+  const backups = described.slice(-NAMES_IN_ERROR).map(({ backup, files }) => `${backup.at} (${files} files)`);
+  throw new BackupError("BACKUPS_DIVERGE", { bucket, backups });
 }

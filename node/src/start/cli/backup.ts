@@ -1,6 +1,7 @@
 /** `archive-node backup`, `backups` and `restore`. The running node does the work. */
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { uncontinuedMessage } from "../../buckets/backup/bucket-state.ts";
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import { BACKUP_NAME_PATTERN, type RestoreReport } from "../../contract/backup-requests.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
@@ -15,17 +16,19 @@ import { tableOf } from "./table.ts";
 const POLL_MS = 500;
 
 export async function backup(args: readonly string[], { stdout, stderr, signal }: CommandIo): Promise<number> {
-  const { values } = parseCommandArgs(args, { values: ["data"] });
-  const { result, begun, message } = await runBackup(dataFolderOf(values.data), signal);
-  if (message !== undefined) await print(stderr, `archive-node: ${message}\n`);
+  const { values, lists } = parseCommandArgs(args, { values: ["data"], lists: ["supersede"] });
+  for (const name of lists.supersede) checkBackupName("--supersede", name);
+  const { result, begun, message, uncontinued } = await runBackup(dataFolderOf(values.data), lists.supersede, signal);
+  const problems = [message, uncontinuedMessage(uncontinued)].filter((problem) => problem !== undefined);
+  for (const problem of problems) await print(stderr, `archive-node: ${problem}\n`);
   if (result !== "Succeeded") return EXIT_CODES.damaged;
   await print(stdout, `backed up at ${begun}\n`);
-  return message === undefined ? EXIT_CODES.ok : EXIT_CODES.damaged;
+  return problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;
 }
 
 /** Starts a backup and waits for it to finish. */
-async function runBackup(dataDir: string, signal: AbortSignal): Promise<AdminBackup> {
-  const begun = requireRunning(await callRunningNode(dataDir, "backup-start", {}));
+async function runBackup(dataDir: string, supersede: readonly string[], signal: AbortSignal): Promise<AdminBackup> {
+  const begun = requireRunning(await callRunningNode(dataDir, "backup-start", { supersede: [...supersede] }));
   for (;;) {
     const { ended, last } = requireRunning(await callRunningNode(dataDir, "backup-status", {}));
     if (ended >= begun) return last;
@@ -35,33 +38,44 @@ async function runBackup(dataDir: string, signal: AbortSignal): Promise<AdminBac
 
 export async function backups(args: readonly string[], { stdout }: CommandIo): Promise<number> {
   const { values, flags } = parseCommandArgs(args, { values: ["data"], flags: ["json"] });
-  const listed = requireRunning(await callRunningNode(dataFolderOf(values.data), "backup-list", {}));
-  const rows = listed.map(({ at, archive }) => ({ backup: at, archive }));
-  const table = tableOf(rows, { BACKUP: (row) => row.backup, ARCHIVE: (row) => row.archive });
+  const rows = requireRunning(await callRunningNode(dataFolderOf(values.data), "backup-list", {}));
+  const table = tableOf(rows, {
+    BACKUP: (row) => row.backup,
+    ARCHIVE: (row) => row.archive,
+    FILES: (row) => String(row.files),
+    NOTE: (row) => [row.isDefault && "default", row.isUncontinued && "not continued"].filter(Boolean).join(", "),
+  });
   await print(stdout, flags.json ? `${JSON.stringify(rows)}\n` : table);
   return EXIT_CODES.ok;
 }
 
 export async function restore(args: readonly string[], io: CommandIo): Promise<number> {
-  const { data, from, ...selection } = parseCommandArgs(args, { values: ["data", "backup", "archive", "from"] }).values;
-  if (selection.backup !== undefined && !new RegExp(BACKUP_NAME_PATTERN).test(selection.backup)) {
-    const reason = "--backup: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them";
-    throw new StartError("BAD_USAGE", { reason });
-  }
+  const { values, flags } = parseCommandArgs(args, {
+    values: ["data", "backup", "archive", "from"],
+    flags: ["if-present"],
+  });
+  const { data, from, ...selection } = values;
+  if (selection.backup !== undefined) checkBackupName("--backup", selection.backup);
   const archive = parseHash(selection.archive ?? "");
   if (selection.archive !== undefined && archive === undefined) {
     throw new StartError("BAD_USAGE", { reason: "--archive: expected a node id; archive-node backups lists them" });
   }
   const dataDir = dataFolderOf(data);
   const source = from === undefined ? {} : { from: resolve(from) };
-  requireRunning(
-    await callRunningNode(dataDir, "restore-start", { ...selection, ...(archive && { archive }), ...source }),
-  );
+  const options = { ...selection, ...(archive && { archive }), ...source, ifPresent: flags["if-present"] };
+  requireRunning(await callRunningNode(dataDir, "restore-start", options));
   const { state, backup: name, added, withdrawn, failed, message } = await waitForRestore(dataDir, io);
   if (message !== undefined) await print(io.stderr, `archive-node: ${message}\n`);
   if (state === "Failed") return EXIT_CODES.damaged;
-  await print(io.stdout, `restored ${name}: ${added} files added, ${withdrawn} withdrawn, ${failed} failed\n`);
+  const counts = `${added} files added, ${withdrawn} withdrawn, ${failed} failed`;
+  await print(io.stdout, name === undefined ? "this archive has no backup\n" : `restored ${name}: ${counts}\n`);
   return state === "Succeeded" ? EXIT_CODES.ok : EXIT_CODES.damaged;
+}
+
+function checkBackupName(option: string, name: string): void {
+  if (new RegExp(BACKUP_NAME_PATTERN).test(name)) return;
+  const reason = `${option}: expected a name such as 2026-12-20T02:30:00Z; archive-node backups lists them`;
+  throw new StartError("BAD_USAGE", { reason });
 }
 
 /** Waits until the restore has ended, and prints its progress in steps of a tenth. */

@@ -85,14 +85,17 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
   },
   "session remove": { synopsis: "NAME --data DIR", description: "Deletes a saved session.", options: DATA },
   backup: {
-    synopsis: "--data DIR",
+    synopsis: "--data DIR [--supersede NAME]...",
     description:
       "Starts a backup and waits for it to finish. The running node writes it to the configured destination. Ctrl-C does not cancel it.",
-    options: DATA,
+    options: {
+      ...DATA,
+      "--supersede NAME": "Supersedes this backup although the archive lacks some of its files. Repeatable.",
+    },
   },
   backups: {
     synopsis: "--data DIR [--json]",
-    description: "Lists the backups in the bucket of the running node, newest first.",
+    description: "Lists the backups in the bucket of the running node with their numbers of files, newest first.",
     options: { ...DATA, ...JSON_OUTPUT },
   },
   restore: {
@@ -101,7 +104,8 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
       "Restores missing files from a backup into the running archive, except withdrawn files. Ctrl-C does not cancel it.",
     options: {
       ...DATA,
-      "--backup NAME": "Backup to restore. Default: the newest.",
+      "--backup NAME": "Backup to restore. Default: the one that `backups` marks, usually the newest.",
+      "--if-present": "Succeeds if the bucket can be read and has no backup of this archive.",
       "--archive NODE-ID": "Archive that made the backup. Default: this one, or the only one in the bucket.",
       "--from DIR": "Folder with the settings of a bucket. Default: `backup.destination`.",
     },

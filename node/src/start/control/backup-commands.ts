@@ -1,10 +1,10 @@
 /** The commands of the control socket for backups and restores. */
 import Type from "typebox";
 import type { BackupsOnDemand } from "../../buckets/backup/backups.ts";
-import type { ListedBackup } from "../../buckets/backup/bucket-layout.ts";
+import type { ListedBackup } from "../../buckets/backup/inspect-bucket.ts";
 import { messageOf } from "../../buckets/backup/requests.ts";
 import type { RestoreOptions, Restores } from "../../buckets/backup/restores.ts";
-import { type RestoreReport, RestoreRequestSchema } from "../../contract/backup-requests.ts";
+import { BackupRequestsSchema, type RestoreReport, RestoreRequestSchema } from "../../contract/backup-requests.ts";
 import { ControlError } from "./errors.ts";
 
 export interface BackupContext {
@@ -17,10 +17,15 @@ const Empty = Type.Object({});
 const { backup, archive } = RestoreRequestSchema.properties;
 
 export const BACKUP_SCHEMAS = {
-  "backup-start": Empty,
+  "backup-start": Type.Object({ supersede: BackupRequestsSchema.properties.supersede }),
   "backup-status": Empty,
   "backup-list": Empty,
-  "restore-start": Type.Object({ backup, archive, from: Type.Optional(Type.String({ maxLength: 4_096 })) }),
+  "restore-start": Type.Object({
+    backup,
+    archive,
+    from: Type.Optional(Type.String({ maxLength: 4_096 })),
+    ifPresent: Type.Optional(Type.Boolean()),
+  }),
   "restore-status": Empty,
 } as const;
 
@@ -35,7 +40,8 @@ export interface BackupResults {
 }
 
 export const BACKUP_COMMANDS = {
-  "backup-start": async (context: BackupContext) => backupsOf(context).begin(),
+  "backup-start": async (context: BackupContext, { supersede = [] }: { readonly supersede?: readonly string[] }) =>
+    backupsOf(context).begin(supersede),
   "backup-status": async (context: BackupContext) => backupsOf(context).progress(),
   "backup-list": async (context: BackupContext, _params: object, signal: AbortSignal) =>
     backupsOf(context).list(signal).catch(refuse),

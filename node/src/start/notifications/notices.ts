@@ -77,7 +77,17 @@ function crawlNotice(
 }
 
 function backupNotice(backup: AdminStatus["backup"]): readonly Notice[] {
-  if (backup?.result !== "Failed") return [];
+  const event = "backup-failed";
+  if (backup?.result !== "Failed" && backup?.problem !== undefined) {
+    return [{ event, key: "backup bucket", text: `Backups will fail: ${backup.problem}` }];
+  }
+  if (backup?.result !== "Failed") {
+    return (backup?.uncontinued ?? []).map(({ backup: name, files }) => ({
+      event,
+      key: `uncontinued backup ${name}`,
+      text: `The archive does not continue its backup ${name} with ${files} files: see its status page`,
+    }));
+  }
   const reason = backup.message ?? "see the log of the node";
-  return [{ event: "backup-failed", key: `backup ${backup.begun ?? ""}`, text: `A backup failed: ${reason}` }];
+  return [{ event, key: `backup ${backup.begun ?? ""}`, text: `A backup failed: ${reason}` }];
 }

@@ -137,3 +137,11 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     mail.close();
   }
 }, 60_000);
+
+test.each([
+  [{ problem: "wrong key" }, "Backups will fail: wrong key"],
+  [{ uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] }, "with 558 files"],
+])("a finding about the bucket of backups is sent: %j", (backup, text) => {
+  const notice = { event: "backup-failed", text: expect.stringContaining(text) as string };
+  expect(noticesOf({ ...QUIET, backup }, 0)).toMatchObject([notice]);
+});

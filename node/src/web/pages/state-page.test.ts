@@ -58,6 +58,16 @@ test.each<[string, Partial<StatePage>]>([
     copyingWith(reason),
   ]),
   ["a.warc: Damaged", { damaged: [PEER], damagedFiles: [{ hash: PEER, filename: "a.warc", collections: ["web"] }] }],
+  ["Bucket for backups: Cannot be used", { status: { ...HEALTHY.status, backup: { problem: "wrong key" } } }],
+  [
+    "2026-12-20T02:30:00Z: Not continued",
+    {
+      status: {
+        ...HEALTHY.status,
+        backup: { uncontinued: [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }] },
+      },
+    },
+  ],
   ["Latest backup: Failed", { status: { ...HEALTHY.status, backup: { result: "Failed", message: "no bucket" } } }],
   [
     "TLS certificate: Expires soon",

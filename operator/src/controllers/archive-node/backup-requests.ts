@@ -27,8 +27,9 @@ function isDone(request: string, result: Result | undefined): boolean {
  * not repeat it.
  */
 export function openRequests({ spec, status }: ArchiveNode): BackupRequests | undefined {
-  const { request, restore } = spec.backup ?? {};
+  const { request, restore, supersede } = spec.backup ?? {};
   const requests = {
+    ...(supersede === undefined ? {} : { supersede: [...supersede] }),
     ...(request === undefined || isDone(request, status?.backup?.requested) ? {} : { backup: request }),
     ...(restore === undefined || isDone(restore.request, status?.backup?.restore) ? {} : { restore }),
   };

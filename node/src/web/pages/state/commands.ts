@@ -8,6 +8,8 @@ export interface Commands {
   readonly diagnosePolicy: (name: string) => string;
   readonly diagnoseNode: string | undefined;
   readonly backUp: string;
+  /** Restores a backup that the archive does not continue, or supersedes it. */
+  readonly resolveBackup: (backup: string, nodeId: string) => string;
   readonly changePeers: string;
   readonly changePolicies: string;
   readonly changeBackups: string;
@@ -20,6 +22,9 @@ const STANDALONE: Commands = {
   diagnosePolicy: () => "archive-node policy list --data DIR",
   diagnoseNode: undefined,
   backUp: "archive-node backup --data DIR",
+  resolveBackup: (backup, nodeId) => `archive-node restore --backup ${backup} --archive ${nodeId} --data DIR
+# Or:
+archive-node backup --supersede ${backup} --data DIR`,
   changePeers: `archive-node peer add URL --node-id ID --data DIR
 archive-node peer block ID --data DIR
 archive-node peer remove ID --data DIR`,
@@ -44,6 +49,12 @@ kubectl patch federationpeer NAME --type merge --patch '{"spec":{"admission":"Ap
       name === "spec.restoreFrom" ? `kubectl describe archivenode ${archive}` : `kubectl describe syncpolicy ${name}`,
     diagnoseNode: `kubectl describe archivenode ${archive}`,
     backUp: `kubectl archive backup ${archive}`,
+    resolveBackup: (backup, nodeId) => `${edit}
+spec:
+  backup:
+    restore: { request: recover, backup: "${backup}", archive: ${nodeId} }
+    # Or:
+    # supersede: ["${backup}"]`,
     changePeers: `# Change: kubectl edit federationpeer NAME
 # Add: kubectl apply -f FILE
 apiVersion: archivestream.io/v1alpha1

@@ -49,7 +49,31 @@ export function damagedItems({ damaged, damagedFiles }: StatePage, language: Lan
   return omitted === 0 ? items : [...items, { ...attention, name: more(omitted), nextStep: t.moreStep }];
 }
 
-export function backupItems({ status: { backup }, owner }: StatePage, language: Language): readonly StateItem[] {
+export function backupItems(page: StatePage, language: Language): readonly StateItem[] {
+  const { problem, uncontinued = [] } = page.status.backup ?? {};
+  const t = STATE_TEXTS[language].backup;
+  const bucket: StateItem = {
+    name: t.bucket,
+    state: t.unusable,
+    level: "attention",
+    ...problemOf(problem),
+    nextStep: t.bucketStep,
+  };
+  const earlier = uncontinued.map(
+    ({ backup, archive, files }): StateItem => ({
+      name: backup,
+      state: t.uncontinued,
+      level: "attention",
+      facts: [t.files(FORMATS[language].number(files))],
+      reason: t.uncontinuedReason,
+      nextStep: t.uncontinuedStep,
+      command: commandsFor(page.owner).resolveBackup(backup, archive),
+    }),
+  );
+  return [...(problem === undefined ? [] : [bucket]), ...earlier, ...latestBackupItems(page, language)];
+}
+
+function latestBackupItems({ status: { backup }, owner }: StatePage, language: Language): readonly StateItem[] {
   if (backup === undefined) return [];
   const t = STATE_TEXTS[language].backup;
   const { dateTime } = FORMATS[language];

@@ -145,6 +145,14 @@ export const de: typeof en = {
     begun: (time) => html`Begonnen am ${time}`,
     lastSuccess: (time) => html`Zuletzt erfolgreich: ${time}`,
     step: "Beheben Sie die Ursache und starten Sie dann eine Sicherung.",
+    bucket: "Bucket für Sicherungen",
+    unusable: "Nicht nutzbar",
+    bucketStep: "Beheben Sie die Ursache. Der Bucket wird automatisch erneut geprüft.",
+    uncontinued: "Nicht fortgeführt",
+    files: (count) => `Dateien: ${count}`,
+    uncontinuedReason:
+      "Dem Archiv fehlen Dateien oder Rücknahmen aus dieser Sicherung. Neue Sicherungen ersetzen sie nicht.",
+    uncontinuedStep: "Stellen Sie sie im Archiv wieder her, oder ersetzen Sie sie, um ohne sie weiterzuarbeiten.",
   },
   certificates: {
     heading: "Zertifikate",

@@ -137,6 +137,13 @@ export const en = {
     begun: (time: Html) => html`Started ${time}`,
     lastSuccess: (time: Html) => html`Last success: ${time}`,
     step: "Fix the cause, then start a backup.",
+    bucket: "Bucket for backups",
+    unusable: "Cannot be used",
+    bucketStep: "Fix the cause. The bucket is checked again automatically.",
+    uncontinued: "Not continued",
+    files: (count: string) => `Files: ${count}`,
+    uncontinuedReason: "The archive lacks files or withdrawals of this backup. New backups do not supersede it.",
+    uncontinuedStep: "Restore it into the archive, or supersede it to continue without it.",
   },
   certificates: {
     heading: "Certificates",

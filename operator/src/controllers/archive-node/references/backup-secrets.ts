@@ -15,6 +15,8 @@ export interface BackupFinding {
   readonly servers: readonly CalledServer[];
   /** Why no backup can be made. */
   readonly problem: SourceProblem | undefined;
+  /** Whether the Secret of `spec.backup` lacks only the access keys, which pods with EKS Pod Identity do not need. */
+  readonly lacksOnlyKeys?: boolean;
   /** Why a new archive cannot be restored from a backup. */
   readonly restoreProblem: SourceProblem | undefined;
 }
@@ -50,13 +52,16 @@ export class BackupSecrets {
     return this.#findings.of(metadata, { spec: [names, mayHaveRole(spec)], names }, async () => {
       const found = await Promise.all([...new Set(names)].map(async (name) => [name, await readData(name)] as const));
       const servers = found.flatMap(([, data]) => serverOf(textOf(data, "endpoint")) ?? []);
-      const problemAt = (field: string, name: string | undefined) => {
+      const problemAt = (field: string, name: string | undefined, hasRole = mayHaveRole(spec)) => {
         const [, data] = found.find((one) => one[0] === name) ?? [];
-        return name === undefined ? undefined : problemOf({ field, name }, data, mayHaveRole(spec));
+        return name === undefined ? undefined : problemOf({ field, name }, data, hasRole);
       };
+      const problem = problemAt("spec.backup.destinationRef", to);
+      const lacksOnlyKeys = problem !== undefined && problemAt("spec.backup.destinationRef", to, true) === undefined;
       return {
         servers,
-        problem: problemAt("spec.backup.destinationRef", to),
+        problem,
+        ...(lacksOnlyKeys ? { lacksOnlyKeys } : {}),
         restoreProblem: problemAt("spec.restoreFrom.backupRef", from),
       };
     });

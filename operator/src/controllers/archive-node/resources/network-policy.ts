@@ -49,7 +49,8 @@ export function networkPolicy(
 }
 
 /**
- * Peers listen on 443 behind a gateway, and on 8443 and 8445 without one; plain HTTP is for pages that users archive.
+ * Peers listen on 443 behind a gateway, and on 8443 and 8445 without one; plain HTTP is for pages that users archive,
+ * and for the agent of EKS Pod Identity.
  */
 function outgoingPorts(servers: readonly CalledServer[]): number[] {
   const usual = [HTTPS, PORTS.federation, PORTS.mtls, HTTP];

@@ -136,7 +136,9 @@ function objectStoreOf({ spec }: EffectiveNode): Pick<NodeConfig, "objectStore">
   return { objectStore: { ...place, ...(credentialsRef === undefined ? {} : { credentials: MOUNTS.objectStore }) } };
 }
 
-function backupOf({ spec }: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup"> {
+function backupOf({
+  spec,
+}: EffectiveNode): Pick<NodeConfig, "backup" | "restoreFrom" | "restoreBackup" | "restoreIfPresent"> {
   const { schedule, destinationRef, retention: { copies, age } = {} } = spec.backup ?? {};
   const backup = {
     destination: MOUNTS.backup,
@@ -148,6 +150,7 @@ function backupOf({ spec }: EffectiveNode): Pick<NodeConfig, "backup" | "restore
     ...(destinationRef === undefined ? {} : { backup }),
     ...(spec.restoreFrom?.backupRef === undefined ? {} : { restoreFrom: MOUNTS.restore }),
     ...(spec.restoreFrom?.backup === undefined ? {} : { restoreBackup: spec.restoreFrom.backup }),
+    ...(spec.restoreFrom?.ifPresent === true ? { restoreIfPresent: true } : {}),
   };
 }
 

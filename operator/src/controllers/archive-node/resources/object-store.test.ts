@@ -45,3 +45,14 @@ test("a role gives the pod a token and the variables that lead to it, whatever t
   ]);
   expect(JSON.stringify(networkPolicy(node, SETTINGS))).toContain('"port":9443');
 });
+
+test("the pods may reach the agent of EKS Pod Identity, which listens on port 80", () => {
+  const { egress } = networkPolicy(effectiveNode(archiveNode({}), SETTINGS), SETTINGS)["spec"] as { egress: object[] };
+  expect(egress).toContainEqual({ ports: expect.arrayContaining([{ protocol: "TCP", port: 80 }]) as object[] });
+});
+
+test("a restore if a backup is present reaches the configuration", () => {
+  const restoreFrom = { backupRef: { name: "bucket" }, ifPresent: true };
+  const config = nodeConfig(effectiveNode(archiveNode({ spec: { restoreFrom } }), SETTINGS));
+  expect(config).toMatchObject({ restoreFrom: "/etc/archive-node/restore", restoreIfPresent: true });
+});

@@ -1,0 +1,40 @@
+/** Reads the backups that one listing of a bucket found. Each summary is read at most once. */
+import type { Readable } from "node:stream";
+import type { Bucket } from "../../archive/s3/bucket.ts";
+import { type StoredBackup, storedBackups } from "./bucket-layout.ts";
+import { firstFileAt, heldFiles } from "./journal-lines.ts";
+import { type BackupOrigin, type BackupSummary, readSummary } from "./summary.ts";
+
+export interface BackupReader {
+  /** Of all archives, oldest first. */
+  readonly backups: readonly StoredBackup[];
+  readonly journal: (backup: StoredBackup) => Readable;
+  /** Computed from the journal if none is stored. */
+  readonly summary: (backup: StoredBackup) => Promise<BackupSummary>;
+  readonly origin: (backup: StoredBackup) => Promise<BackupOrigin | undefined>;
+}
+
+/** The reader's functions throw as the bucket does. @throws {BucketError} {PeerError} */
+export async function readBackups(bucket: Pick<Bucket, "list" | "read">, signal: AbortSignal): Promise<BackupReader> {
+  const journal = (backup: StoredBackup) => bucket.read(backup.journal, signal);
+  const stored = cached((backup) => readSummary(bucket, backup, signal));
+  const computed = cached(async (backup) => {
+    const first = await firstFileAt(journal(backup));
+    return { files: (await heldFiles(journal(backup))).size, ...(first === undefined ? {} : { firstFileAt: first }) };
+  });
+  return {
+    backups: await storedBackups(bucket, signal),
+    journal,
+    summary: async (backup) => (await stored(backup)) ?? computed(backup),
+    origin: async (backup) => (await stored(backup))?.origin,
+  };
+}
+
+function cached<T>(read: (backup: StoredBackup) => Promise<T>): (backup: StoredBackup) => Promise<T> {
+  const results = new Map<StoredBackup, Promise<T>>();
+  return (backup) => {
+    const result = results.get(backup) ?? read(backup);
+    results.set(backup, result);
+    return result;
+  };
+}

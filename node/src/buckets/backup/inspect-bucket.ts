@@ -1,0 +1,117 @@
+/** Compares the backups in a bucket with the archive, lists them, and checks that new ones can be written. */
+import { stat } from "node:fs/promises";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { Bucket } from "../../archive/s3/bucket.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
+import { optionalSetting } from "../../archive/s3/credentials.ts";
+import { BucketError } from "../../archive/s3/errors.ts";
+import { bucketSettings } from "../../archive/s3/settings.ts";
+import { type CountedBackup, LISTED_BACKUPS } from "../../contract/backup-requests.ts";
+import type { BackupConfig } from "../../contract/config-schema.ts";
+import { type BackupReader, readBackups } from "./backup-reader.ts";
+import { probeKey, type StoredBackup } from "./bucket-layout.ts";
+import { knownFacts } from "./continuity.ts";
+import { BackupError } from "./errors.ts";
+import { type ArchiveIdentity, type History, readHistory, uncontinuedBackups } from "./history.ts";
+import { journalUpTo } from "./journal-lines.ts";
+import { selectBackup } from "./select-backup.ts";
+
+export interface Inspected {
+  readonly place: BackupConfig;
+  readonly own: ArchiveIdentity;
+  /** Path of the journal. */
+  readonly journal: string;
+}
+
+/** Both lists are newest first, and as long as the status allows. */
+export interface BucketFindings {
+  /** Of the archive's node id. */
+  readonly backups: CountedBackup[];
+  readonly uncontinued: CountedBackup[];
+}
+
+export interface ListedBackup extends CountedBackup {
+  /** Whether a restore selects it if no backup is named. */
+  readonly isDefault: boolean;
+  readonly isUncontinued: boolean;
+}
+
+export interface Comparison {
+  readonly reader: BackupReader;
+  readonly history: History;
+  readonly uncontinued: readonly StoredBackup[];
+}
+
+/** @param end - length of the part of the journal that counts; absent: all of it */
+export async function compareWithBucket(
+  bucket: Bucket,
+  { own, journal, end }: Omit<Inspected, "place"> & { readonly end?: number },
+  signal: AbortSignal,
+): Promise<Comparison> {
+  const reader = await readBackups(bucket, signal);
+  const history = await readHistory(reader, own);
+  if (history.heads.length === 0) return { reader, history, uncontinued: [] };
+  const known = await knownFacts(journalUpTo(journal, end ?? (await stat(journal)).size));
+  return { reader, history, uncontinued: await uncontinuedBackups(reader, history, known) };
+}
+
+export async function findingsOf(
+  { reader, uncontinued }: Omit<Comparison, "history">,
+  nodeId: string,
+): Promise<BucketFindings> {
+  const own = reader.backups.filter(({ archive }) => archive === nodeId);
+  return {
+    backups: await counted(reader, own.slice(-LISTED_BACKUPS)),
+    uncontinued: await counted(reader, uncontinued.slice(-LISTED_BACKUPS)),
+  };
+}
+
+/** @throws {BucketError} {PeerError} a backup would fail */
+export async function checkBucket(inspected: Inspected, signal: AbortSignal): Promise<BucketFindings> {
+  await using bucket = new Bucket(await bucketSettings(inspected.place.destination));
+  await checkPermissions(bucket, inspected, signal);
+  return await findingsOf(await compareWithBucket(bucket, inspected, signal), inspected.own.nodeId);
+}
+
+async function checkPermissions(bucket: Bucket, { place, own }: Inspected, signal: AbortSignal): Promise<void> {
+  const key = probeKey(own.nodeId);
+  await bucket.write(key, Readable.from([Buffer.from("permission check\n")]), signal);
+  const written = await bucket.find(key, signal);
+  if (written !== undefined) await text(bucket.read(written, signal));
+  await bucket.delete(key, signal).catch((error: unknown) => {
+    const needsDeletion = place.copies !== undefined || place.ageSeconds !== undefined;
+    if (needsDeletion || !(error instanceof BucketError)) throw error;
+  });
+}
+
+/**
+ * The backups of all archives, newest first.
+ *
+ * @throws {BucketError} {PeerError}
+ */
+export async function listBackups(inspected: Inspected, signal: AbortSignal): Promise<readonly ListedBackup[]> {
+  const { place, own } = inspected;
+  const settings = await bucketSettings(place.destination);
+  await using bucket = new Bucket(settings);
+  const { reader, uncontinued } = await compareWithBucket(bucket, inspected, signal);
+  const named = await optionalSetting(place.destination, "archive");
+  const selected = await selectBackup(reader, { own, named }, settings.bucket).catch((error: unknown) => {
+    if (error instanceof BackupError) return undefined;
+    throw error;
+  });
+  return (await counted(reader, reader.backups)).map((row) => {
+    const isRow = (one: StoredBackup | undefined) => one?.archive === row.archive && one.at === row.backup;
+    return { ...row, isDefault: isRow(selected?.backup), isUncontinued: uncontinued.some(isRow) };
+  });
+}
+
+async function counted(reader: BackupReader, backups: readonly StoredBackup[]): Promise<CountedBackup[]> {
+  await copyConcurrently(backups, async (backup) => void (await reader.origin(backup)));
+  const rows: CountedBackup[] = [];
+  // One at a time, because a backup without a summary is counted in memory.
+  for (const backup of backups.toReversed()) {
+    rows.push({ backup: backup.at, archive: backup.archive, files: (await reader.summary(backup)).files });
+  }
+  return rows;
+}

@@ -1,0 +1,105 @@
+/**
+ * The part of a restore into a running archive that comes before the files: settings, withdrawals and the rules of
+ * collections. Where the archive and the backup differ, the stricter one wins.
+ */
+import { createReadStream } from "node:fs";
+import type { ArchiveServices } from "../../archive/archive.ts";
+import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
+import { editKey } from "../../archive/catalog/journal-state.ts";
+import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { areAsStrict, areCollectionRules, stricterRules } from "../../archive/collections/stricter-rules.ts";
+import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
+import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
+import type { CollectionRules } from "../../contract/collection-settings.ts";
+import type { CollectionConfig } from "../../contract/config-schema.ts";
+import { knownFacts, PAGE_WITHDRAWAL, withdrawalFact } from "./continuity.ts";
+import { editsIn } from "./journal-lines.ts";
+import { COLLECTION_RULES } from "./later-restrictions.ts";
+
+export interface RestoreTarget {
+  /** Path of the archive's journal. */
+  readonly journal: string;
+  readonly services: Pick<ArchiveServices, "uploads" | "holdings" | "edits" | "collectionList" | "withdrawals">;
+}
+
+/** Settings that describe or restrict content. Tokens, logins and logs belong to the archive that made the backup. */
+const RESTORED_KINDS: ReadonlySet<string> = new Set([
+  COLLECTION_RULES,
+  "collection-description",
+  PAGE_WITHDRAWAL,
+  "tags",
+  "capture-review",
+]);
+const PER_CALL = 1_000;
+
+/**
+ * Adds the values that the archive never had, and the restrictions of those that it has not seen. A value that it has
+ * seen and replaced was changed on purpose.
+ *
+ * @returns the rules of collections that it had not seen
+ */
+export async function restoreSettings(
+  { journal, services }: RestoreTarget,
+  restored: readonly Edit[],
+  laterRules: readonly Edit[],
+): Promise<readonly CollectionConfig[]> {
+  const own = await editsIn(createReadStream(journal), RESTORED_KINDS);
+  const version = (edit: Edit): string => `${editKey(edit)} ${edit.editedAt} ${JSON.stringify(edit.value)}`;
+  const seen = new Set(own.map(version));
+  const keys = new Set(own.map(editKey));
+  const isUnseen = (edit: Edit) => RESTORED_KINDS.has(edit.kind) && edit.value !== null && !seen.has(version(edit));
+  const added = restored.filter((edit) => isUnseen(edit) && !keys.has(editKey(edit)));
+  const unseen = [...restored, ...laterRules].filter(isUnseen);
+  const changes = [...added, ...restrictedEdits([...own, ...added], unseen)];
+  // Only the last value of each, so that no collection is open in between.
+  const values = new Map(changes.map((edit) => [editKey(edit), edit]));
+  for (const batch of batches([...values.values()])) await services.edits.write(...batch);
+  return unseen.flatMap(({ kind, key, value }) =>
+    kind === COLLECTION_RULES && areCollectionRules(value) ? { ...value, name: key } : [],
+  );
+}
+
+/**
+ * Records the withdrawals that the archive never had, so that no peer brings the files back.
+ *
+ * @param isOwn - whether this archive made the backup. Another archive's withdrawals do not remove its files
+ */
+export async function restoreWithdrawals(
+  { journal, services: { holdings, withdrawals } }: RestoreTarget,
+  restored: readonly Withdrawal[],
+  isOwn: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  if (restored.length === 0) return;
+  const known = await knownFacts(createReadStream(journal));
+  const unknown = restored.filter((withdrawal) => !known.has(withdrawalFact(keyOf(withdrawal))));
+  await copyConcurrently(unknown, async ({ collection, hash }) => {
+    signal.throwIfAborted();
+    if (!isOwn && (await holdings.heldOf(collection, [hash], signal)).has(hash)) return;
+    await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true });
+  });
+}
+
+/**
+ * Makes a collection as strict as it was in the backup, before files are added to it.
+ *
+ * @returns why no files may be added; `undefined` if they may
+ */
+export async function prepareCollection(
+  { services: { collectionList } }: RestoreTarget,
+  name: string,
+  required: readonly CollectionConfig[],
+): Promise<string | undefined> {
+  const current = collectionList.all().find((collection) => collection.name === name);
+  if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
+  const unmet = required.filter((rules) => rules.name === name && !areAsStrict(current, rules));
+  if (unmet.length === 0) return undefined;
+  const rules = unmet.reduce<CollectionRules>(stricterRules, current);
+  if (!collectionList.isDeclared(name)) return void (await collectionList.save(name, rules, ""));
+  const limits = `access ${rules.access}, embargo ${rules.embargoSeconds} s, ${rules.exclude.length} exclusions, ${rules.networks?.length ?? 0} networks`;
+  return `the collection "${name}" is less restricted than in the backup: configure it as strictly (${limits}) and restore again`;
+}
+
+export function* batches<T>(items: readonly T[]): Generator<readonly T[], void> {
+  for (let at = 0; at < items.length; at += PER_CALL) yield items.slice(at, at + PER_CALL);
+}
