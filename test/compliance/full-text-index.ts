@@ -110,7 +110,7 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     await archive.add([original], "other");
     expect(await found()).toEqual([]);
     await archive.add([original]);
-    await archive.add([revisit("late"), revisit("own")]);
+    await archive.add([revisit("late"), revisit("own"), { ...revisit("older"), timestamp: "20100101000000" }]);
     expect(await found()).toEqual(["/early", "/late", "/old", "/own"]);
     expect(await urlsOf(archive, "zeppelins year:2024 -url:example.org/own")).toEqual(["/early", "/late"]);
     expect((await archive.index.titles("web", ["org,example)/late"], AbortSignal.timeout(60_000))).size).toBe(0);

@@ -2,13 +2,13 @@
  * Parses what a user types. Pure. It understands words, `"phrases"`, `prefix*`, `-not`, `a OR b`, and the fields
  * `host:` (or `site:`), `url:`, `title:`, `type:`, `lang:`, `tag:` and `year:` (`2014` or `2010-2014`). Anything else
  * is a word, so there are no syntax errors. Only queries that are too expensive or empty are refused. Other spellings
- * of this syntax are rewritten first (`canonical-query.ts`).
+ * of this syntax are rewritten first (`protocol/canonical-query.ts`).
  */
 import { surt } from "../archive/captures/surt.ts";
 import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
 import { parsePeriod } from "../contract/date-input.ts";
+import { canonicalQuery } from "../protocol/canonical-query.ts";
 import type { SearchFilters } from "../protocol/search-messages.ts";
-import { canonicalQuery } from "./canonical-query.ts";
 import { badQuery } from "./errors.ts";
 import type { Clause, CollectionScope, FacetFilter, IndexQuery } from "./query/index-query.ts";
 

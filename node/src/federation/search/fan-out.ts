@@ -12,8 +12,8 @@ import type {
 import { surt } from "../../archive/captures/surt.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
-import { canonicalQuery } from "../../search/canonical-query.ts";
 import { archiveReport, buildResponse } from "./federated-response.ts";
 import { type Leaf, validateResponse } from "./leaf-response.ts";
 import { type AnalyzedQuery, wordsInProfile, wordsOf } from "./may-match.ts";

@@ -1,17 +1,7 @@
 /** Identifies PDFs and office documents by media type, file name or magic bytes. Pure. */
 
-const OPEN_XML = "application/vnd.openxmlformats-officedocument";
-const OPEN_DOCUMENT = "application/vnd.oasis.opendocument";
-const BY_SUFFIX: ReadonlyMap<string, string> = new Map([
-  ["pdf", "application/pdf"],
-  ["docx", `${OPEN_XML}.wordprocessingml.document`],
-  ["pptx", `${OPEN_XML}.presentationml.presentation`],
-  ["xlsx", `${OPEN_XML}.spreadsheetml.sheet`],
-  ["odt", `${OPEN_DOCUMENT}.text`],
-  ["odp", `${OPEN_DOCUMENT}.presentation`],
-  ["ods", `${OPEN_DOCUMENT}.spreadsheet`],
-  ["epub", "application/epub+zip"],
-]);
+import { DOCUMENT_SUFFIXES } from "../../protocol/file-suffixes.ts";
+
 /** Servers also send the new formats with the legacy Microsoft media types. */
 const DOCUMENT =
   /^application\/(?:(?:x-)?pdf|epub\+zip|msword|vnd\.(?:openxmlformats-officedocument|oasis\.opendocument|ms-(?:word|excel|powerpoint))\b.*)$/;
@@ -23,31 +13,7 @@ export function isDocument(mime: string): boolean {
 /** The media type implied by the file name; `undefined` if it is not a document. */
 export function documentTypeOf(url: string): string | undefined {
   const suffix = /\.([a-z]{3,4})(?:$|[?#])/i.exec(url)?.[1]?.toLowerCase();
-  return suffix === undefined ? undefined : BY_SUFFIX.get(suffix);
-}
-
-/** File name extensions that are not also the subtype of their media type. */
-const OTHER_SUFFIXES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["doc", ["application/msword"]],
-  ["ppt", ["application/vnd.ms-powerpoint"]],
-  ["xls", ["application/vnd.ms-excel"]],
-  ["htm", ["html"]],
-  ["txt", ["text/plain"]],
-  ["md", ["markdown"]],
-  ["rss", ["rss+xml"]],
-  ["atom", ["atom+xml"]],
-  ["svg", ["svg+xml"]],
-  ["jpg", ["jpeg", "jpg"]],
-  ["tif", ["tiff"]],
-  ["mp3", ["audio/mpeg", "mp3"]],
-]);
-
-/** The media types or subtypes that a file name extension stands for; `undefined` if it needs no translation. */
-export function mediaTypesOfSuffix(written: string): readonly string[] | undefined {
-  const suffix = written.toLowerCase();
-  if (/^(?:pdf|html|xml|json|csv|rtf|zip|png|gif|jpeg|mp4)$/.test(suffix)) return [suffix];
-  const document = BY_SUFFIX.get(suffix);
-  return document === undefined ? OTHER_SUFFIXES.get(suffix) : [document];
+  return suffix === undefined ? undefined : DOCUMENT_SUFFIXES.get(suffix);
 }
 
 /** PDF readers accept a header at a small offset. */
@@ -93,5 +59,5 @@ export function zippedDocumentType(body: Uint8Array): string | undefined {
     ends.split(signature).map((header) => header.slice(offset - signature.length)),
   );
   const found = OPEN_XML_FOLDERS.find(([folder]) => names.some((name) => name.startsWith(folder)));
-  return found && BY_SUFFIX.get(found[1]);
+  return found && DOCUMENT_SUFFIXES.get(found[1]);
 }

@@ -59,8 +59,8 @@ const statements = (database: DatabaseSync) => ({
     `SELECT timestamp, hash FROM waiting JOIN blob_stats USING (blob) WHERE ${OF_TEXT} AND blob = :blob
      ORDER BY timestamp DESC LIMIT 1`,
   ),
-  // The earliest, and not of a later day than the revisit: an embargo that has ended for the revisit then has ended for
-  // the original too. Within one crawl, the original can be dated a moment later.
+  // The earliest. One of a later day may still be under an embargo that has ended for the revisit. Within one crawl,
+  // the original can be dated a moment after its revisit.
   original: database.prepare(
     `SELECT s.timestamp, s.blob, b.hash FROM pages p JOIN docs d ON d.page = p.id
        JOIN sightings s ON s.page = p.id AND s.doc = d.id JOIN blob_stats b ON b.blob = s.blob

@@ -18,9 +18,9 @@ import type {
   MatchResult,
   PageRange,
 } from "../query/index-query.ts";
-import { RESCORED_HITS, rankHits, type Statistics, weightsOf } from "../query/ranking.ts";
+import { RESCORED_HITS, rankHits, type Statistics, WINDOW, weightsOf } from "../query/ranking.ts";
 import { levelsOf, MIN_MATCHES } from "../query/relaxation.ts";
-import { chooseShown, diversify, matchesVisibleText, WINDOW } from "../query/shown-hits.ts";
+import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
 import { correctionsOf } from "./corrections.ts";
 import { type CountAggregations, type Counting, countAggregations, countsOf } from "./counts.ts";
 import { BORROWED_MARK, keyOf } from "./documents.ts";

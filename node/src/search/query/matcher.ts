@@ -33,10 +33,11 @@ import {
   type RankedHit,
   type RankingSource,
   rankHits,
+  WINDOW,
   weightsOf,
 } from "./ranking.ts";
 import { type LoadedQuery, loadQuery, QUERY_MEMORY_BYTES } from "./resolve.ts";
-import { chooseShown, diversify, matchesVisibleText, WINDOW } from "./shown-hits.ts";
+import { chooseShown, diversify, matchesVisibleText } from "./shown-hits.ts";
 import { misspeltWords, nearestWord } from "./spelling.ts";
 import { TermLists, termStatements } from "./term-lists.ts";
 import { ExcludedPages, Visibility } from "./visibility.ts";

@@ -6,13 +6,14 @@
 
 import { IMPACT_MAX } from "../index/impact.ts";
 import { tieBreakerOf } from "../index/tie-breaker.ts";
-import { WINDOW } from "./shown-hits.ts";
 
 /** Name of these rules. Change it whenever a change here or in features.ts changes any score. */
 export const SCORER = "archivestream-2";
 
 /** Number of best hits by rough score that are rescored with position features (word order, title). */
 export const RESCORED_HITS = 60;
+/** Number of top hits that are reordered; lower ones are rarely viewed. */
+export const WINDOW = 200;
 
 export interface TitleFeature {
   /** Units of the title's words, in its order; words that are not in the query are left out. */

@@ -4,6 +4,7 @@
  */
 import { SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import type { Candidate, CandidateRange, CandidateResult } from "./index-query.ts";
+import { WINDOW } from "./ranking.ts";
 
 const FREE_PER_HOST = 2;
 const HOST_DECAY = 0.9;
@@ -30,9 +31,6 @@ function simhashDistance(a: readonly [number, number], b: readonly [number, numb
 export function isNearDuplicate(a: Diverse["simhash"], b: Diverse["simhash"]): boolean {
   return !isEmpty(a) && !isEmpty(b) && simhashDistance(a, b) <= COPY_BITS;
 }
-
-/** Number of top hits that are reordered; lower ones are rarely viewed. */
-export const WINDOW = 200;
 
 function hostFactor(shown: number): number {
   return Math.max(LOWEST_HOST_FACTOR, HOST_DECAY ** Math.max(0, shown - FREE_PER_HOST + 1));

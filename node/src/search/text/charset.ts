@@ -6,7 +6,7 @@
  * A charset's name means what it means to a browser (see the Encoding Standard, which Node's own decoder follows).
  * iconv-lite adds charsets that browsers have dropped, such as UTF-7 and the code pages of DOS.
  */
-import { isAscii } from "node:buffer";
+import { isAscii, isUtf8 as isWholeUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import chardet from "chardet";
 import sniffHtmlEncoding from "html-encoding-sniffer";
@@ -146,7 +146,7 @@ function corrected(declared: string, bytes: Uint8Array, inner: () => string | un
 function otherThanWestern(bytes: Uint8Array, runs: readonly string[], inner: string | undefined): string | undefined {
   if (inner !== undefined && !WESTERN.test(inner) && !inner.startsWith("utf")) return inner;
   // Western words have single letters beyond ASCII, not whole runs of different ones. Parts in UTF-8 have such runs too.
-  const words = runs.filter((run) => new Set(run).size > 2 && !isUtf8(Buffer.from(run, "latin1"))).join("");
+  const words = runs.filter((run) => new Set(run).size > 2 && !isWholeUtf8(Buffer.from(run, "latin1"))).join("");
   return words.length >= CONVINCING_BYTES && words.length * 2 > runs.join("").length ? detectCharset(bytes) : undefined;
 }
 

@@ -5,7 +5,7 @@ import type { FederatedRequest, FederatedResponse, FederatedSearchService } from
 import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
 
-import { canonicalQuery } from "../../search/canonical-query.ts";
+import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { CollectionName } from "../responses/schemas.ts";
 import { periodIn, typedDate } from "./typed-date.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { canonicalQuery } from "./canonical-query.ts";
+import { canonicalQuery } from "../protocol/canonical-query.ts";
 import { parsePeerQuery, parseQuery } from "./query-parser.ts";
 
 test.each(["“”", "„“", "””", "«»", "»«", '“"', '"”', "＂＂", "「」", "‘’", "‚‘", "‹›"])(

@@ -1,9 +1,9 @@
 /**
- * Rewrites a query as people type and paste it into the plain syntax of `query-parser.ts`. Peers get the rewritten
+ * Rewrites a query as people type and paste it into the plain syntax of `search/query-parser.ts`. Peers get the rewritten
  * query, so those of earlier versions search for the same thing. Pure.
  */
 import { domainToASCII, domainToUnicode } from "node:url";
-import { mediaTypesOfSuffix } from "./documents/document-types.ts";
+import { mediaTypesOfSuffix } from "./file-suffixes.ts";
 
 /** Languages differ in which mark opens a quotation and which closes it, so each can do both. */
 const QUOTE_FAMILIES = ["“”„‟", "«»", "「」", "『』", "＂″〝〞〟❝❞"];
