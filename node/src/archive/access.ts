@@ -36,14 +36,9 @@ export class AccessPolicy {
    */
   readable(caller: Caller, name: string): CollectionConfig {
     const collection = this.#collections.get(name);
-    if (collection === undefined || !mayRead(caller, collection)) throw this.unreadable(caller, name);
-    return collection;
-  }
-
-  /** The error for a name that is not among the collections that the caller may read. */
-  unreadable(caller: Caller, name: string): AccessError {
-    if (this.isRefused(caller, name)) return refusal(caller, "reader", name);
-    return new AccessError("COLLECTION_UNKNOWN", { collection: name });
+    if (collection !== undefined && mayRead(caller, collection)) return collection;
+    if (this.isRefused(caller, name)) throw refusal(caller, "reader", name);
+    throw new AccessError("COLLECTION_UNKNOWN", { collection: name });
   }
 
   /**

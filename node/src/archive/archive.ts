@@ -201,7 +201,7 @@ export interface HoldingQueries {
   ): Promise<{ readonly hash: string; readonly size: number } | undefined>;
   /** Those of these hashes that the collection holds. */
   heldOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;
-  /** Those captures whose file any collection holds. Captures without a file are matched by key and time. */
+  /** Those captures whose file any collection holds. Captures without a file are matched by key and time or digest. */
   heldAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;
   /** Those captures that were withdrawn from any collection, with the withdrawn files. */
   withdrawnAmong(captures: readonly CaptureOfPeer[], signal: AbortSignal): Promise<readonly LocalCapture[]>;

@@ -21,7 +21,8 @@ test("withdrawn, excluded, private and embargoed pages are neither captures nor 
   const page = sample("page");
   const excluded = sample("excluded");
   const other = sample("other");
-  const closed = sample("closed");
+  // More pages than a peer sends hits.
+  const closed = sampleFile({ name: "closed", pages: 200 });
   const late = sample("late");
   await using dir = await tempDir("withheld-pages");
   const config = join(dir.path, "config.json");
@@ -50,7 +51,7 @@ test("withdrawn, excluded, private and embargoed pages are neither captures nor 
     return { capture: status, hits: (json as { readonly hits: readonly unknown[] }).hits.length };
   };
   // Only the peer has them so far.
-  for (const one of [file, page, other, closed, late]) await expect.poll(() => shown(one), SOON).toEqual(SERVED);
+  for (const one of [file, page, other, late]) await expect.poll(() => shown(one), SOON).toEqual(SERVED);
 
   await upload(own, file, "file.warc.gz");
   expect((await archive.withdraw(file.sha256)).status).toBe(204);
@@ -64,9 +65,12 @@ test("withdrawn, excluded, private and embargoed pages are neither captures nor 
   await setAccess("Public");
   await archive.upload(closed.bytes, "theses");
   await archive.upload(late.bytes, "late");
-  expect(await shown(closed)).toEqual(SERVED);
+  expect(await shown(closed)).toMatchObject({ capture: 200 });
   await setAccess("Private");
   expect(await Promise.all([closed, late, other].map(shown))).toEqual([WITHHELD, WITHHELD, SERVED]);
+  const counted = await reader.call(`/api/v1/search?q=${closed.word}&timeout_ms=10000`);
+  expect(counted.json).toMatchObject({ total: 0, facets: { host: [], type: [], year: [] } });
+  expect(counted.text).not.toMatch(/"totalEstimate":[1-9]/);
   for (const path of ["/timemap/link/", "/timegate/", "/web/2026mp_/"]) {
     expect((await reader.call(`${path}${closed.urls[0]}`)).status, path).toBe(404);
   }
@@ -74,7 +78,7 @@ test("withdrawn, excluded, private and embargoed pages are neither captures nor 
   expect((await archive.get(`/memento/2026id_/${late.urls[0]}`)).status).toBe(404);
   // One collection that shows the file is enough.
   await archive.upload(closed.bytes);
-  const inPeersCollection = await reader.call(`/api/v1/search?q=${closed.word}&timeout_ms=10000`);
+  const inPeersCollection = await reader.call(`/api/v1/search?q=${closed.word}&limit=1&timeout_ms=10000`);
   expect(inPeersCollection.json).toMatchObject({
     hits: [{ sources: expect.arrayContaining([peer.node.nodeId]) as unknown }],
   });

@@ -92,6 +92,8 @@ export interface CaptureOfPeer {
   readonly timestamp?: string | undefined;
   /** Hash of the archive file that holds it; absent if the peer does not provide it. */
   readonly file?: string | undefined;
+  /** Payload digest. It identifies a search hit that was sent only to be ranked, without file and time. */
+  readonly digest?: string | undefined;
 }
 
 /** A peer's capture in a stored or withdrawn file. A capture that was in several files has one entry for each. */

@@ -168,7 +168,7 @@ const AMONG = {
 } as const;
 
 /**
- * Input: captures as [key, time, file]. Finds those whose key and time were in a withdrawn file, or whose file was
+ * Input: captures as [key, time, file, digest]. Finds those whose key and time were in a withdrawn file, or whose file was
  * withdrawn.
  */
 const WITHDRAWN_CAPTURES = `
@@ -179,19 +179,24 @@ const WITHDRAWN_CAPTURES = `
   SELECT asked.key, n.name, w.hash FROM json_each(?1) asked CROSS JOIN withdrawn w INDEXED BY withdrawn_by_hash
     ON w.hash = asked.value ->> 2 JOIN collections n ON n.id = w.collection WHERE ${IS_GONE}`;
 
-/** The same input. Finds those whose file is held and, where the file is not given, those whose key and time are. */
+/** The same input. Finds those whose file is held. Without a file, key and time count; without a time, key and digest. */
 const HELD_CAPTURES = `
   SELECT asked.key AS place, n.name AS collection_name, b.hash FROM json_each(?1) asked
     CROSS JOIN blobs b INDEXED BY blobs_by_hash ON b.hash = asked.value ->> 2 JOIN collections n ON n.id = b.collection
   UNION
   SELECT asked.key, n.name, b.hash FROM json_each(?1) asked CROSS JOIN collections n
     CROSS JOIN captures c ON c.collection = n.id AND c.urlkey = asked.value ->> 0 AND c.timestamp = asked.value ->> 1
-    JOIN blobs b ON b.sequence = c.blob WHERE asked.value ->> 2 IS NULL`;
+    JOIN blobs b ON b.sequence = c.blob WHERE asked.value ->> 2 IS NULL
+  UNION
+  SELECT asked.key, n.name, b.hash FROM json_each(?1) asked CROSS JOIN collections n CROSS JOIN blobs b
+    ON b.sequence = (SELECT blob FROM captures WHERE collection = n.id AND urlkey = asked.value ->> 0
+      AND digest = asked.value ->> 3 LIMIT 1)
+    WHERE asked.value ->> 1 = 0 AND asked.value ->> 2 IS NULL`;
 
 function localCaptures(database: DatabaseSync, sql: string): CatalogReads["heldAmong"] {
   return (captures) =>
     prepared(database, sql)
-      .all(JSON.stringify(captures.map(({ urlkey, timestamp, file }) => [urlkey, Number(timestamp ?? 0), file])))
+      .all(JSON.stringify(captures.map((one) => [one.urlkey, Number(one.timestamp ?? 0), one.file, one.digest])))
       .map(({ place, collection_name: collection, hash }) => ({
         place: Number(place),
         collection: String(collection),

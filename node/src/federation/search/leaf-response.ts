@@ -249,6 +249,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
   const pages = leaf.hits.map((hit) => ({
     hit,
     file: hit.file,
+    digest: hit.digest,
     timestamp: hit.shown?.timestamp,
     urlkey: hit.shown === undefined ? hit.urlkey : surt(hit.shown.url),
   }));
@@ -259,18 +260,32 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
     ...leaf,
     hasWithheld: true,
     hits: leaf.hits.filter((hit) => !removed.has(hit)),
-    levels: leaf.levels.map((entry) => withoutHits(entry, [...removed])),
-    total: leaf.total && { ...leaf.total, value: Math.max(0, leaf.total.value - removed.size) },
+    levels: leaf.levels.map((entry) => withoutHits(entry, leaf.hits, removed)),
+    total: leaf.total && { ...leaf.total, value: shownCount(leaf.total.value, leaf.hits, removed) },
   };
 }
 
-/** Subtracts the withheld hits from this level, so that neither totals nor the list of sites reveal them. */
-function withoutHits(entry: LevelMessage, removed: readonly LeafHit[]): LevelMessage {
-  const counted = removed.filter(({ features }) => (features?.level ?? 0) <= entry.level);
-  const host = entry.facets.host.flatMap(({ value, count }) => {
-    const left = count - counted.filter((hit) => hit.host === value).length;
-    return left > 0 ? { value, count: left } : [];
-  });
-  const value = Math.max(0, entry.total.value - counted.length);
-  return { ...entry, total: { ...entry.total, value }, facets: { ...entry.facets, host } };
+/**
+ * Takes the withheld hits out of the counts of a level, so that neither totals nor facets reveal them. A facet keeps only
+ * the values of hits that are shown, because its other values may be those of withheld pages that were not sent.
+ */
+function withoutHits(entry: LevelMessage, hits: readonly LeafHit[], removed: ReadonlySet<LeafHit>): LevelMessage {
+  const sent = hits.filter(({ features }) => (features?.level ?? 0) <= entry.level);
+  const facet = (name: keyof LevelMessage["facets"]) => {
+    const byValue = Map.groupBy(sent, (hit) => (name === "host" ? hit.host : hit.facets?.[name]));
+    return entry.facets[name]
+      .map(({ value, count }) => ({ value, count: shownCount(count, byValue.get(value) ?? [], removed) }))
+      .filter(({ count }) => count > 0);
+  };
+  return {
+    ...entry,
+    total: { ...entry.total, value: shownCount(entry.total.value, sent, removed) },
+    facets: { host: facet("host"), type: facet("type"), language: facet("language"), year: facet("year") },
+  };
+}
+
+/** Assumes that the same share is withheld of the matches that were not sent. Exact if all were sent. */
+function shownCount(count: number, sent: readonly LeafHit[], removed: ReadonlySet<LeafHit>): number {
+  const shown = sent.filter((hit) => !removed.has(hit)).length;
+  return shown === 0 ? 0 : Math.ceil((count * shown) / sent.length);
 }

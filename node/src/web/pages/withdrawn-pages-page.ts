@@ -108,6 +108,7 @@ function withdrawnList({ collection, withdrawn, formToken }: WithdrawnPagesPage,
 <td><form method="post" action="${WITHDRAWN_PAGES_PATH}/restore">${formTokenField(formToken)}<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="id" value="${page.id}">
 <button class="minor" aria-label="${t.restoreUrl(page.address)}">${t.restore}</button></form></td></tr>`;
   return html`<section aria-labelledby="withdrawn"><h2 id="withdrawn">${t.heading}</h2>
+${withdrawn.some(hasInvalidDate) ? html`<p class="notice">${t.invalidStep}</p>` : undefined}
 ${table(t.heading, [pages.url, t.captured, reason, t.withdrawn, t.actions], withdrawn.map(row))}</section>`;
 }
 

@@ -52,8 +52,9 @@ export const de: typeof en = {
     silent: "(ohne Hinweis beim Aufruf)",
     restore: "Wiederherstellen",
     restoreUrl: (url) => `${url} wiederherstellen`,
-    invalid: (period) =>
-      `Die gespeicherten Daten sind ungültig (${period}). Ziehen Sie die Seite mit dem richtigen Zeitraum zurück und stellen Sie dann diesen Eintrag wieder her.`,
+    invalid: (period) => `Gespeicherter Zeitraum ungültig (${period})`,
+    invalidStep:
+      "Eine Rücknahme mit ungültigem Zeitraum blendet alles aus, was gemeint sein kann. Ziehen Sie die Seite mit dem richtigen Zeitraum zurück und stellen Sie dann den alten Eintrag wieder her.",
     anyTime: "Jederzeit",
     until: (to) => `bis ${to}`,
     since: (from) => `ab ${from}`,

@@ -51,8 +51,9 @@ export const en = {
     silent: "(no notice to readers)",
     restore: "Restore",
     restoreUrl: (url: string) => `Restore ${url}`,
-    invalid: (period: string) =>
-      `The saved dates are invalid (${period}). Withdraw the page with the right dates, then restore this entry.`,
+    invalid: (period: string) => `Saved dates are invalid (${period})`,
+    invalidStep:
+      "A withdrawal with invalid dates hides all that they can have meant. Withdraw the page with the right dates, then restore the old entry.",
     anyTime: "Any time",
     until: (to: string) => `until ${to}`,
     since: (from: string) => `since ${from}`,
