@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { LABELS } from "@archivestream/crds";
 import { Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { primaryPod, promote } from "./promote.ts";
+import { type UploadOutcome, type UploadResponse, uploadOutcome } from "./upload-outcome.ts";
 import { linesOf, why } from "./why.ts";
 
 const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kubeconfig FILE]
@@ -54,13 +55,16 @@ async function upload(cluster: Cluster, archive: string, files: readonly string[
   const collection = chosen ?? first?.name ?? "default";
   const { data } = await cluster.get("secret", `${archive}-access`);
   const token = Buffer.from(data?.["token"] ?? "", "base64").toString();
+  let exitCode = 0;
   await cluster.forwarded(archive, WEB_PORT, async (url) => {
     for (const file of files) {
       const outcome = await store(`${url}/api/v1/collections/${encodeURIComponent(collection)}/warcs`, token, file);
-      process.stdout.write(`${file}: ${outcome} in ${collection}\n`);
+      process.stdout.write(`${file}: ${outcome.text} in ${collection}\n`);
+      for (const warning of outcome.warnings) process.stderr.write(`${file}: ${warning}\n`);
+      if (!outcome.isComplete) exitCode = 1;
     }
   });
-  return 0;
+  return exitCode;
 }
 
 async function contentOf(file: string): Promise<Blob> {
@@ -74,14 +78,15 @@ async function contentOf(file: string): Promise<Blob> {
 }
 
 /** @throws {UserError} why the file was rejected */
-async function store(url: string, token: string, file: string): Promise<string> {
+async function store(url: string, token: string, file: string): Promise<UploadOutcome> {
   const body = await contentOf(file);
   const query = new URLSearchParams({ filename: basename(file) }).toString();
   const headers = { authorization: `Bearer ${token}` };
   const response = await fetch(`${url}?${query}`, { method: "POST", headers, body });
-  const { captures, title, detail } = (await response.json()) as Readonly<Record<string, unknown>>;
+  const { title, detail, ...accepted } = (await response.json()) as UploadResponse &
+    Partial<Record<"title" | "detail", string>>;
   if (!response.ok) throw new UserError(`${file}: ${[title, detail].filter(Boolean).join(": ")}`);
-  return `${response.status === 201 ? "stored" : "already stored"}, ${String(captures)} captures,`;
+  return uploadOutcome(response.status, accepted);
 }
 
 const TEXT = { type: "string" } as const;

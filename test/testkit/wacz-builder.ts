@@ -5,7 +5,7 @@ import { sha256Of } from "./uploads.ts";
 
 /**
  * @param files - by path, such as `archive/data.warc.gz`
- * @param stated - digests that the description states instead of the correct ones, hex, by path
+ * @param stated - digests that the description states instead of the correct ones, hex, by path; also of files that are not there
  */
 export async function waczFile(
   files: Readonly<Record<string, Uint8Array>>,
@@ -16,6 +16,9 @@ export async function waczFile(
     zip.addBuffer(Buffer.from(bytes), path, { compress: false });
     return { name: path, path, hash: `sha256:${stated[path] ?? sha256Of(bytes)}`, bytes: bytes.length };
   });
+  for (const [path, sha256] of Object.entries(stated)) {
+    if (!(path in files)) resources.push({ name: path, path, hash: `sha256:${sha256}`, bytes: 1 });
+  }
   const description = { profile: "data-package", wacz_version: "1.1.1", resources };
   zip.addBuffer(Buffer.from(JSON.stringify(description)), "datapackage.json");
   zip.end();

@@ -54,6 +54,7 @@ export const wacz: FuzzTarget = {
     await unlessRefused(async () => {
       await using opened = await openWacz(path);
       mustHold(opened.files.length > 0, "a package without files");
+      await opened.verify(new AbortController().signal);
       for (const file of opened.files) await unlessRefused(() => readWhole(file));
       await unlessRefused(async () => {
         for await (const record of (await pageTexts(opened.pages())) ?? []) {

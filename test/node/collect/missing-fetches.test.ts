@@ -22,6 +22,8 @@ beforeAll(async () => {
     "/robots.txt": "User-agent: *\nDisallow: /private/",
     "/style.css": "@font-face { font-family: moss; src: url(/moss.woff2) }",
     "/moss.woff2": (_request, response) => response.writeHead(200, { "content-type": "font/woff2" }).end("a font"),
+    "/failed.png": (_request, response) => response.writeHead(200, { "content-type": "image/png" }).end("repaired"),
+    "/added.png": (_request, response) => response.writeHead(200, { "content-type": "image/png" }).end("added"),
     "/login.png": "<p>Log in first</p>",
     "/private/map.png": "not for robots",
   });
@@ -40,6 +42,22 @@ beforeAll(async () => {
 afterAll(async () => {
   await Promise.all([node.stop(), peer.stop()]);
   await site[Symbol.asyncDispose]();
+});
+
+const THEN = "2010-05-06T07:08:09Z";
+const recorded = (path: string, status: number, body = "", date = THEN) =>
+  warcRecord({ uri: site.url + path, date, block: httpResponse({ status, body }) });
+
+test("a peer sends its working capture for a resource, and its error for the exact time", async () => {
+  await using theirs = new NodeArchive(peer);
+  const retried = recorded("/retried.png", 200, "a fern", "2010-05-06T07:13:00Z");
+  await theirs.upload(gzipEach([recorded("/retried.png", 500), retried, recorded("/topic?t=12", 200)]));
+  const atPeer = (modifier: string, path: string) =>
+    fetch(`${node.webUrl}/memento/20100506070809${modifier}_/${site.url}${path}`);
+  expect(await (await atPeer("im", "/retried.png")).text()).toBe("a fern");
+  expect((await atPeer("id", "/retried.png")).status).toBe(500);
+  expect((await atPeer("mp", "/topic?t=12")).status).toBe(200);
+  expect((await atPeer("mp", "/topic?t=13")).status).toBe(404);
 });
 
 describe.skipIf(!hasBrowser())("in Chromium", () => {
@@ -72,6 +90,19 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     expect(await told("/login.png")).toContain("the site sent an HTML page instead");
     expect(site.asked).not.toContain("/private/map.png");
     expect(site.asked).not.toContain("/leaf.png");
+  });
+
+  test("a failure of the server is repaired, but what the site did not have is not added years later", async () => {
+    await using archive = new NodeArchive(node);
+    const errors = [recorded("/failed.png", 500), recorded("/added.png", 404)];
+    await archive.upload(gzipEach([recorded("/old", 200, '<img src="/failed.png"><img src="/added.png">'), ...errors]));
+    await page.goto(`${node.webUrl}/check?collection=default&timestamp=20100506070809&url=${site.url}/old`);
+    await page.getByText("2 of 2 resources").waitFor();
+    await page.getByLabel("private network").check();
+    await page.getByRole("button", { name: "Fetch missing resources" }).click();
+    await page.getByRole("status").filter({ hasText: "1 of 2 resources" }).waitFor();
+    await page.getByText("the site answered 404 when the page was captured").waitFor();
+    await page.getByText("Recorded with status 500. The page shows the capture of").waitFor();
   });
 
   test("the archived page uses them", async () => {

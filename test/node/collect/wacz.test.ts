@@ -5,6 +5,7 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { type UploadResponse, uploadOutcome } from "../../../kubectl/src/upload-outcome.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { exportedPackage } from "../../testkit/exported-package.ts";
 import { failingVolume } from "../../testkit/failing-volume.ts";
@@ -101,6 +102,29 @@ test("a file that does not match the package's description is rejected and repor
   expect(await archive.state(bad.sha256)).toBeUndefined();
 });
 
+test("files that a package lacks, has elsewhere, or has only in part are reported", async () => {
+  const good = sampleFile({ name: "waczpresent", pages: 1 });
+  const cut = sampleFile({ name: "waczshort", pages: 2 }).bytes.subarray(0, -40);
+  const files = { "archive/good.warc.gz": good.bytes, "archive/cut.warc.gz": cut, "more/other.warc.gz": good.bytes };
+  const { json } = await archive.upload(await waczFile(files, { "archive/absent.warc.gz": good.sha256 }));
+  expect(json).toMatchObject({
+    complete: false,
+    refused: [{ filename: "other.warc.gz" }, { filename: "absent.warc.gz" }],
+    warnings: [
+      expect.stringContaining("more/other.warc.gz is not directly in the folder archive/"),
+      expect.stringContaining("lists archive/absent.warc.gz, but the package lacks it"),
+      expect.stringMatching(/^cut\.warc\.gz: \d+ bytes cannot be read/),
+    ],
+  });
+  // The kubectl plugin says so too, also at an archive that sends no warnings.
+  const { warnings, ...ofOlderArchive } = json as UploadResponse;
+  const partly = { text: expect.stringMatching(/^stored only in part/) as string, isComplete: false };
+  expect(uploadOutcome(201, json as UploadResponse)).toEqual({ ...partly, warnings });
+  expect(uploadOutcome(201, ofOlderArchive)).toMatchObject({ ...partly, warnings: { length: 3 } });
+  expect((await archive.upload(cut)).json).toMatchObject({ complete: false, warnings: [expect.any(String)] });
+  expect((await archive.upload(good.bytes)).json).not.toHaveProperty("warnings");
+});
+
 test("an invalid, truncated or empty package is rejected and leaves nothing", async () => {
   const wacz = await waczFile({ "archive/data.warc.gz": sampleFile({ name: "waczcut", pages: 1 }).bytes });
   const empty = await waczFile({ "pages/pages.jsonl": Buffer.from("{}") });
@@ -112,7 +136,7 @@ test("an invalid, truncated or empty package is rejected and leaves nothing", as
 
 test("a collection is exported as a package that other tools read and another archive imports completely", async () => {
   const one = sampleFile({ name: "exportone", pages: 3 });
-  const two = sampleFile({ name: "exporttwo", pages: 1 });
+  const two = sampleFile({ name: "exporttwo", pages: 1, padding: randomBytes(2 * MIB) });
   for (const { bytes } of [one, two]) await archive.upload(bytes, "default", "?filename=page.warc.gz");
   const answer = await fetch(`${node.webUrl}/api/v1/collections/default/wacz`);
   expect(answer.headers.get("content-disposition")).toBe('attachment; filename="default.wacz"');
@@ -130,22 +154,67 @@ test("a collection is exported as a package that other tools read and another ar
   for (const url of [...one.urls, ...two.urls]) expect(await receiver.cdx(url)).toHaveLength(1);
   // It identifies its creator, and modifications are detectable.
   expect(receipt.signature).toMatchObject({ isValid: true, nodeId: node.nodeId });
-  const changed = await renamed(path);
-  const reason = "datapackage.json was changed after it was signed";
-  expect(await receiver.uploadWacz(changed)).toMatchObject({ json: { signature: { isValid: false, reason } } });
+  for (const [change, reason] of Object.entries(CHANGES)) {
+    const { json } = await receiver.uploadWacz(await changed(path, change));
+    const warnings = expect.arrayContaining([expect.stringMatching(reason)]) as string[];
+    const signature = { isValid: false, reason: expect.stringMatching(reason) as string };
+    expect(json, change).toMatchObject({ signature, warnings });
+  }
+  expect(await receiver.uploadWacz(await changed(path, "folder"))).toMatchObject({
+    json: { signature: { isValid: true } },
+  });
+  const outer = await waczFile({ "good.wacz": wacz, "bad.wacz": await changed(path, "pages") });
+  expect((await receiver.uploadWacz(outer)).json).toMatchObject({
+    signature: { isValid: false, reason: "in bad.wacz, pages/pages.jsonl was changed after the package was signed" },
+    nested: [
+      { filename: "good.wacz", signature: { isValid: true, nodeId: node.nodeId } },
+      { filename: "bad.wacz", signature: { isValid: false } },
+    ],
+  });
+  expect((await run("python3", ["-c", CHECK_RECORDS, path])).stdout).toMatch(/^[1-9]\d* verified/);
 });
 
-const RENAME = `
-import sys, zipfile
-with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[2], "w") as new:
-    for name in old.namelist():
-        text = old.read(name)
-        new.writestr(name, text.replace(b'"title": "default"', b'"title": "other"') if name == "datapackage.json" else text)
+/** Verifies each line of the index as a player does. */
+const CHECK_RECORDS = `
+import sys, zipfile, gzip, json, hashlib
+file = zipfile.ZipFile(sys.argv[1])
+lines = [json.loads(line.split(b" ", 2)[2]) for line in gzip.decompress(file.read("indexes/index.cdx.gz")).splitlines()]
+for line in lines:
+    record = file.read("archive/" + line["filename"])[int(line["offset"]):][:int(line["length"])]
+    assert line["recordDigest"] == "sha256:" + hashlib.sha256(record).hexdigest()
+print(len(lines), "verified")
 `;
 
-/** The package with another title. */
-async function renamed(path: string): Promise<Buffer> {
-  await run("python3", ["-c", RENAME, path, `${path}.changed`]);
+const CHANGES = {
+  title: /datapackage\.json was changed after it was signed/,
+  added: /archive\/added\.warc\.gz is not among the signed files/,
+  pages: /pages\/pages\.jsonl was changed/,
+  index: /indexes\/index\.idx was changed/,
+  swapped: /\.warc\.gz was changed/,
+  twice: /pages\/pages\.jsonl is in the package twice/,
+  removed: /the signed file archive\/\w+\.warc\.gz is missing/,
+  undescribed: /datapackage\.json is missing/,
+};
+const CHANGE = `
+import sys, zipfile
+with zipfile.ZipFile(sys.argv[1]) as old, zipfile.ZipFile(sys.argv[2], "w") as new:
+    change = sys.argv[3]
+    files = {name: old.read(name) for name in old.namelist()}
+    first, second = old.namelist()[:2]
+    if change == "title": files["datapackage.json"] = files["datapackage.json"].replace(b'"default"', b'"other"')
+    if change == "added": files["archive/added.warc.gz"] = files[first]
+    if change == "pages": files["pages/pages.jsonl"] += b"{}"
+    if change == "index": files["indexes/index.idx"] += b" "
+    if change == "swapped": files[first] = files[second]
+    if change == "removed": del files[first]
+    if change == "undescribed": del files["datapackage.json"]
+    if change == "folder": files = {"crawl/": b"", **{"crawl/" + name: text for name, text in files.items()}}
+    for name, text in files.items(): new.writestr(name, text)
+    if change == "twice": new.writestr("pages/pages.jsonl", b"{}")
+`;
+
+async function changed(path: string, change: string): Promise<Buffer> {
+  await run("python3", ["-W", "ignore", "-c", CHANGE, path, `${path}.changed`, change]);
   return readFile(`${path}.changed`);
 }
 

@@ -14,6 +14,7 @@ import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
+import { waczFile } from "../../testkit/wacz-builder.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
 
@@ -146,6 +147,24 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
       await session.send("Input.dispatchDragEvent", { type, x: x + 10, y: y + 10, data });
     }
     await page.getByText("Uploaded: 1 of 1", { exact: true }).waitFor();
+  });
+
+  test("a package with a rejected file is not shown as complete, and programs are told too", async () => {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(WAIT_MS);
+    await page.goto(`${node.webUrl}/login?next=/upload`);
+    await page.getByLabel("Access token").fill(node.token);
+    await page.getByRole("button", { name: "Log in" }).click();
+    const good = fileOf("http://partly.example.org/");
+    const buffer = await waczFile({ "archive/good.warc.gz": good, "archive/<b>bad.warc.gz": Buffer.from("notes") });
+    const lastPart = page.waitForResponse((response) => response.request().method() === "PATCH");
+    await page.getByLabel("Choose files").setInputFiles([{ name: "crawl.wacz", mimeType: "application/zip", buffer }]);
+    expect((await lastPart).headers()["archive-upload-warnings"]).toBe("1");
+    await page
+      .getByRole("listitem")
+      .filter({ hasText: /crawl\.wacz.*Stored only in part.*<b>bad\.warc\.gz was not stored: no WARC/ })
+      .waitFor();
+    await page.getByText("Uploaded: 0 of 1. With problems: 1", { exact: true }).waitFor();
   });
 
   test("chunks shrink until a proxy accepts them, and a proxy that accepts none is reported", async () => {

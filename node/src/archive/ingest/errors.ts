@@ -9,6 +9,10 @@ export interface IngestErrorDetails {
   readonly NOT_AN_ARCHIVE: { readonly size: number; readonly advice?: string | undefined };
   /** The upload is not a valid WACZ file. */
   readonly NOT_A_WACZ: { readonly reason: string };
+  /** The description of a WACZ file lists an archive file that is not in it. */
+  readonly MISSING_IN_WACZ: { readonly path: string };
+  /** An archive file is not where a WACZ file has its content, so it may be unrelated. */
+  readonly MISPLACED_IN_WACZ: { readonly path: string };
   /** Only sound files are accepted, and this one has damaged ranges or mismatched digests. */
   readonly UNSOUND: { readonly damaged: number; readonly mismatched: number };
   /** The file was received whole, but its length is not the announced one. */
@@ -26,6 +30,8 @@ const MESSAGES: { readonly [C in IngestErrorCode]: (details: IngestErrorDetails[
     `no WARC or ARC record in these ${size} bytes: ${advice}`,
   NOT_A_WACZ: ({ reason }) =>
     `not a readable WACZ file: ${reason}. Send the WACZ file again, or the WARC files that are in it`,
+  MISSING_IN_WACZ: ({ path }) => `datapackage.json lists ${path}, but the package lacks it: ask for a complete package`,
+  MISPLACED_IN_WACZ: ({ path }) => `${path} is not directly in the folder archive/: upload it by itself if you need it`,
   UNSOUND: ({ damaged, mismatched }) =>
     `${damaged} damaged ranges, ${mismatched} digests that do not match: ask the holder for an intact file, or set the policy's spec.verification.mode to Digest`,
   OFFSET_MISMATCH: ({ expected, actual }) => `${expected} bytes have arrived, and this part begins at ${actual}`,

@@ -24,8 +24,10 @@ export interface WaczReceipt extends Unpacked {
 }
 
 interface Unpacked {
-  /** The result of verifying the package's signature; absent if it has none. */
+  /** The result of verifying the package's signature; absent if it has none. Invalid also if a nested one is. */
   readonly signature?: PackageSignature | undefined;
+  /** The signed packages inside it. */
+  readonly nested?: readonly { readonly filename: string; readonly signature: PackageSignature }[];
   readonly files: readonly (IngestReceipt & { readonly filename: string })[];
   /** Archive files of the package that were rejected, and why. */
   readonly refused: readonly { readonly filename: string; readonly error: IngestError }[];
@@ -76,6 +78,7 @@ async function unpack(
 ): Promise<Unpacked> {
   checkAnnounced(found, request);
   await using wacz = await openWacz(path);
+  const own = await wacz.verify(signal);
   const outcomes: Unpacked[] = [];
   for (const file of wacz.files) {
     const { filename, sizeBytes, sha256 } = file;
@@ -83,11 +86,20 @@ async function unpack(
   }
   // Without the pages, search would find texts that cannot be replayed.
   if (outcomes.some(({ files }) => files.length > 0)) outcomes.push(await takeTexts(deps, wacz, request, signal));
+  const nested = outcomes.flatMap((outcome) => outcome.nested ?? []);
   return {
     files: outcomes.flatMap(({ files }) => files),
-    refused: outcomes.flatMap(({ refused }) => refused),
-    signature: wacz.signature,
+    refused: [...outcomes.flatMap(({ refused }) => refused), ...wacz.omitted],
+    signature: own?.isValid === false ? own : (firstInvalid(nested) ?? own),
+    nested,
   };
+}
+
+function firstInvalid(nested: NonNullable<Unpacked["nested"]>): PackageSignature | undefined {
+  for (const { filename, signature } of nested) {
+    if (!signature.isValid) return { isValid: false, reason: `in ${filename}, ${signature.reason}` };
+  }
+  return undefined;
 }
 
 /** Stores the rendered texts of the pages as a separate archive file. */
@@ -134,9 +146,10 @@ async function takeFile(
     if (!isWacz) return { files: [{ ...(await deps.ingest(file.read(), request, signal)), filename }], refused: [] };
     if (depth === MAX_DEPTH)
       throw new IngestError("NOT_A_WACZ", { reason: "it is nested too deeply in other packages" });
-    return await withTemporaryFile(deps, file.read(), signal, (inner) =>
+    const { files, refused, signature } = await withTemporaryFile(deps, file.read(), signal, (inner) =>
       unpack(deps, { file: inner, request, depth: depth + 1 }, signal),
     );
+    return { files, refused, nested: signature === undefined ? [] : [{ filename, signature }] };
   } catch (error) {
     if (!(error instanceof IngestError)) throw error;
     return { files: [], refused: [{ filename, error }] };

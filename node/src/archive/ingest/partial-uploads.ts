@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { writeDurably } from "../../platform/files/durable-file.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
-import type { IntakeService, UploadOptions } from "../archive.ts";
+import type { IntakeService, UploadOptions, UploadReceipt, WaczReceipt } from "../archive.ts";
 import type { AuditLogService } from "../edits/audit-log.ts";
 import { storageErrorOf } from "../storage/errors.ts";
 import { PartFile } from "../storage/part-file.ts";
@@ -50,6 +50,8 @@ export interface PartialUploadService {
     body: AsyncIterable<Uint8Array>,
     signal: AbortSignal,
   ): Promise<number | undefined>;
+  /** What was stored, once the file is ingested. It is kept for at least an hour, but not across a restart. */
+  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined;
   remove(collection: string, id: string): Promise<boolean>;
   metadataOf(collection: string, id: string): string | undefined;
 }
@@ -65,6 +67,7 @@ interface Entry {
   transfer: { readonly abort: AbortController; readonly ended: Promise<void> } | undefined;
   /** The ingest, started once all bytes have arrived. */
   ingesting: Promise<void> | undefined;
+  receipt?: UploadReceipt | WaczReceipt;
 }
 
 export interface PartialUploadsParts {
@@ -155,6 +158,10 @@ export class PartialUploads implements Component, PartialUploadService {
         await this.#add(id, entry, next.value);
       }
     });
+  }
+
+  receiptOf(collection: string, id: string): UploadReceipt | WaczReceipt | undefined {
+    return this.#find(collection, id)?.receipt;
   }
 
   async remove(collection: string, id: string): Promise<boolean> {
@@ -259,9 +266,9 @@ export class PartialUploads implements Component, PartialUploadService {
 
   async #ingest(id: string, entry: Entry): Promise<void> {
     const path = this.#pathOf(id, "part");
-    let hash: string;
     try {
-      hash = await this.#store(id, entry);
+      entry.receipt = await this.#store(id, entry);
+      entry.activeAtMs = this.#parts.now();
     } catch (error) {
       // Resumes at the next start.
       if (this.#stopped.signal.aborted) throw error;
@@ -282,21 +289,19 @@ export class PartialUploads implements Component, PartialUploadService {
       entry.part = undefined;
     }
     await this.#removeFiles(id);
-    const { author, collection, filename = hash } = entry.upload;
+    const { author, collection, filename = entry.receipt.hash } = entry.upload;
     await this.#parts.changes.record(author, { action: "upload", collection, subject: filename });
   }
 
-  /** @returns the hash of the file */
-  async #store(id: string, entry: Entry): Promise<string> {
+  async #store(id: string, entry: Entry): Promise<UploadReceipt | WaczReceipt> {
     const { intake } = this.#parts;
     // Checked first, because ingest deletes a file that it has no space to index.
     await intake.checkRoom(0);
     const part = await this.#open(id, entry);
     const file = { path: part.path, hash: await this.#rollBackOnError(entry, part, part.finish()), size: part.size };
     const options = { ...entry.upload, sha256: undefined };
-    if (await isZipFile(file.path)) await intake.ingestWacz(file, options, this.#stopped.signal);
-    else await intake.take(file, options);
-    return file.hash;
+    const isPackage = await isZipFile(file.path);
+    return isPackage ? intake.ingestWacz(file, options, this.#stopped.signal) : intake.take(file, options);
   }
 
   async #delete(id: string, entry: Entry): Promise<void> {
@@ -314,6 +319,7 @@ export class PartialUploads implements Component, PartialUploadService {
   async #sweep(): Promise<void> {
     const endMs = this.#parts.now() - EXPIRY_MS;
     for (const [id, entry] of this.#entries) {
+      if (entry.receipt !== undefined && entry.activeAtMs > this.#parts.now() - SWEEP_MS) continue;
       const files = [this.#pathOf(id, "part"), this.#pathOf(id, "json")];
       const times = await Promise.all(
         files.map((file) =>

@@ -11,6 +11,7 @@ import { openZip } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
 import { IngestError } from "./errors.ts";
+import { differenceFromList, type ListedResource } from "./wacz-contents.ts";
 
 export interface PackedFile {
   /** Without folders. */
@@ -27,8 +28,14 @@ export interface PackedFile {
 
 export interface WaczFile extends AsyncDisposable {
   readonly files: readonly PackedFile[];
-  /** The result of verifying its signature; absent if it has none. */
-  readonly signature: PackageSignature | undefined;
+  /** Archive files that the package lists but lacks, or has where they are not expected. */
+  readonly omitted: readonly { readonly filename: string; readonly error: IngestError }[];
+  /**
+   * Verifies its signature, and that its entries are the signed ones. That reads them all.
+   *
+   * @returns `undefined` if it has no signature. @throws {StorageError} of the volume
+   */
+  readonly verify: (signal: AbortSignal) => Promise<PackageSignature | undefined>;
   /** The concatenated page lists, as JSON lines. @throws while iterating, as {@link PackedFile.read} */
   readonly pages: () => AsyncIterable<Uint8Array>;
 }
@@ -38,15 +45,19 @@ export interface WaczFile extends AsyncDisposable {
  */
 const ARCHIVE = /(?:^|\/)archive\/[^/]+\.w?arc(?:\.gz|\.zst)?$/i;
 const LOOSE_ARCHIVE = /\.w?arc(?:\.gz|\.zst)?$/i;
+const ANY_WACZ = /\.wacz$/i;
 const PAGES = /^(?:[^/]+\/)?pages\/[^/]+\.jsonl$/i;
 const INNER_WACZ = /^[^/]+\.wacz$/i;
 const DESCRIPTION = /^(?:[^/]+\/)?datapackage\.json$/;
+const SIGNATURE_NAME = "datapackage-digest.json";
 const SIGNATURE = /^(?:[^/]+\/)?datapackage-digest\.json$/;
 /** macOS adds one small metadata file per entry to ZIP files. */
 const NOT_CONTENT = /^__MACOSX\//;
 /** Far more than crawlers write into one package. The entries are held in memory. */
 const MAX_FILES = 10_000;
 const MAX_ENTRIES = 1_000_000;
+/** Indexes, logs and other entries that only the check of a signature reads. */
+const MAX_OTHER_ENTRIES = 10_000;
 /** The description of 10,000 files takes 2 MB. */
 const MAX_DESCRIPTION_BYTES = 16 * 1_024 * 1_024;
 
@@ -57,14 +68,17 @@ const MAX_DESCRIPTION_BYTES = 16 * 1_024 * 1_024;
 export async function openWacz(path: string): Promise<WaczFile> {
   const zip = await orNoWacz(() => openZip(path));
   try {
-    const entries = await orNoWacz(() => relevantEntries(zip));
-    const { digests, signature } = await statedIn(zip, entries);
+    const found = await orNoWacz(() => entriesOf(zip));
+    const entries = found.relevant;
+    const stated = await statedIn(zip, entries);
+    const digests = new Map(stated.listed.map(({ path, sha256 }) => [path, sha256]));
     const lists = entries.filter(({ fileName }) => PAGES.test(fileName));
     const files = archiveFiles(entries);
     if (files.length === 0) throw notWacz("it has no WARC files in it");
     return {
       files: files.map((entry) => packedFile(zip, entry, digests.get(entry.fileName))),
-      signature,
+      omitted: omittedFiles(entries, files, stated.listed),
+      verify: (signal) => verified(zip, found, stated, signal),
       pages: () => contentsOf(zip, lists),
       [Symbol.asyncDispose]: async () => zip.close(),
     };
@@ -76,17 +90,26 @@ export async function openWacz(path: string): Promise<WaczFile> {
 
 const LINE_END = Buffer.from("\n");
 
-const RELEVANT = [LOOSE_ARCHIVE, INNER_WACZ, PAGES, DESCRIPTION, SIGNATURE];
+const RELEVANT = [LOOSE_ARCHIVE, ANY_WACZ, PAGES, DESCRIPTION, SIGNATURE];
 
-async function relevantEntries(zip: ZipFile): Promise<readonly Entry[]> {
+interface Entries {
+  readonly relevant: readonly Entry[];
+  /** The rest, without folders. It ends after one more than `MAX_OTHER_ENTRIES`. */
+  readonly others: readonly Entry[];
+}
+
+async function entriesOf(zip: ZipFile): Promise<Entries> {
   if (zip.entryCount > MAX_ENTRIES) throw notWacz(`it has ${zip.entryCount} entries`);
-  const found: Entry[] = [];
+  const relevant: Entry[] = [];
+  const others: Entry[] = [];
   for await (const entry of zip.eachEntry()) {
-    const { fileName } = entry;
-    if (NOT_CONTENT.test(fileName) || !RELEVANT.some((kind) => kind.test(fileName))) continue;
-    if (found.push(entry) > MAX_FILES) throw notWacz(`it has more than ${MAX_FILES} archive files`);
+    const { fileName, uncompressedSize } = entry;
+    const isFolder = fileName.endsWith("/") && uncompressedSize === 0;
+    if (!NOT_CONTENT.test(fileName) && RELEVANT.some((kind) => kind.test(fileName))) relevant.push(entry);
+    else if (!isFolder && others.length <= MAX_OTHER_ENTRIES) others.push(entry);
+    if (relevant.length > MAX_FILES) throw notWacz(`it has more than ${MAX_FILES} archive files`);
   }
-  return found;
+  return { relevant, others };
 }
 
 /**
@@ -98,10 +121,30 @@ function archiveFiles(entries: readonly Entry[]): readonly Entry[] {
   return packed.length > 0 ? packed : entries.filter(({ fileName }) => LOOSE_ARCHIVE.test(fileName));
 }
 
+function omittedFiles(
+  entries: readonly Entry[],
+  taken: readonly Entry[],
+  listed: readonly ListedResource[],
+): WaczFile["omitted"] {
+  const present = new Set(entries.map(({ fileName }) => fileName));
+  const paths = new Set([...present, ...listed.map(({ path }) => path)]);
+  for (const { fileName } of taken) paths.delete(fileName);
+  return [...paths]
+    .filter((path) => !NOT_CONTENT.test(path) && (LOOSE_ARCHIVE.test(path) || ANY_WACZ.test(path)))
+    .slice(0, MAX_FILES)
+    .map((path) => ({
+      filename: nameOf(path),
+      error: new IngestError(present.has(path) ? "MISPLACED_IN_WACZ" : "MISSING_IN_WACZ", { path }),
+    }));
+}
+
+function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
+}
+
 function packedFile(zip: ZipFile, entry: Entry, sha256: string | undefined): PackedFile {
-  const filename = entry.fileName.split("/").at(-1) ?? entry.fileName;
   return {
-    filename,
+    filename: nameOf(entry.fileName),
     sha256,
     sizeBytes: entry.uncompressedSize,
     isWacz: INNER_WACZ.test(entry.fileName),
@@ -131,28 +174,68 @@ async function* bytesOf(zip: ZipFile, entry: Entry): AsyncGenerator<Uint8Array, 
 }
 
 interface Stated {
-  /** SHA-256 by path, as far as the description states them. */
-  readonly digests: ReadonlyMap<string, string>;
+  readonly listed: readonly ListedResource[];
+  /** Paths of the description and its signature. */
+  readonly unlisted: readonly string[];
+  /** Of the description alone. */
   readonly signature: PackageSignature | undefined;
 }
 
-/** The digests and signature that the package declares; none if its description is unreadable. */
+/** The files and the signature that the package declares. */
 async function statedIn(zip: ZipFile, entries: readonly Entry[]): Promise<Stated> {
-  const entry = entries.find(({ fileName }) => DESCRIPTION.test(fileName));
-  const bytes = entry && (await smallFile(zip, entry));
-  if (entry === undefined || bytes === undefined) return { digests: new Map(), signature: undefined };
-  const description = objectIn(bytes);
-  const resources = description["resources"];
-  const folder = entry.fileName.slice(0, entry.fileName.lastIndexOf("/") + 1);
-  const digests = (Array.isArray(resources) ? resources : []).flatMap(digestOf);
-  const proof = entries.find(({ fileName }) => SIGNATURE.test(fileName));
-  const proofBytes = proof && (await smallFile(zip, proof));
-  const signedData = proofBytes && objectIn(proofBytes)["signedData"];
-  const hash = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
-  return {
-    digests: new Map(digests.map(([path, sha256]) => [folder + path, sha256])),
-    signature: signedData === undefined ? undefined : checkPackage(signedData, { hash, signer: description["signer"] }),
+  const outermost = (kind: RegExp) => {
+    const found = entries.filter(({ fileName }) => kind.test(fileName));
+    return found.find(({ fileName }) => !fileName.includes("/")) ?? found[0];
   };
+  const entry = outermost(DESCRIPTION);
+  const bytes = entry && (await smallFile(zip, entry));
+  const { resources, signer } = objectIn(bytes) ?? {};
+  const path = entry?.fileName ?? "";
+  const folder = path.slice(0, path.lastIndexOf("/") + 1);
+  const proof = outermost(SIGNATURE);
+  return {
+    listed: (Array.isArray(resources) ? resources : []).flatMap((resource) => listedIn(folder, resource)),
+    unlisted: [path, folder + SIGNATURE_NAME],
+    signature: proof && signatureOf(objectIn(await smallFile(zip, proof)), bytes, signer),
+  };
+}
+
+function signatureOf(
+  proof: JsonObject | undefined,
+  description: Buffer | undefined,
+  signer: unknown,
+): PackageSignature | undefined {
+  if (proof === undefined) return { isValid: false, reason: `${SIGNATURE_NAME} cannot be read` };
+  const { signedData } = proof;
+  if (signedData === undefined || signedData === null) return undefined;
+  if (description === undefined) return { isValid: false, reason: "datapackage.json is missing or cannot be read" };
+  return checkPackage(signedData, { hash: `sha256:${createHash("sha256").update(description).digest("hex")}`, signer });
+}
+
+async function verified(
+  zip: ZipFile,
+  { relevant, others }: Entries,
+  { signature, ...stated }: Stated,
+  signal: AbortSignal,
+): Promise<PackageSignature | undefined> {
+  if (signature?.isValid !== true) return signature;
+  if (others.length > MAX_OTHER_ENTRIES) return { isValid: false, reason: "it has too many entries to check" };
+  const all = [...relevant, ...others];
+  // Otherwise the same bytes could be read any number of times.
+  const storedBytes = all.reduce((sum, { compressedSize }) => sum + compressedSize, 0);
+  if (storedBytes > zip.fileSize) return { isValid: false, reason: "its entries overlap" };
+  const entries = all.map((entry) => ({
+    path: entry.fileName,
+    hasOneName: entry.fileNameRaw.toString() === entry.fileName,
+    read: () => bytesOf(zip, entry),
+  }));
+  try {
+    const reason = await differenceFromList({ entries, ...stated }, signal);
+    return reason === undefined ? signature : { isValid: false, reason };
+  } catch (error) {
+    if (!(error instanceof IngestError)) throw error;
+    return { isValid: false, reason: "one of its entries cannot be read" };
+  }
 }
 
 /** `undefined` if the entry exceeds `MAX_DESCRIPTION_BYTES`. */
@@ -162,20 +245,22 @@ async function smallFile(zip: ZipFile, entry: Entry): Promise<Buffer | undefined
   return buffer(stream).catch(() => undefined);
 }
 
-/** The members of a JSON object; none when the text is something else. */
-function objectIn(bytes: Buffer): Readonly<Record<string, unknown>> {
+type JsonObject = Readonly<Record<string, unknown>>;
+
+/** `undefined` when the bytes are something else. */
+function objectIn(bytes: Buffer | undefined): JsonObject | undefined {
   try {
-    const value: unknown = JSON.parse(bytes.toString());
-    return typeof value === "object" && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
+    const value: unknown = JSON.parse(bytes?.toString() ?? "");
+    return typeof value === "object" && value !== null ? (value as JsonObject) : undefined;
   } catch {
-    return {};
+    return undefined;
   }
 }
 
-function digestOf(resource: unknown): readonly (readonly [string, string])[] {
+function listedIn(folder: string, resource: unknown): readonly ListedResource[] {
   const { path, hash } = (resource ?? {}) as { readonly path?: unknown; readonly hash?: unknown };
   const sha256 = typeof hash === "string" ? /^sha256:([0-9a-f]{64})$/i.exec(hash)?.[1]?.toLowerCase() : undefined;
-  return typeof path === "string" && sha256 !== undefined ? [[path, sha256]] : [];
+  return typeof path === "string" ? [{ path: folder + path, sha256 }] : [];
 }
 
 async function orNoWacz<T>(work: () => Promise<T>): Promise<T> {

@@ -5,13 +5,15 @@ import type { CaptureRow } from "../../archive/warc/record.ts";
  * One line, without a line end. Fields that a record does not have are left out, as pywb's indexer does.
  *
  * @param filename - what `offset` and `length` refer to
+ * @param recordDigest - of the bytes there, for WACZ files
  */
-export function cdxjLine(row: CaptureRow, filename: string): string {
+export function cdxjLine(row: CaptureRow, filename: string, recordDigest?: string): string {
   const fields: [string, string][] = [["url", row.url]];
   if (row.mime !== "-") fields.push(["mime", row.mime]);
   if (row.status !== undefined) fields.push(["status", String(row.status)]);
   if (row.digest !== "-") fields.push(["digest", row.digest]);
   fields.push(["length", String(row.place.length)], ["offset", String(row.place.offset)], ["filename", filename]);
+  if (recordDigest !== undefined) fields.push(["recordDigest", recordDigest]);
   if (row.requestBody !== undefined) fields.push(["requestBody", row.requestBody]);
   if (row.method !== undefined) fields.push(["method", row.method]);
   const json = fields.map(([name, value]) => `"${name}": ${asciiJson(value)}`).join(", ");

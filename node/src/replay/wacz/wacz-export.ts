@@ -12,16 +12,19 @@ import type { PackageService, StoredFiles } from "../../archive/archive.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { StorageError, type StorageErrorCode } from "../../archive/storage/errors.ts";
 import { fileName } from "../../contract/file-name.ts";
 import { type PackageSigner, packageOwner, signPackage } from "../../protocol/package-signature.ts";
 import { asciiJson, cdxjLine } from "../cdx/cdxj.ts";
+import { type OpenFile, recordDigests } from "./record-digests.ts";
 import { Description, SOFTWARE } from "./wacz-description.ts";
 import { type Bytes, ZipWriter } from "./zip-writer.ts";
 
 interface PackageParts {
   readonly index: CaptureIndex;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
+  readonly blobs: Pick<BlobStore, "open">;
   /** Page titles by key. */
   readonly titles: (
     collection: string,
@@ -46,7 +49,7 @@ export function createPackageService(parts: PackageParts): PackageService {
 /** @throws while iterating: what reading the files or the index throws; the signal's reason */
 async function* packageOf(
   collection: string,
-  { index, stored, titles, signer }: PackageParts,
+  { index, stored, blobs, titles, signer }: PackageParts,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
   const created = new Date();
@@ -77,7 +80,8 @@ async function* packageOf(
   const parts: string[] = ['!meta 0 {"format": "cdxj-gzip-1.0", "filename": "index.cdx.gz"}\n'];
   const add = (path: string, content: Bytes, options: typeof STORED | typeof PACKED) =>
     zip.entry(path, described.noted({ path }, content), options);
-  yield* add("indexes/index.cdx.gz", indexParts(scan(), extensions, parts), STORED);
+  const lines = indexLines(scan(), extensions, openUnlessLost(blobs), signal);
+  yield* add("indexes/index.cdx.gz", indexParts(lines, parts), STORED);
   yield* add("indexes/index.idx", [Buffer.from(parts.join(""))], PACKED);
   yield* add("pages/pages.jsonl", pageLines(playable(scan(), extensions), titlesOf), PACKED);
   // The digest of the description, which makes a change to any file detectable.
@@ -146,10 +150,31 @@ async function* playable(batches: Batches, extensions: ReadonlyMap<string, strin
   }
 }
 
-/** The index in compressed parts. `parts` gets a line for each: its first key, and its position. */
-async function* indexParts(
+function openUnlessLost(blobs: PackageParts["blobs"]): OpenFile {
+  return (hash) =>
+    blobs.open(hash).catch((error: unknown) => {
+      if (error instanceof StorageError && LOST.has(error.code)) return undefined;
+      throw error;
+    });
+}
+
+async function* indexLines(
   batches: Batches,
   extensions: ReadonlyMap<string, string>,
+  open: OpenFile,
+  signal: AbortSignal,
+): AsyncGenerator<readonly string[], void> {
+  for await (const batch of batches) {
+    // An index line can only address a record at its offset, not one inside a compressed member.
+    const captures = batch.filter(({ place }) => place.skip === 0);
+    const digests = await recordDigests(captures, open, signal);
+    yield captures.map((one) => cdxjLine(one, `${one.hash}${extensions.get(one.hash)}`, digests.get(one)));
+  }
+}
+
+/** The index in compressed parts. `parts` gets a line for each: its first key, and its position. */
+async function* indexParts(
+  batches: AsyncIterable<readonly string[]>,
   parts: string[],
 ): AsyncGenerator<Uint8Array, void> {
   let lines: string[] = [];
@@ -164,12 +189,7 @@ async function* indexParts(
     return part;
   };
   for await (const batch of batches) {
-    for (const capture of batch) {
-      // An index line can only address a record at its offset, not one inside a compressed member.
-      if (capture.place.skip > 0) continue;
-      if (lines.push(cdxjLine(capture, `${capture.hash}${extensions.get(capture.hash)}`)) === PART_LINES)
-        yield compressed();
-    }
+    for (const line of batch) if (lines.push(line) === PART_LINES) yield compressed();
   }
   if (lines.length > 0) yield compressed();
 }

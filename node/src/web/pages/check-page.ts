@@ -47,8 +47,8 @@ export function checkPage(page: CheckPage, language: Language): string {
 ${comparisonSection(page, language)}${reviewSection(page, language)}
 <section aria-labelledby="missing"><h2 id="missing">${t.missing}</h2>
 <p role="status" id="status">${summaryOf(page, language)}</p>
-<div id="live">${page.fetch && fetchedList(page.fetch, language)}${missingList(page, language)}${fetchForm(page, language)}</div></section>
-${substitutedSection(found, language)}
+<div id="live">${page.fetch && fetchedList(page.fetch, language)}${missingList(page, language)}${fetchForm(page, language)}
+${substitutedSection(found, language)}</div></section>
 ${element("script", LIVE_SCRIPT)}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${url}`, main, query: "" });
 }
@@ -141,7 +141,7 @@ function substitutedSection({ substituted }: PageResources, language: Language):
       status === undefined ? t.insteadOfUrl(shown.url, date) : t.insteadOfError(status, date, clockOf(shown.timestamp));
     return html`<li>${url}<span class="facts">${instead}</span></li>`;
   });
-  return html`<section aria-labelledby="substituted"><h2 id="substituted">${t.substituted}</h2>
+  return html`<section aria-labelledby="substituted"><h3 id="substituted">${t.substituted}</h3>
 <ul class="plain changes">${items}</ul></section>`;
 }
 

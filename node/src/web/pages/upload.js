@@ -112,7 +112,7 @@
 
     end(state, text, detail) {
       this.state = state;
-      this.row.classList.toggle("failed", hasFailed(this));
+      this.row.classList.toggle("failed", hasFailed(this) || state === "warned");
       if (state !== "logged out") localStorage.removeItem(this.key);
       this.describe(text, detail);
       this.row.querySelector("progress").hidden = state !== "done";
@@ -171,7 +171,23 @@
         else if (answer.status === 204) offset += body.size;
         else refuse(answer);
       }
-      this.end("done", fill(texts.done, { size: sizeOf(size) }));
+      await this.showResult(url);
+    }
+
+    /** An archive that has restarted no longer knows the result, so the file is sent again. */
+    async showResult(url) {
+      const found = await send("GET", url);
+      if (found.status === 404) throw new Error(texts.connectionLost);
+      if (found.status !== 200) refuse(found);
+      const { complete = true, warnings = [] } = JSON.parse(found.responseText).result ?? {};
+      const values = { size: sizeOf(this.file.size) };
+      if (warnings.length === 0) return this.end("done", fill(texts.done, values));
+      this.end("warned", fill(complete ? texts.doneWithWarnings : texts.partly, values));
+      for (const warning of warnings) {
+        this.row.append(
+          Object.assign(document.createElement("p"), { className: "facts", lang: "en", textContent: warning }),
+        );
+      }
     }
 
     /** @returns whether to try once more */
@@ -215,9 +231,15 @@
     const total = all.filter(({ state }) => state !== "cancelled").length;
     const failed = all.filter(hasFailed).length;
     const text = failed === 0 ? texts.summary : texts.summaryWithFailures;
-    document.getElementById("summary").textContent = fill(text, { done: done.length, total, failed });
-    if (done.length === 0) return;
-    Object.assign(document.getElementById("result"), { href: `/${done.at(-1).collection}/`, hidden: false });
+    const warned = all.filter(({ state }) => state === "warned");
+    const values = { done: done.length, total, failed, warned: warned.length };
+    document.getElementById("summary").textContent = fill(
+      warned.length === 0 ? text : `${text}. ${texts.warned}`,
+      values,
+    );
+    const last = done.at(-1) ?? warned.at(-1);
+    if (last === undefined) return;
+    Object.assign(document.getElementById("result"), { href: `/${last.collection}/`, hidden: false });
   };
   const add = (files) => {
     const collection = document.getElementById("collection").value;

@@ -78,6 +78,8 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     DIGEST_MISMATCH: "digest-mismatch",
     NOT_AN_ARCHIVE: "not-an-archive",
     NOT_A_WACZ: "not-an-archive",
+    MISSING_IN_WACZ: "not-an-archive",
+    MISPLACED_IN_WACZ: "not-an-archive",
     UNSOUND: "digest-mismatch",
     SIZE_MISMATCH: "upload-incomplete",
     OFFSET_MISMATCH: "upload-offset",

@@ -10,6 +10,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
 import type { PartialUploadService } from "../../archive/ingest/partial-uploads.ts";
+import { warningsOf } from "../../archive/ingest/upload-warnings.ts";
 import type { UploadSlots } from "../limits/upload-slots.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
@@ -18,6 +19,7 @@ import { requestSignal } from "../requests/request-signal.ts";
 import { TUS_VERSION } from "../requests/tus-protocol.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
+import { StoredSchema, storedReply } from "../responses/upload-receipt.ts";
 
 export interface PartialUploadRoutesOptions {
   readonly partialUploads: PartialUploadService;
@@ -100,9 +102,13 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
     {
       schema: {
         summary: "Progress of an upload",
+        description: "Once the file is accepted, `result` is the response that an upload in one request gets.",
         security,
         params: UploadParams,
-        response: { 200: Type.Object({ offset: Offset, size: Length }), ...ProblemReplies },
+        response: {
+          200: Type.Object({ offset: Offset, size: Length, result: Type.Optional(StoredSchema) }),
+          ...ProblemReplies,
+        },
       },
     },
     async (request, reply) => {
@@ -113,7 +119,10 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const { offset, sizeBytes: size } = status;
       const metadata = partialUploads.metadataOf(name, id);
       if (metadata !== undefined) reply.header("upload-metadata", metadata);
-      return reply.headers({ "upload-offset": offset, "upload-length": size }).send({ offset, size });
+      const receipt = partialUploads.receiptOf(name, id);
+      return reply
+        .headers({ "upload-offset": offset, "upload-length": size, ...warningHeader(receipt) })
+        .send({ offset, size, ...(receipt && { result: storedReply(receipt) }) });
     },
   );
 
@@ -130,7 +139,7 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
         summary: "Send a part of an upload",
         description:
           "The part starts at `Upload-Offset`. The request with the last byte returns when the file is on disk " +
-          "and its captures are indexed.",
+          "and its captures are indexed. If it has the header `Archive-Upload-Warnings`, `GET` lists them.",
         consumes: [PART_TYPE],
         security,
         params: UploadParams,
@@ -145,7 +154,10 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       const upload = { collection: name, id, offset: request.headers["upload-offset"] };
       const offset = await appendPart(request, upload, options);
       if (offset === undefined) throw unknownUpload();
-      return reply.code(204).header("upload-offset", offset).send();
+      return reply
+        .code(204)
+        .headers({ "upload-offset": offset, ...warningHeader(partialUploads.receiptOf(name, id)) })
+        .send();
     },
   );
 
@@ -167,6 +179,12 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
     },
   );
 };
+
+/** tus allows no body in the response to a part. */
+function warningHeader(receipt: ReturnType<PartialUploadService["receiptOf"]>): Readonly<Record<string, number>> {
+  const count = receipt === undefined ? 0 : warningsOf(receipt).warnings.length;
+  return count === 0 ? {} : { "archive-upload-warnings": count };
+}
 
 function appendPart(
   request: FastifyRequest,

@@ -15,7 +15,8 @@ import { withoutIdleLimit } from "../requests/idle-limit.ts";
 import { type BodyLimits, pacedBody } from "../requests/paced-body.ts";
 import { requestSignal } from "../requests/request-signal.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { CollectionName, ProblemReplies, UploadReceiptSchema } from "../responses/schemas.ts";
+import { CollectionName, ProblemReplies } from "../responses/schemas.ts";
+import { packageReply, StoredSchema, storedReply, WaczReceiptSchema } from "../responses/upload-receipt.ts";
 
 /** For the API documentation only. Clients often send another type, so the format is detected from the first bytes. */
 const WARC_TYPES = ["application/warc", "application/gzip", "application/zstd", "application/octet-stream"];
@@ -46,42 +47,6 @@ const UploadQuery = Type.Object(
   },
   { additionalProperties: false },
 );
-const WaczReceiptSchema = Type.Object({
-  files: Type.Array(
-    Type.Object({
-      filename: Type.String({ description: "Name in the package" }),
-      ...UploadReceiptSchema.properties,
-    }),
-    { description: "Archive files that were accepted" },
-  ),
-  refused: Type.Array(
-    Type.Object({
-      filename: Type.String({ description: "Name in the package" }),
-      detail: Type.String({ description: "Why it was rejected" }),
-    }),
-    {
-      description: "Archive files that were rejected",
-    },
-  ),
-  signature: Type.Optional(
-    Type.Object(
-      {
-        isValid: Type.Boolean(),
-        reason: Type.Optional(Type.String({ description: "Why it is not valid" })),
-        created: Type.Optional(Type.String({ description: "Time of signing, according to the signer" })),
-        publicKey: Type.Optional(Type.String({ description: "The key that signed, base64 SPKI" })),
-        nodeId: Type.Optional(Type.String({ description: "The archive node that owns this key" })),
-        domain: Type.Optional(Type.String({ description: "The website whose certificate signed" })),
-      },
-      { description: "Signature of the package; absent if it has none. Files are accepted even if it is invalid" },
-    ),
-  ),
-});
-/** `hash` and `size` describe the body, even for a WACZ file. The other numbers are totals over its archive files. */
-const StoredSchema = Type.Object({
-  ...UploadReceiptSchema.properties,
-  ...Type.Partial(WaczReceiptSchema).properties,
-});
 
 export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = async (app, options) => {
   app.removeAllContentTypeParsers();
@@ -98,7 +63,8 @@ export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = asyn
         description:
           "Returns when the file is on disk and its captures are indexed: 201, or 200 if the collection already " +
           "had it. The name can also be given in `Content-Disposition`. The format is detected from the content, " +
-          "not from `Content-Type`. For a WACZ file, the archive stores the `files` inside it.",
+          "not from `Content-Type`. For a WACZ file, the archive stores the `files` inside it. A file that is " +
+          "accepted only in part has `complete: false` and `warnings`.",
         consumes: [...new Set([...WARC_TYPES, ...WACZ_TYPES])],
         response: { 200: StoredSchema, 201: StoredSchema, ...ProblemReplies },
       },
@@ -107,10 +73,10 @@ export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = asyn
       const stored = await storeBody(request, reply, options);
       const files = `/api/v1/collections/${request.params.name}/warcs`;
       if ("files" in stored) {
-        return reply.header("location", files).code(statusOf(stored.files)).send(packageReply(stored));
+        return reply.header("location", files).code(statusOf(stored.files)).send(storedReply(stored));
       }
       reply.header("location", `${files}/${stored.hash}`);
-      return reply.code(statusOf([stored])).send(receiptReply(stored));
+      return reply.code(statusOf([stored])).send(storedReply(stored));
     },
   );
 
@@ -130,13 +96,8 @@ export const uploadRoutes: FastifyPluginAsyncTypebox<UploadRoutesOptions> = asyn
     },
     async (request, reply) => {
       const stored = await storeBody(request, reply, options);
-      const { files, refused } = "files" in stored ? stored : { files: [named(stored, request)], refused: [] };
-      const signature = "signature" in stored ? stored.signature : undefined;
-      return reply.code(statusOf(files)).send({
-        files: files.map(packedReply),
-        refused: refused.map(refusedReply),
-        ...(signature && { signature }),
-      });
+      const receipt = "files" in stored ? stored : asPackage(stored, request);
+      return reply.code(statusOf(receipt.files)).send(packageReply(receipt));
     },
   );
 };
@@ -185,37 +146,10 @@ function statusOf(files: readonly Pick<UploadReceipt, "created">[]): 200 | 201 {
   return files.some(({ created }) => created) ? 201 : 200;
 }
 
-type PackedReceipt = WaczReceipt["files"][number];
-
 /** The receipt for a plain archive file that was sent to the WACZ route. */
-function named(receipt: UploadReceipt, request: UploadRequest): PackedReceipt {
-  return { ...receipt, filename: nameOf(request) ?? receipt.hash };
-}
-
-function packageReply({ hash, size, files, refused, signature }: WaczReceipt) {
-  const sumOf = (count: (file: PackedReceipt) => number) => files.reduce((sum, file) => sum + count(file), 0);
-  return {
-    hash,
-    size,
-    records: sumOf(({ records }) => records),
-    captures: sumOf(({ captures }) => captures),
-    damaged: files.flatMap(({ damaged }) => damaged),
-    files: files.map(packedReply),
-    refused: refused.map(refusedReply),
-    ...(signature && { signature }),
-  };
-}
-
-function packedReply(receipt: PackedReceipt) {
-  return { filename: receipt.filename, ...receiptReply(receipt) };
-}
-
-function refusedReply({ filename, error }: WaczReceipt["refused"][number]) {
-  return { filename, detail: error.message };
-}
-
-function receiptReply({ hash, size, records, captures, damaged, digests }: UploadReceipt) {
-  return { hash, size, records, captures, damaged: [...damaged], ...(digests && { digests }) };
+function asPackage(receipt: UploadReceipt, request: UploadRequest): WaczReceipt {
+  const { hash, size } = receipt;
+  return { hash, size, files: [{ ...receipt, filename: nameOf(request) ?? hash }], refused: [] };
 }
 
 /** All checks that can be made before the body is read. */

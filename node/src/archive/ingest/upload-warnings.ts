@@ -1,0 +1,41 @@
+/** What the sender of an accepted file must be told, however it was sent. Pure. */
+import type { IngestReceipt } from "./ingest-service.ts";
+import type { WaczReceipt } from "./ingest-wacz.ts";
+
+export interface UploadWarnings {
+  /** False if a part of the file was rejected or cannot be read. */
+  readonly isComplete: boolean;
+  /** For people. */
+  readonly warnings: readonly string[];
+}
+
+const MAX_WARNINGS = 20;
+/** They quote names from the package. */
+const MAX_WARNING_CHARS = 600;
+
+export function warningsOf(receipt: IngestReceipt | WaczReceipt): UploadWarnings {
+  const isPackage = "files" in receipt;
+  const all = isPackage ? packageWarnings(receipt) : fileWarnings(receipt);
+  const warnings = all.slice(0, MAX_WARNINGS).map((text) => text.slice(0, MAX_WARNING_CHARS).replace(/\p{Cc}/gu, " "));
+  if (all.length > MAX_WARNINGS) warnings.push(`and ${all.length - MAX_WARNINGS} more`);
+  const isReadable = (isPackage ? receipt.files : [receipt]).every(({ damaged }) => damaged.length === 0);
+  return { isComplete: isReadable && (!isPackage || receipt.refused.length === 0), warnings };
+}
+
+function packageWarnings({ files, refused, signature }: WaczReceipt): readonly string[] {
+  return [
+    ...(signature?.isValid === false ? [`the signature is not valid: ${signature.reason}`] : []),
+    ...refused.map(({ filename, error }) => `${filename} was not stored: ${error.message}`),
+    ...files.flatMap((file) => fileWarnings(file).map((warning) => `${file.filename}: ${warning}`)),
+  ];
+}
+
+function fileWarnings({ damaged, digests }: IngestReceipt): readonly string[] {
+  const [first] = damaged;
+  const bytes = damaged.reduce((sum, { length }) => sum + length, 0);
+  const mismatched = digests?.mismatched ?? 0;
+  return [
+    ...(first === undefined ? [] : [`${bytes} bytes cannot be read, first at ${first.offset}: ${first.reason}`]),
+    ...(mismatched === 0 ? [] : [`digests that do not match their records: ${mismatched}`]),
+  ];
+}

@@ -1,0 +1,78 @@
+/**
+ * Computes the `recordDigest` of index lines, with which a player verifies a record without reading the whole file. It
+ * is the SHA-256 of the stored bytes at the line's offset and length, still compressed, as py-wacz writes it.
+ */
+import { createHash } from "node:crypto";
+import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { FileSource } from "../../archive/warc/byte-source.ts";
+
+/** Resolves to `undefined` for a file that was withdrawn or lost after it was written into the package. */
+export type OpenFile = (hash: string) => Promise<FileSource | undefined>;
+
+const READ_BYTES = 1024 ** 2;
+/** Neighbouring records are read together, because each read of a file in a bucket is a request. */
+const MAX_GAP_BYTES = 64 * 1024;
+const CONCURRENT_FILES = 8;
+
+/** Captures whose length is unknown get no digest. */
+export async function recordDigests(
+  captures: readonly StoredCapture[],
+  open: OpenFile,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<StoredCapture, string>> {
+  const digests = new Map<StoredCapture, string>();
+  const measured = captures.filter(({ place }) => place.length > 0);
+  const files = [...Map.groupBy(measured, ({ hash }) => hash)];
+  const takeFiles = async (): Promise<void> => {
+    for (let file = files.pop(); file !== undefined; file = files.pop()) {
+      const [hash, ofFile] = file;
+      await using source = await open(hash);
+      if (source === undefined) continue;
+      for await (const [capture, digest] of digestsIn(source, ofFile, signal)) digests.set(capture, digest);
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_FILES }, takeFiles));
+  return digests;
+}
+
+async function* digestsIn(
+  source: FileSource,
+  captures: readonly StoredCapture[],
+  signal: AbortSignal,
+): AsyncGenerator<readonly [StoredCapture, string], void> {
+  for (const { start, end, members } of runsOf(captures)) {
+    const digests = members.map((capture) => ({ capture, digest: createHash("sha256") }));
+    for (let position = start; position < end; position += READ_BYTES) {
+      signal.throwIfAborted();
+      const bytes = await source.read(position, Math.min(READ_BYTES, end - position));
+      for (const { capture, digest } of digests) {
+        const from = capture.place.offset - position;
+        digest.update(bytes.subarray(Math.max(0, from), Math.max(0, from + capture.place.length)));
+      }
+    }
+    for (const { capture, digest } of digests) yield [capture, `sha256:${digest.digest("hex")}`];
+  }
+}
+
+interface Run {
+  readonly start: number;
+  end: number;
+  readonly members: StoredCapture[];
+}
+
+/** Each run is one long record, or records that one read covers. */
+function runsOf(captures: readonly StoredCapture[]): readonly Run[] {
+  const runs: Run[] = [];
+  for (const capture of captures.toSorted((a, b) => a.place.offset - b.place.offset)) {
+    const { offset: start, length } = capture.place;
+    const end = start + length;
+    const run = runs.at(-1);
+    if (run === undefined || start - run.end > MAX_GAP_BYTES || end - run.start > READ_BYTES) {
+      runs.push({ start, end, members: [capture] });
+      continue;
+    }
+    run.end = Math.max(run.end, end);
+    run.members.push(capture);
+  }
+  return runs;
+}
