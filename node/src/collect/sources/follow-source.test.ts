@@ -1,4 +1,4 @@
-import { chmod, mkdir, readdir, symlink, utimes, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, rm, symlink, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
@@ -61,6 +61,34 @@ test("a WACZ file is detected by its content, and its rejected files are counted
   const { parts, outcomes } = partsOf(join(folder.path, "data"), { ingestWacz }, () => ended.abort());
   await followSource({ name: "crawls", collection: "default", from: { folder: folder.path } }, parts, ended.signal);
   expect(outcomes).toEqual(["stored", "refused"]);
+});
+
+test("files that were stored in part or rejected are reported, also after a restart, until they leave the source", async () => {
+  await using folder = await tempDir("flawed-source");
+  const offered = join(folder.path, "offered");
+  await mkdir(offered);
+  for (const name of ["cut", "notes", "withdrawn", "whole"]) await writeSettled(join(offered, `${name}.warc`), name);
+  const take = async (_file: unknown, { filename }: { readonly filename: string }): Promise<UploadReceipt> => {
+    if (filename === "notes.warc") throw new IngestError("NOT_AN_ARCHIVE", { size: 5 });
+    if (filename === "withdrawn.warc")
+      throw new IngestError("WITHDRAWN", { hash: "", collection: "", withdrawnAt: "" });
+    return { ...RECEIPT, damaged: filename === "cut.warc" ? [{ offset: 7, length: 9, reason: "truncated" }] : [] };
+  };
+  const noted = async (intake: object) => {
+    const ended = new AbortController();
+    const { parts } = partsOf(join(folder.path, "data"), intake, () => ended.abort());
+    const notes: (string | undefined)[] = [];
+    const source = { name: "scans", collection: "default", from: { folder: offered } };
+    await followSource(source, { ...parts, note: (text) => void notes.push(text) }, ended.signal);
+    return notes[0];
+  };
+  const note = await noted({ take });
+  expect(note).toContain("cut.warc (9 bytes cannot be read, first at 7: truncated)");
+  expect(note).toContain("notes.warc (not stored: no WARC or ARC record");
+  expect(note).not.toMatch(/withdrawn|whole/);
+  expect(await noted({})).toBe(note);
+  for (const name of ["cut", "notes"]) await rm(join(offered, `${name}.warc`));
+  expect(await noted({})).toBeUndefined();
 });
 
 test("a hundred failing files do not block the others forever", async () => {

@@ -1,6 +1,7 @@
 /** Follows one source: polls it for new files on its schedule, and stores them one by one. */
 import { join } from "node:path";
-import type { IntakeService } from "../../archive/archive.ts";
+import type { IntakeService, UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
+import { warningsOf } from "../../archive/ingest/upload-warnings.ts";
 import { isZipFile } from "../../archive/ingest/uploads.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
@@ -36,6 +37,7 @@ const EVERY_MS = 5 * 60_000;
  */
 const MAX_FAILURES = 100;
 const NAMED_SKIPPED = 5;
+const MAX_PROBLEM_CHARS = 300;
 /** Only root can read this folder, which file systems such as ext4 have at the top of each volume. */
 const LOST_AND_FOUND = "lost+found";
 /** Permanent errors of the file itself. */
@@ -59,7 +61,8 @@ export async function followSource(config: SourceConfig, parts: Following, signa
   let logged: string | undefined;
   while (!signal.aborted) {
     const skipped: SkippedEntry[] = [];
-    const failure = await poll(config, { ...parts, failed, skipped }, signal).then(
+    const flawed: string[] = [];
+    const failure = await poll(config, { ...parts, failed, skipped, flawed }, signal).then(
       () => undefined,
       (error: unknown) => {
         if (!signal.aborted)
@@ -71,7 +74,7 @@ export async function followSource(config: SourceConfig, parts: Following, signa
     const omitted = skippedText(skipped);
     if (omitted !== undefined && omitted !== logged) parts.logger.warn({ source: name }, omitted);
     logged = omitted;
-    parts.note(noteOf(name, [failure, omitted, problem]));
+    parts.note(noteOf(name, [failure, omitted, problem, listText("problems with", flawed)]));
     parts.metrics.polled(name, failure === undefined && skipped.every((one) => one.skipped === LOST_AND_FOUND));
     await parts.pause(pauseMs(schedule, Date.now()), signal);
   }
@@ -83,9 +86,16 @@ function noteOf(source: string, problems: readonly (string | undefined)[]): stri
 }
 
 function skippedText(entries: readonly SkippedEntry[]): string | undefined {
-  const named = entries.slice(0, NAMED_SKIPPED).map(({ skipped, reason }) => `${skipped} (${reason})`);
+  return listText(
+    "skipped",
+    entries.map(({ skipped, reason }) => `${skipped} (${reason})`),
+  );
+}
+
+function listText(heading: string, entries: readonly string[]): string | undefined {
+  const named = entries.slice(0, NAMED_SKIPPED);
   const more = entries.length > named.length ? ` and ${entries.length - named.length} more` : "";
-  return entries.length === 0 ? undefined : `skipped ${named.join(", ")}${more}`;
+  return entries.length === 0 ? undefined : `${heading} ${named.join(", ")}${more}`;
 }
 
 function pauseMs(schedule: string | undefined, nowMs: number): number {
@@ -93,25 +103,36 @@ function pauseMs(schedule: string | undefined, nowMs: number): number {
   return Math.min(LONGEST_TIMER_MS, (nextTimeMs(schedule, nowMs) ?? Number.POSITIVE_INFINITY) - nowMs);
 }
 
+interface Polling extends Following {
+  /** Keys of files that failed in earlier polls; updated by this one. */
+  readonly failed: Set<string>;
+  /** Receives what cannot be read. */
+  readonly skipped: SkippedEntry[];
+  /** Receives the listed files that this or an earlier poll rejected, or stored with warnings. */
+  readonly flawed: string[];
+}
+
 /**
  * Imports all files that can be imported.
  *
- * @param failed - keys of files that failed in earlier polls; updated by this one
- * @param skipped - receives what cannot be read
  * @throws the error of the first file that failed, or of the listing
  */
 async function poll(
   config: SourceConfig,
-  { failed, skipped, ...parts }: Following & { readonly failed: Set<string>; readonly skipped: SkippedEntry[] },
+  { failed, skipped, flawed, ...parts }: Polling,
   signal: AbortSignal,
 ): Promise<void> {
   const { sources, sourceParts } = dataFiles(parts.config.dataDir);
   const imported = await ImportedFiles.open(join(sources, config.name));
   const fetched = await PartFiles.open(join(sourceParts, config.name), (bytes) => parts.intake.checkRoom(bytes));
   await using source = await openSource(config);
+  const report = ({ key, filename }: SourceFile): void => {
+    const problem = imported.problemOf(key);
+    if (problem !== undefined) flawed.push(`${filename} (${problem})`);
+  };
   let failures = 0;
   let firstError: unknown;
-  for await (const file of newFiles(source.list(signal), imported, failed)) {
+  for await (const file of newFiles(source.list(signal), { imported, failed, report })) {
     signal.throwIfAborted();
     if ("skipped" in file) {
       skipped.push(file);
@@ -119,6 +140,7 @@ async function poll(
     }
     try {
       await importFile(file, config, { ...parts, imported, fetched }, signal);
+      report(file);
       failed.delete(file.key);
       failures = 0;
     } catch (error) {
@@ -133,12 +155,19 @@ async function poll(
   await fetched.removeStale();
 }
 
+interface KnownFiles {
+  readonly imported: ImportedFiles;
+  readonly failed: ReadonlySet<string>;
+  /** Called for each file that was imported before. */
+  readonly report: (file: SourceFile) => void;
+}
+
 /** Files that failed before come last, so that they never block the others. */
-async function* newFiles(files: ReturnType<FileSource["list"]>, imported: ImportedFiles, failed: ReadonlySet<string>) {
+async function* newFiles(files: ReturnType<FileSource["list"]>, { imported, failed, report }: KnownFiles) {
   const last: SourceFile[] = [];
   for await (const file of files) {
     if ("skipped" in file) yield file;
-    else if (imported.has(file.key)) continue;
+    else if (imported.has(file.key)) report(file);
     else if (failed.has(file.key)) last.push(file);
     else yield file;
   }
@@ -159,26 +188,47 @@ async function importFile(
   signal: AbortSignal,
 ): Promise<void> {
   const { filename, sizeBytes, sha256 } = file;
+  let problem: string | undefined;
   try {
     const whole = await fetched.fetch(file, signal);
     const declared = { collection, filename, sizeBytes, sha256, again: false };
-    const { files, refused } = (await isZipFile(whole.path))
-      ? await intake.ingestWacz(whole, declared, signal)
-      : { files: [await intake.take(whole, declared)], refused: [] };
-    for (const { created } of files) metrics.countFile(name, created ? "stored" : "held");
-    for (const { filename: packed, error } of refused) {
-      logger.warn({ source: name, filename, packed, err: error }, "skipped a file in a WACZ file of a source");
-      metrics.countFile(name, "refused");
-    }
+    const isPackage = await isZipFile(whole.path);
+    const receipt = await (isPackage ? intake.ingestWacz(whole, declared, signal) : intake.take(whole, declared));
+    problem = problemOf(receipt);
+    countStored(receipt, { source: name, filename, problem }, { metrics, logger });
   } catch (error) {
     // A new download may match what was announced.
     if (error instanceof CodedError && error.name === "IngestError") await fetched.remove(file);
     if (!(error instanceof CodedError) || !PERMANENT_ERRORS.has(`${error.name}.${error.code}`)) throw error;
     logger.warn({ source: name, filename, err: error }, "skipped a file of a source");
+    if (error.code !== "WITHDRAWN") problem = `not stored: ${error.message}`;
     metrics.countFile(name, "refused");
   }
-  await imported.add(file.key);
+  await imported.add(file.key, problem?.slice(0, MAX_PROBLEM_CHARS));
   await fetched.remove(file);
+}
+
+function countStored(
+  receipt: UploadReceipt | WaczReceipt,
+  { problem, ...about }: { readonly source: string; readonly filename: string; readonly problem: string | undefined },
+  { metrics, logger }: Pick<Following, "metrics" | "logger">,
+): void {
+  const { files, refused } = "files" in receipt ? receipt : { files: [receipt], refused: [] };
+  if (problem !== undefined) logger.warn({ ...about, problem }, "stored a file of a source with warnings");
+  for (const { created } of files) metrics.countFile(about.source, created ? "stored" : "held");
+  for (const { filename: packed, error } of refused) {
+    logger.warn({ ...about, packed, err: error }, "skipped a file in a WACZ file of a source");
+    metrics.countFile(about.source, "refused");
+  }
+}
+
+/** A withdrawn file is meant to stay out. */
+function problemOf(receipt: UploadReceipt | WaczReceipt): string | undefined {
+  const isMeant = ({ error }: WaczReceipt["refused"][number]): boolean => error.code === "WITHDRAWN";
+  const relevant =
+    "files" in receipt ? { ...receipt, refused: receipt.refused.filter((one) => !isMeant(one)) } : receipt;
+  const { warnings } = warningsOf(relevant);
+  return warnings.length === 0 ? undefined : warnings.join("; ");
 }
 
 async function openSource({ from }: SourceConfig): Promise<FileSource & AsyncDisposable> {

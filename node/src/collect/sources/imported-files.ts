@@ -1,34 +1,49 @@
-/** Remembers which files of a source were imported, one per line, so that they are not read again after a restart. */
+/**
+ * Remembers which files of a source were imported, one per line, so that they are not read again after a restart. A file
+ * with a problem has a second line that describes it.
+ */
 import { createHash } from "node:crypto";
 import { appendFile, mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 
 const LINE = /^[\w-]{22}$/;
+const PROBLEM_LINE = /^([\w-]{22}) (.+)$/gm;
 
 export class ImportedFiles {
   readonly #path: string;
   readonly #imported: Set<string>;
+  readonly #problems: Map<string, string>;
 
-  private constructor(path: string, taken: Set<string>) {
+  private constructor(path: string, taken: Set<string>, problems: Map<string, string>) {
     this.#path = path;
     this.#imported = taken;
+    this.#problems = problems;
   }
 
   static async open(path: string): Promise<ImportedFiles> {
     await mkdir(dirname(path), { recursive: true });
     const text = (await readIfExists(path)) ?? "";
     // A line truncated by a crash is ignored: its file is offered again, and the archive recognises it.
-    return new ImportedFiles(path, new Set(text.split("\n").filter((line) => LINE.test(line))));
+    const taken = new Set(text.split("\n").filter((line) => LINE.test(line)));
+    const problems = Array.from(text.matchAll(PROBLEM_LINE), ([, key = "", problem = ""]) => [key, problem] as const);
+    return new ImportedFiles(path, taken, new Map(problems));
   }
 
   has(key: string): boolean {
     return this.#imported.has(keyDigest(key));
   }
 
-  async add(key: string): Promise<void> {
+  problemOf(key: string): string | undefined {
+    return this.#problems.size === 0 ? undefined : this.#problems.get(keyDigest(key));
+  }
+
+  /** @param problem - why it was not stored completely, for people */
+  async add(key: string, problem?: string): Promise<void> {
     const line = keyDigest(key);
-    await appendFile(this.#path, `${line}\n`);
+    const described = problem === undefined ? "" : `${line} ${problem.replace(/\s/g, " ")}\n`;
+    await appendFile(this.#path, `${described}${line}\n`);
+    if (problem !== undefined) this.#problems.set(line, problem);
     this.#imported.add(line);
   }
 }
