@@ -59,3 +59,17 @@ test("two nodes that trust each other divide the sites of a crawl", async () => 
   expect(bySecond.length).toBeGreaterThan(0);
   expect(sites.map(({ asked }) => asked.filter((path) => path === "/").length)).toEqual(sites.map(() => 1));
 });
+
+test("a site that is done is in the archive while other sites are still being crawled", async () => {
+  await using folder = await tempDir("shared-crawl");
+  await using quick = await startWebsite({ "/next.html": "<p>the end</p>" }, "127.0.0.2");
+  await using slow = await startWebsite({ "/": (_request, response) => void response.write("<p>") }, "127.0.0.3");
+  const seeds = [`${quick.url}/next.html`, `${slow.url}/`];
+  const crawls = [{ name: "all", collection: "default", seeds, scope: "Page", delayMs: 0, share: "Federation" }];
+  const configFile = join(folder.path, "config.json");
+  const { files: _own, ...config } = embeddedConfig(folder.path);
+  await writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
+  const one = await startSyncNode(["--config", configFile]);
+  await waitUntil("the quick site", async () => (await capturedBy(one, [quick])).length > 0, SOON);
+  expect(one.node.log()).not.toContain('"state":"finished"');
+});

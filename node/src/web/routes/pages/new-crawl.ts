@@ -139,9 +139,10 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     show(request, reply, renderNew(), { ...DEFAULTS, scope: "Prefix" }),
   );
   app.post(NEW_PATH, { ...FORM_ROUTE, schema: { ...PAGE_ROUTE.schema, body: NewCrawl } }, async (request, reply) => {
+    // Reading a long list takes time, which anonymous callers must not be able to use up.
+    authorize(request, requestOf(request.body, []));
     const list = readUrlList(request.body.seeds);
     const wanted = fullRequestOf(request.body, list);
-    authorize(request, wanted);
     // Programs that send a token get as JSON what the page shows.
     const isProgram = logins.sessionOf(request) === undefined;
     const read = { urls: list.urls, skipped: list.skipped };
