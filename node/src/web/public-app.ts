@@ -59,6 +59,7 @@ import { partialUploadRoutes } from "./routes/partial-uploads.ts";
 import { returnedEditRoutes } from "./routes/returned-edits.ts";
 import { returnedWithdrawalRoutes } from "./routes/returned-withdrawals.ts";
 import { searchRoutes } from "./routes/search.ts";
+import { urlListRoutes } from "./routes/url-lists.ts";
 import { warcRoutes } from "./routes/warcs.ts";
 import { wasapiRoutes } from "./routes/wasapi.ts";
 import { waybackAvailableRoutes } from "./routes/wayback-available.ts";
@@ -225,6 +226,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   if (primaryOnly !== undefined) {
     await app.register(partialUploadRoutes, { ...primaryOnly, access, callerOf, body, slots, isDraining });
     await app.register(checkRoutes, { ...primaryOnly, access, callerOf });
+    await app.register(urlListRoutes, { callerOf });
   }
   const shared = { ...services, access, callerOf, untrusted, deadlineMs: QUERY_DEADLINE_MS };
   const requested = { federated: options.federated, mementos: options.mementos, nodeId: options.nodeId };

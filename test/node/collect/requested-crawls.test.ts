@@ -1,5 +1,5 @@
 /** Crawls that a user starts with `archive-node crawl`, with and without a running node. */
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
@@ -98,7 +98,7 @@ test("what cannot be crawled is refused with a reason", async () => {
   expect(await refusal("http://127.0.0.1:1/")).toContain("unreachable");
 });
 
-test("the command archives a list as a spreadsheet saves it, and says what it skipped", async () => {
+test("the command and the API read a list as a spreadsheet saves it, and say what they skipped", async () => {
   await using site = await herbarium();
   await using node = await startArchiveNode();
   await using folder = await tempDir("listed-crawl");
@@ -114,4 +114,14 @@ test("the command archives a list as a spreadsheet saves it, and says what it sk
   expect(ended.stderr).toMatch(/2 URLs understood, 1 skipped.*line 4: "Lichen;soon" \(not a URL\).*finished: 2 pages/s);
   expect(ended.stdout).toContain(`${site.url}/ferns.html`);
   expect(ended.exitCode).toBe(0);
+  const body = await readFile(file);
+  const post = (headers: Record<string, string>) =>
+    fetch(`${node.webUrl}/api/v1/url-lists`, { method: "POST", headers, body });
+  const type = { "content-type": "text/csv" };
+  expect((await post(type)).status).toBe(401);
+  expect(await (await post({ ...type, authorization: `Bearer ${node.token}` })).json()).toMatchObject({
+    urls: [{ has_scheme: false }, { url: `${site.url}/moss.html`, has_scheme: true }],
+    skipped: [{ reason: "header" }, { line: 4, text: "Lichen;soon", reason: "no-url" }],
+    problems: 1,
+  });
 });

@@ -127,6 +127,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/federation/sync/reconcile",
     "/api/v1/federation/withdrawals",
     "/api/v1/search",
+    "/api/v1/url-lists",
     "/cdx/search/cdx",
     "/cdx/search/xd",
     "/timegate/{*}",
@@ -181,7 +182,7 @@ test(
       stderr: error.stderr ?? "",
     }));
     expect(run.stdout, `${run.stdout}\n${run.stderr}\n${node.log().slice(-4_000)}`).not.toContain("FAILED");
-    expect(run.stdout).toMatch(/Tested: 50/);
+    expect(run.stdout).toMatch(/Tested: 51/);
   },
   RUN_MS + 20_000,
 );

@@ -9,6 +9,7 @@ const LINK_CHARS = 200;
 
 export class LinkSet {
   readonly #maxLinks: number;
+  readonly #maxChars: number;
   readonly #links = new Set<string>();
   #chars = 0;
   #surplus = 0;
@@ -17,12 +18,13 @@ export class LinkSet {
   /** The first link that was left out because parts of its path repeat. */
   repeating: string | undefined;
 
-  constructor(maxLinks: number = MAX_LINKS) {
+  constructor(maxLinks: number = MAX_LINKS, maxChars: number = maxLinks * LINK_CHARS) {
+    this.#maxChars = maxChars;
     this.#maxLinks = maxLinks;
   }
 
   add(link: string, base: string): void {
-    const isFull = this.#links.size >= this.#maxLinks || this.#chars >= this.#maxLinks * LINK_CHARS;
+    const isFull = this.#links.size >= this.#maxLinks || this.#chars >= this.#maxChars;
     if (link.startsWith("#")) return;
     if (isFull) {
       // Not resolved, because there may be millions.

@@ -6,6 +6,8 @@ import { type Omission, unread } from "./omissions.ts";
 
 /** Five times what sitemaps.org allows: generators exceed it, and translations of a page count here. */
 const MAX_URLS = 250_000;
+/** Several lists may wait in memory at once. */
+const MAX_CHARS = 10_000_000;
 const MAX_SITEMAPS = 50_000;
 const MAX_URL_CHARS = 4_096;
 /** Maximum nesting depth. Lists need six. */
@@ -36,7 +38,7 @@ export async function readPageList(
   const list = await listTextOf(body, hints);
   if (list === undefined) return { kind: undefined, pages: [], sitemaps: [], omissions: [] };
   const { format, text } = list;
-  const pages = new LinkSet(MAX_URLS);
+  const pages = new LinkSet(MAX_URLS, MAX_CHARS);
   const sitemaps = new LinkSet(MAX_SITEMAPS);
   const isRead = READERS[format](text, url, { pages, sitemaps });
   const isSitemap = format === "lines" || /^<(?:[\w.-]+:)?(?:urlset|sitemapindex)/i.test(text);

@@ -43,9 +43,9 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
 };
 
 /** @param bytes - plain or compressed with gzip. @throws if the compressed data is damaged or too large */
-export function readUrlFile(bytes: Uint8Array): UrlList {
+export function readUrlFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES): UrlList {
   const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const text = decodeSavedText(isCompressed ? gunzipSync(bytes, { maxOutputLength: MAX_FILE_BYTES }) : bytes);
+  const text = decodeSavedText(isCompressed ? gunzipSync(bytes, { maxOutputLength: maxBytes }) : bytes);
   const isBinary = text.startsWith("%PDF-") || text.slice(0, 1_024).split("\0").length > 3;
   return isBinary ? listOf([{ text: "", reason: "binary" }]) : readUrlList(text);
 }

@@ -33,7 +33,7 @@ async function setUp() {
   const app = stack.use(fastify());
   app.addHook("onRequest", async (request, reply) => trackClient(request, reply));
   await app.register(crawlPageRoutes, {
-    logins: { sessionOf: ({ headers }) => (headers.authorization ? undefined : { ...person, formToken: "1" }) },
+    logins: { sessionOf: () => ({ ...person, formToken: "1" }) },
     callerOf: () => ({ kind: "token", ...person }),
     access: new AccessPolicy([
       { name: "books", access: "Public", ...OPEN },
@@ -111,18 +111,8 @@ test("a list with unusable entries shows how it was read, and starts only when t
     /1 URL was understood.*https:\/\/hall.example\/.*HTTPS first.*Line 1 · Header.*&lt;soon&gt;.*Line 3 · Not a URL.*name="skip"/s,
   );
   expect(await pages.crawls.kept()).toEqual([]);
-  const headers = { authorization: "Bearer token" };
-  const started = await pages.app.inject({
-    method: "POST",
-    url: "/crawls/new",
-    headers,
-    payload: { ...payload, skip: "on" },
-  });
-  expect(started.json()).toMatchObject({
-    id: (await pages.crawls.kept())[0],
-    urls: [{ url: "https://hall.example/", hasScheme: false }],
-    skipped: [{ reason: "header" }, { line: 3, reason: "no-url" }],
-  });
+  expect((await pages.post("/crawls/new", { ...payload, skip: "on" })).statusCode).toBe(303);
+  expect((await pages.crawls.all()).started).toMatchObject([{ seed: "https://hall.example/" }]);
 });
 
 test("only a page that was captured is opened, and the CSV keeps formulas from running", async () => {

@@ -143,22 +143,11 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     authorize(request, requestOf(request.body, []));
     const list = readUrlList(request.body.seeds);
     const wanted = fullRequestOf(request.body, list);
-    // Programs that send a token get as JSON what the page shows.
-    const isProgram = logins.sessionOf(request) === undefined;
-    const read = { urls: list.urls, skipped: list.skipped };
     try {
       const isPreview = request.body.preview !== undefined;
       checkList(list, isPreview || request.body.skip !== undefined);
-      if (!isPreview) {
-        const id = await start(request, wanted);
-        if (!isProgram) return await reply.redirect(crawlPath(id), 303);
-        return await reply
-          .code(303)
-          .header("location", crawlPath(id))
-          .send({ id, ...read });
-      }
+      if (!isPreview) return await reply.redirect(crawlPath(await start(request, wanted)), 303);
       const seeds = await crawls.preview(wanted, requestSignal(request));
-      if (isProgram) return await reply.send({ ...read, preview: seeds });
       return await show(request, reply, renderNew(list, { seeds, total: list.urls.length }), request.body);
     } catch (error) {
       return refuse(request, reply, renderNew(list), error);
