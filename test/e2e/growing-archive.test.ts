@@ -126,8 +126,8 @@ describe.runIf(name !== "" && S3_PROGRAM !== undefined)("an archive that keeps s
     const [, time = "no time"] = /^backed up at (\S+)$/.exec(await plugin("backup")) ?? [];
     const nodeId = await archives.field("archivenode/library", "{.status.nodeID}");
     const rows = (await plugin("backups")).split("\n").map((line) => line.split(/ +/));
-    expect(rows[0]).toEqual(["BACKUP", "ARCHIVE"]);
-    expect(rows).toContainEqual([time, nodeId]);
+    expect(rows[0]).toEqual(["BACKUP", "ARCHIVE", "FILES", "NOTE"]);
+    expect(rows).toContainEqual([time, nodeId, expect.stringMatching(/^[1-9]\d*$/), "default"]);
   });
 
   test.runIf(canSearch)(

@@ -58,6 +58,19 @@ test("the status reports why backups fail and when the last one succeeded; the N
   expect(await world.quiet()).toBe(writes);
 });
 
+test("a pod with a role needs no keys in the Secret, and reports backups that it does not continue", async () => {
+  const uncontinued = [{ backup: "2026-12-20T02:30:00Z", archive: "a".repeat(64), files: 558 }];
+  operator.standIn.backup = { backups: [], uncontinued };
+  await give("keyless", { endpoint: "https://s3.example.org:9000", bucket: "archive" });
+  await world.create("beta", { backup: { destinationRef: { name: "keyless" } } });
+  await world.reason("beta", "BackupHealthy", "NotContinued");
+  expect((await world.node("beta"))?.status?.backup).toEqual({ backups: [], uncontinued });
+  const restoreFrom = { backupRef: { name: "keyless" }, ifPresent: true };
+  await world.edit("ArchiveNode", "beta", { spec: { restoreFrom, backup: { supersede: ["2026-12-20T02:30:00Z"] } } });
+  const isSent = async () => JSON.stringify(await world.get("ConfigMap", "beta-federation")).includes("supersede");
+  await waitUntil("the decision in the federation document", isSent, DEADLINE);
+});
+
 test("the backup status is removed when backups are disabled", async () => {
   await world.edit("ArchiveNode", "alpha", { spec: { backup: null } });
   const isSilent = async () => {

@@ -23,8 +23,7 @@ const STANDALONE: Commands = {
   diagnoseNode: undefined,
   backUp: "archive-node backup --data DIR",
   resolveBackup: (backup, nodeId) => `archive-node restore --backup ${backup} --archive ${nodeId} --data DIR
-# Or:
-archive-node backup --supersede ${backup} --data DIR`,
+# Or: archive-node backup --supersede ${backup} --data DIR`,
   changePeers: `archive-node peer add URL --node-id ID --data DIR
 archive-node peer block ID --data DIR
 archive-node peer remove ID --data DIR`,
@@ -52,9 +51,8 @@ kubectl patch federationpeer NAME --type merge --patch '{"spec":{"admission":"Ap
     resolveBackup: (backup, nodeId) => `${edit}
 spec:
   backup:
-    restore: { request: recover, backup: "${backup}", archive: ${nodeId} }
-    # Or:
-    # supersede: ["${backup}"]`,
+    restore: { request: "${backup}", backup: "${backup}", archive: ${nodeId} }
+    # Or: supersede: ["${backup}"]`,
     changePeers: `# Change: kubectl edit federationpeer NAME
 # Add: kubectl apply -f FILE
 apiVersion: archivestream.io/v1alpha1

@@ -35,7 +35,7 @@ function fromReport(last: NonNullable<AdminStatus["backup"]>, stored: ArchiveNod
     return verdict("BackupHealthy", "False", "BucketUnusable", `backups will fail: ${problem}`);
   }
   if (lost !== undefined && result !== "Failed") {
-    const remedy = `add them with spec.backup.restore: { request: recover, backup: "${lost.backup}", archive: ${lost.archive} }, or continue without them with spec.backup.supersede: ["${lost.backup}"]`;
+    const remedy = `add them with spec.backup.restore: { request: "${lost.backup}", backup: "${lost.backup}", archive: ${lost.archive} }, or continue without them with spec.backup.supersede: ["${lost.backup}"]`;
     const text = `the archive lacks files or withdrawals of its backup ${lost.backup} (${lost.files} files), which new backups do not supersede: ${remedy}`;
     return verdict("BackupHealthy", "False", "NotContinued", text);
   }
