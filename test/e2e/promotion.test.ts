@@ -7,6 +7,7 @@ import { output } from "../run/command.mjs";
 import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/e2e-cluster.ts";
 import { nodeClient } from "../testkit/node-client.ts";
 import { applyObjects } from "../testkit/peering-in-cluster.ts";
+import { type ClusterReader, readInCluster } from "../testkit/reader-in-cluster.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../testkit/uploads.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -43,6 +44,15 @@ async function expectUploadAt(name: string, ...ordinals: readonly number[]): Pro
   }
 }
 
+/** Waits until each reader has had further responses, and expects that none of its reads has failed so far. */
+async function expectMoreReads(readers: readonly ClusterReader[]): Promise<void> {
+  for (const reader of readers) {
+    const { answered } = await reader.soFar();
+    await waitUntil("further reads", async () => (await reader.soFar()).answered > answered, SOON);
+    expect((await reader.soFar()).failures).toEqual([]);
+  }
+}
+
 describe("an archive with two pods", () => {
   beforeAll(async () => {
     await provideRestrictedNamespace(cluster, NAMESPACE);
@@ -63,14 +73,24 @@ describe("an archive with two pods", () => {
     archive = new NodeArchive({ token, client: nodeClient(`http://${await machineAddress(cluster)}:${port}`) });
   }, 400_000);
 
-  test("kubectl archive promote moves the role without restarting a container", async () => {
+  test("kubectl archive promote moves the role without restarting a container or refusing a read", async () => {
     await expectUploadAt("first", 0);
+    const image = await field(`pod ${NAME}-0`, "{.spec.containers[0].image}");
+    const readers = await Promise.all(
+      [NAME, `${NAME}-read`].map((service) => {
+        const url = `http://${service}:8080/api/v1/collections/default/warcs`;
+        return readInCluster(cluster, { namespace: NAMESPACE, image, url, name: `reader-of-${service}` });
+      }),
+    );
+    await expectMoreReads(readers);
     const containers = () => field("pods", "{.items[*].status.containerStatuses[*].containerID}");
     const before = await containers();
     const printed = await output(process.execPath, [PLUGIN, "promote", NAME, "-n", NAMESPACE], { env: cluster.env });
     expect(printed).toContain(`pod ${NAME}-1 is the primary; nothing was lost`);
     await expectUploadAt("second", 0, 1);
     expect(await containers()).toBe(before);
+    await expectMoreReads(readers);
+    await inNamespace("delete", "pod", `reader-of-${NAME}`, `reader-of-${NAME}-read`);
   });
 
   test("a replica takes over while the primary cannot be scheduled, and that one returns as a replica", async () => {

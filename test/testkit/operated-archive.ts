@@ -25,6 +25,7 @@ const SOON = { deadlineMs: 120_000 };
 export interface OperatedMember {
   readonly name: string;
   readonly url: string;
+  readonly webUrl: string;
   readonly place: SyncNode;
   readonly start: () => Promise<NodeArchive>;
   /** Waits until its status meets a condition. */
@@ -56,6 +57,7 @@ export async function operatedArchive(count: number, settings: Partial<NodeConfi
   const member = async (port: number, ordinal: number) => {
     const name = `${NAME}-${ordinal}`;
     const admin = `127.0.0.1:${await freePort()}`;
+    const web = `127.0.0.1:${await freePort()}`;
     const config = {
       schemaVersion: 1,
       name: NAME,
@@ -63,7 +65,7 @@ export async function operatedArchive(count: number, settings: Partial<NodeConfi
       capabilities: ["store", "search", "index"],
       collections: [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }],
       primary: { name: `${NAME}-0`, url, replicas },
-      listen: { federation: `127.0.0.1:${port}`, admin },
+      listen: { federation: `127.0.0.1:${port}`, web, admin },
       files: { keys: at("keys"), access, trust, federation, adminTls },
       limits: DEFAULT_LIMITS,
       logLevel: "info",
@@ -84,7 +86,7 @@ export async function operatedArchive(count: number, settings: Partial<NodeConfi
       return waitUntil(`${name}: ${what}`, check, SOON);
     };
     const start = async () => cleanUp.use(new NodeArchive(await place.start()));
-    return { name, url: `https://127.0.0.1:${port}`, place, client, until, start };
+    return { name, url: `https://127.0.0.1:${port}`, webUrl: `http://${web}`, place, client, until, start };
   };
   const members = await Promise.all(ports.map(member));
   let sequence = 0;

@@ -1,4 +1,5 @@
 /** Creates the listeners that the primary and the read replicas have in common. */
+import type { FastifyInstance } from "fastify";
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import { siteOf } from "../collect/crawl/scope.ts";
@@ -12,6 +13,7 @@ import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createAdminApp } from "../web/admin-app.ts";
 import { createDeferredApp } from "../web/deferred-app.ts";
+import type { KeptPorts, PublicListener, PublicPort } from "../web/kept-ports.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
 import { createUntrustedLimits } from "../web/limits/untrusted-slots.ts";
 import { UploadSlots } from "../web/limits/upload-slots.ts";
@@ -58,6 +60,15 @@ export function admission(
   };
 }
 
+/** With `ports`, the port stays open when the node is recreated. */
+export function publicListener(
+  { ports }: LoadedConfig & { readonly ports?: KeptPorts },
+  port: PublicPort,
+  app: FastifyInstance,
+): PublicListener {
+  return ports?.listener(port, app) ?? new Listener(port.name, app, port.address);
+}
+
 /** Default address for local readers if `listen.web` is not set. */
 const LOCAL_WEB = { host: "127.0.0.1", port: 8480 };
 
@@ -66,20 +77,22 @@ const LOCAL_WEB = { host: "127.0.0.1", port: 8480 };
  * browsers can show archived sites on their own hosts only if they do not have to accept the node's own certificate.
  */
 export async function readerListeners(
-  { config, embedded }: Pick<LoadedConfig, "config" | "embedded">,
+  loaded: LoadedConfig,
   shared: Omit<PublicAppOptions, "listener">,
-): Promise<readonly Listener[]> {
+): Promise<readonly PublicListener[]> {
+  const { config, embedded } = loaded;
   const { replay, web } = config.listen;
   const sites = new SiteHosts(separateSites(config, shared.state));
   const options = { ...shared, forwardedBy: forwardersOf(config).web };
-  const listeners: Listener[] = [];
+  const listeners: PublicListener[] = [];
   if (replay !== undefined) {
     const app = await createReplayApp({ ...options, listener: "replay" });
-    listeners.push(new Listener("replay", app, parseHostPort(replay, "listen.replay")));
+    listeners.push(publicListener(loaded, { name: "replay", address: parseHostPort(replay, "listen.replay") }, app));
   }
   if (web !== undefined) {
     const address = parseHostPort(web, "listen.web");
-    listeners.push(new Listener("web", await webApp({ ...options, listener: "web", sites }, address), address));
+    const app = await webApp({ ...options, listener: "web", sites }, address);
+    listeners.push(publicListener(loaded, { name: "web", address }, app));
   } else if (embedded) {
     const app = await webApp({ ...shared, listener: "web", sites, isLocalOnly: true }, LOCAL_WEB);
     const onNoPort = (error: unknown) =>

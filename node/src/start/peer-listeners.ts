@@ -15,10 +15,12 @@ import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { parseHostPort } from "../platform/config/host-port.ts";
 import { signResponse } from "../protocol/message-signature.ts";
+import type { PublicListener } from "../web/kept-ports.ts";
 import { Listener } from "../web/listener.ts";
 import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
 import type { RecognisedCallers } from "../web/requests/authenticate.ts";
 import type { ClientCertificates } from "../web/requests/client-certificates.ts";
+import { publicListener } from "./listeners.ts";
 
 interface PeerListenerParts {
   readonly loaded: LoadedConfig;
@@ -33,7 +35,7 @@ interface PeerListenerParts {
 type AppOptions = Omit<PublicAppOptions, "listener">;
 
 export interface PeerListeners {
-  readonly federation: Listener;
+  readonly federation: PublicListener;
   /** Disabled by default. */
   readonly mtls: Listener | undefined;
 }
@@ -53,7 +55,8 @@ export async function createPeerListeners(
   const forwardedBy = forwardersOf(parts.loaded.config).federation;
   const hasReplicas = parts.loaded.member === "primary";
   const app = await createArchiveApp({ ...options, forwardedBy, hasReplicas, listener: "federation" });
-  const federation = new Listener("federation", app, parseHostPort(listen.federation, "listen.federation"));
+  const address = parseHostPort(listen.federation, "listen.federation");
+  const federation = publicListener(parts.loaded, { name: "federation", address, tls: options.tls }, app);
   if (listen.mtls === undefined) return { federation, mtls: undefined };
   const callers = new CertificateCallers(parts.peers.table, parts.peers.trust);
   const mutual = await createArchiveApp({

@@ -31,14 +31,13 @@ import { createRegistry } from "../platform/observability/registry.ts";
 import type { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { SEARCH_LIMITS } from "../protocol/search-messages.ts";
 import type { SharedCounter } from "../web/limits/request-counts.ts";
-import { Listener } from "../web/listener.ts";
 import type { Logins } from "../web/login/logins.ts";
 import { createHttpMetrics } from "../web/metrics.ts";
 import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
 import { createAuthentication } from "../web/requests/authenticate.ts";
 import type { PrimaryForwarding } from "../web/requests/primary-forwarding.ts";
 import { openArchive } from "./archive/open-archive.ts";
-import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
+import { adminListener, admission, probeListener, publicListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { connectToPrimary, memberStatus, setUpRejoin } from "./role.ts";
@@ -231,15 +230,17 @@ async function publicListeners({
     }),
     logins,
   };
+  const { tls } = identity.keys();
   const app = await createArchiveApp({
     ...shared,
     forwardedBy: forwardersOf(config).federation,
     listener: "federation",
-    tls: identity.keys().tls,
+    tls,
     // A primary that lost its volume recovers its files from here.
     hasReplicas: true,
   });
-  const federation = new Listener("federation", app, parseHostPort(config.listen.federation, "listen.federation"));
+  const address = parseHostPort(config.listen.federation, "listen.federation");
+  const federation = publicListener(loaded, { name: "federation", address, tls }, app);
   return { federation, listeners: [...(await readerListeners(loaded, shared)), federation] };
 }
 

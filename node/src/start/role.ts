@@ -21,9 +21,12 @@ import type { Logger } from "../platform/observability/logging.ts";
 import { PeerError } from "../platform/outgoing/errors.ts";
 import { MemberConnection } from "../platform/outgoing/member-connection.ts";
 import { certificateKey } from "../platform/outgoing/spki.ts";
+import type { KeptPorts } from "../web/kept-ports.ts";
 
 /** The effective configuration under a primary assignment. */
 export interface Role extends LoadedConfig {
+  /** Absent when the role cannot change. */
+  readonly ports?: KeptPorts;
   /** Absent when the archive has one process. */
   readonly assigned?: {
     readonly started: PrimaryAssignment;
@@ -34,7 +37,7 @@ export interface Role extends LoadedConfig {
 }
 
 /** Must be called while no node is running in this process. */
-export async function assumeRole(loaded: LoadedConfig): Promise<Role> {
+export async function assumeRole(loaded: LoadedConfig, ports: KeptPorts): Promise<Role> {
   const { config } = loaded;
   const { primary, dataDir } = config;
   if (primary === undefined) return loaded;
@@ -51,6 +54,7 @@ export async function assumeRole(loaded: LoadedConfig): Promise<Role> {
     ...loaded,
     config: { ...config, primary: { name, url, ...replicas } },
     member,
+    ports,
     assigned: { started, self, current },
   };
 }

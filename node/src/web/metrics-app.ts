@@ -13,7 +13,7 @@ export interface MetricsAppOptions extends AppOptions {
 export async function createMetricsApp(options: MetricsAppOptions): Promise<FastifyInstance> {
   const app = createApp(options);
   const refuseOtherMethods = watchMethods(app);
-  await app.register(healthRoutes, { phase: () => options.state.phase });
+  await app.register(healthRoutes, { phase: () => options.state.probedPhase });
   await app.register(metricsRoutes, { metrics: options.registry });
   refuseOtherMethods();
   return app;

@@ -3,6 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { PrimaryAssignment } from "../../../node/src/contract/primary-assignment.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { keepReading } from "../../testkit/continuous-reads.ts";
 import { makeCollection, publicCollections } from "../../testkit/made-collection.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
 import { type NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
@@ -37,8 +38,15 @@ const held = (at: NodeArchive, { sha256 }: SampleFile) =>
   waitUntil(`${sha256} to be held`, async () => (await at.state(sha256)) !== undefined, SOON);
 const journalOf = ({ place }: OperatedMember) => readFile(dataFiles(place.dataDir).journal, "utf8");
 
-test("a planned promotion pauses uploads, serves readers, and loses nothing", async () => {
+test("a planned promotion pauses uploads, refuses no read, and loses nothing", async () => {
   expect((await atZero.upload(shared.bytes)).status).toBe(201);
+  await Promise.all([held(atOne, shared), atZero.searchable(shared.sha256)]);
+  const stopReading = keepReading(
+    [zero, one].flatMap(({ url, webUrl }) => [
+      `${url}/api/v1/collections/default/warcs/${shared.sha256}`,
+      `${webUrl}/search?q=${shared.word}`,
+    ]),
+  );
   await assign(zero, 0, "Released");
   const { role } = await serves(zero, "replica");
   expect(role).toMatchObject({ term: 0, state: "Released", journalBytes: (await journalOf(zero)).length });
@@ -52,6 +60,9 @@ test("a planned promotion pauses uploads, serves readers, and loses nothing", as
   expect((await atOne.upload(second.bytes)).status).toBe(201);
   await assign(one, 1, "Active");
   await held(atZero, second);
+  const { answered, failures } = await stopReading();
+  expect(failures).toEqual([]);
+  expect(answered).toBeGreaterThan(0);
   expect(await atOne.hashes()).toEqual([second.sha256, shared.sha256]);
   expect(await readdir(zero.place.dataDir)).not.toContain("diverged");
 });

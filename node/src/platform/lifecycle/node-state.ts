@@ -17,9 +17,14 @@ interface Entry {
   message: string | undefined;
 }
 
+/** Returns a human-readable message; `undefined` if there is nothing to report. */
+type Check = () => string | undefined;
+
 export class NodeState {
   #phase: Exclude<NodePhase, "Degraded"> = "Starting";
   readonly #entries: Entry[] = [];
+  readonly #checks: Check[] = [];
+  #isRestarting = false;
   readonly #draining = new AbortController();
 
   /** Aborts when the node begins to stop. */
@@ -33,6 +38,11 @@ export class NodeState {
     return this.#phase === "Serving" && hasProblem ? "Degraded" : this.#phase;
   }
 
+  /** The phase for readiness probes. A node that drains only to restart in this process keeps serving readers. */
+  get probedPhase(): NodePhase {
+    return this.#isRestarting ? "Serving" : this.phase;
+  }
+
   /** The causes of `Degraded`, followed by other notes; empty if there are none. */
   get message(): string {
     const isDegraded = this.phase === "Degraded";
@@ -40,6 +50,7 @@ export class NodeState {
       this.#entries.filter((entry) => entry.degrades === degrades && entry.message !== undefined);
     return [...(isDegraded ? withMessage(true) : []), ...withMessage(false)]
       .map(({ message }) => message)
+      .concat(this.#checks.flatMap((check) => check() ?? []))
       .join("; ")
       .slice(0, MESSAGE_CHARS);
   }
@@ -50,6 +61,12 @@ export class NodeState {
     if (phase === "Draining") this.#draining.abort(new DOMException("the node is stopping", "AbortError"));
   }
 
+  /** Like `Draining`, for a node that is recreated in this process, as when its role changes. */
+  drainForRestart(): void {
+    this.#isRestarting = this.#phase === "Serving";
+    this.setPhase("Draining");
+  }
+
   /** Registers a problem source. The node keeps serving reads, but is `Degraded` while there is a message. */
   problem(): Report {
     return this.#register(true);
@@ -58,6 +75,11 @@ export class NodeState {
   /** Registers a source of messages that need attention but do not degrade the node. */
   note(): Report {
     return this.#register(false);
+  }
+
+  /** Like `note`, for a cheap check that runs whenever the message is read. */
+  noteOnDemand(check: Check): void {
+    this.#checks.push(check);
   }
 
   #register(degrades: boolean): Report {

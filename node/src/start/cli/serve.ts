@@ -6,11 +6,13 @@
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
+import { missingFilesProblem } from "../../platform/config/missing-files.ts";
 import { tuneEngineForFiles } from "../../platform/lifecycle/engine-flags.ts";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { Supervisor } from "../../platform/lifecycle/supervisor.ts";
 import { aborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { createLogger, type Logger } from "../../platform/observability/logging.ts";
+import { KeptPorts } from "../../web/kept-ports.ts";
 import { createNode } from "../node.ts";
 import { createReplica } from "../replica.ts";
 import { assumeRole, type Role, roleChanged } from "../role.ts";
@@ -71,7 +73,8 @@ export async function serve(args: readonly string[]): Promise<number> {
   const stop = stopSignal();
   releaseMemoryWhenIdle();
   tuneEngineForFiles();
-  while (!stop.aborted) await run(await assumeRole(loaded), logger, stop);
+  await using ports = new KeptPorts(logger, stop);
+  while (!stop.aborted) await run(await assumeRole(loaded, ports), logger, stop);
   return EXIT_CODES.ok;
 }
 
@@ -80,6 +83,7 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
   const { primary } = loaded.config;
   const isReplica = loaded.member === "replica" && primary !== undefined;
   const node = await (isReplica ? createReplica(loaded, primary.url, logger) : createNode(loaded, logger));
+  node.state.noteOnDemand(() => missingFilesProblem(loaded.config));
   const supervisor = new Supervisor(node.components, {
     started: (component) => logger.debug({ component }, "component started"),
     stopFailed: (component, error) => logger.error({ component, err: error }, "component did not stop cleanly"),
@@ -102,7 +106,8 @@ async function run(loaded: Role, logger: Logger, stop: AbortSignal): Promise<voi
     return;
   }
   logger.info("draining");
-  node.state.setPhase("Draining");
+  if (stop.aborted) node.state.setPhase("Draining");
+  else node.state.drainForRestart();
   const isFinished = await node.work.finished(AbortSignal.timeout(DRAIN_MS));
   if (!isFinished) logger.warn({ afterMs: DRAIN_MS }, "aborting uploads and responses that are still running");
   await supervisor.stop(STOP_MS);

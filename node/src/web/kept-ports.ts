@@ -1,0 +1,162 @@
+/**
+ * Keeps the public ports of a member open while its node is recreated, as in a promotion. Kubernetes routes to a pod
+ * until several readiness probes have failed, so a closed port would refuse readers. Their requests wait instead.
+ */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { FastifyInstance } from "fastify";
+import type { HostPort } from "../platform/config/host-port.ts";
+import { RunningWork } from "../platform/lifecycle/running-work.ts";
+import type { Logger } from "../platform/observability/logging.ts";
+import { type AppTls, createApp } from "./app.ts";
+import { Listener } from "./listener.ts";
+
+export type PublicListener = Pick<Listener, "name" | "isOpen" | "boundTo" | "start" | "stop" | "useTls">;
+
+export interface PublicPort {
+  readonly name: string;
+  readonly address: HostPort;
+  /** Must be that of the app. */
+  readonly tls?: AppTls | undefined;
+}
+
+type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
+
+/** A node that takes longer to start has failed its readiness probes, so its ports are closed until it serves. */
+const LONGEST_WAIT_MS = 30_000;
+
+export class KeptPorts {
+  readonly #logger: Logger;
+  readonly #stopping: AbortSignal;
+  readonly #longestWaitMs: number;
+  readonly #ports = new Map<string, KeptPort>();
+
+  /** @param stopping - aborts when the process stops; ports are closed with their listeners from then on */
+  constructor(logger: Logger, stopping: AbortSignal, longestWaitMs = LONGEST_WAIT_MS) {
+    this.#logger = logger;
+    this.#stopping = stopping;
+    this.#longestWaitMs = longestWaitMs;
+  }
+
+  /** @param app - handles the requests of the port between `start` and `stop`, and never listens itself */
+  listener(port: PublicPort, app: FastifyInstance): PublicListener {
+    const { name, address, tls } = port;
+    // Fastify opens a second server for the other address of `localhost`, whose requests cannot be redirected.
+    if (address.host === "localhost") return new Listener(name, app, address);
+    const requests = new AppRequests(app);
+    let kept: KeptPort | undefined;
+    return {
+      name,
+      get isOpen() {
+        return kept?.listener.isOpen ?? false;
+      },
+      get boundTo() {
+        return kept?.listener.boundTo ?? `${address.host}:${address.port}`;
+      },
+      useTls: (next) => this.#ports.get(name)?.listener.useTls(next),
+      start: async () => {
+        await app.ready();
+        kept = await this.#open(port);
+        if (tls !== undefined) kept.listener.useTls(tls);
+        kept.resume(requests.handle);
+      },
+      stop: async (signal) => {
+        if (this.#stopping.aborted) await kept?.close(signal);
+        else kept?.pause(this.#longestWaitMs);
+        await requests.finish(signal);
+        await app.close();
+      },
+    };
+  }
+
+  /** Closes the ports that no listener has taken over. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#ports.values()].map((port) => port.close(AbortSignal.abort())));
+  }
+
+  async #open(port: PublicPort): Promise<KeptPort> {
+    const known = this.#ports.get(port.name);
+    if (known !== undefined && known.closing === undefined) return known;
+    await known?.closing;
+    const opened = new KeptPort(port, this.#logger);
+    await opened.listener.start();
+    this.#ports.set(port.name, opened);
+    return opened;
+  }
+}
+
+/** The requests that one app is handling. */
+class AppRequests {
+  readonly #app: FastifyInstance;
+  readonly #work = new RunningWork();
+  readonly #responses = new Set<ServerResponse>();
+
+  constructor(app: FastifyInstance) {
+    this.#app = app;
+  }
+
+  readonly handle: RequestHandler = (request, response) => {
+    const end = this.#work.begin();
+    this.#responses.add(response);
+    response.once("close", () => {
+      this.#responses.delete(response);
+      end();
+    });
+    this.#app.server.emit("request", request, response);
+  };
+
+  /** Requests that are still running when `signal` aborts are terminated. */
+  async finish(signal: AbortSignal): Promise<void> {
+    await this.#work.finished(signal);
+    for (const response of this.#responses) response.destroy();
+  }
+}
+
+/** A server without routes, which passes its requests to the current app. */
+class KeptPort {
+  readonly listener: Listener;
+  closing: Promise<void> | undefined;
+  #handle: RequestHandler | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  readonly #waiting = new Map<ServerResponse, IncomingMessage>();
+  /** The handler of each connection's last request. */
+  readonly #handlers = new WeakMap<object, RequestHandler>();
+
+  constructor({ name, address, tls }: PublicPort, logger: Logger) {
+    const front = createApp({ logger, metrics: { observe: () => undefined }, listener: name, tls });
+    front.server.removeAllListeners("request");
+    this.listener = new Listener(name, front, address);
+    front.server.on("request", (request: IncomingMessage, response: ServerResponse) => this.#pass(request, response));
+  }
+
+  resume(handle: RequestHandler): void {
+    clearTimeout(this.#timer);
+    this.#handle = handle;
+    for (const [response, request] of this.#waiting) this.#pass(request, response);
+    this.#waiting.clear();
+  }
+
+  pause(longestMs: number): void {
+    this.#handle = undefined;
+    this.#timer = setTimeout(() => void this.close(AbortSignal.abort()), longestMs);
+  }
+
+  close(signal: AbortSignal): Promise<void> {
+    clearTimeout(this.#timer);
+    this.closing ??= this.listener.stop(signal);
+    return this.closing;
+  }
+
+  #pass(request: IncomingMessage, response: ServerResponse): void {
+    const handle = this.#handle;
+    if (handle === undefined) {
+      this.#waiting.set(response, request);
+      response.once("close", () => this.#waiting.delete(response));
+      return;
+    }
+    // A client that connected to a former primary has to reach the new one, so its connection ends with this response.
+    const isOfFormerApp = (this.#handlers.get(request.socket) ?? handle) !== handle;
+    if (isOfFormerApp || this.closing !== undefined) response.shouldKeepAlive = false;
+    this.#handlers.set(request.socket, handle);
+    handle(request, response);
+  }
+}
