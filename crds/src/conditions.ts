@@ -35,7 +35,8 @@ export const FEDERATION_PEER_CONDITIONS = {
       Ready: "Nothing to do.",
       DuplicateNodeID: "Another FederationPeer has the same node id; the message names it. Delete one of the two.",
       AdmissionPending: "The peer awaits a decision. Set `spec.admission` to Approved or Blocked.",
-      Blocked: "`spec.admission` is Blocked. Nothing to do.",
+      Blocked: "`spec.admission` is Blocked, and every matched node enforces that. Nothing to do.",
+      BlockPending: "The peer may still have access. See the Trusted condition.",
       NotAccepted: "See the Accepted condition.",
       Suspended:
         "`spec.suspend` is true: the peer stays trusted, but no node connects to it. Set it to false to resume.",
@@ -54,7 +55,9 @@ export const FEDERATION_PEER_CONDITIONS = {
         "A matched node does not trust peers by key (`spec.trust.require`), denies this id, or its trust document is full. See that node.",
       Propagating: "Some nodes have not loaded the document yet. Wait.",
       AdmissionPending: "Set `spec.admission` to Approved.",
-      Blocked: "`spec.admission` is Blocked.",
+      Blocked: "`spec.admission` is Blocked, and all pods of the matched nodes have confirmed the block.",
+      BlockPending:
+        "`spec.admission` is Blocked, but the peer may still have access. Wait; if this persists, do what the message says.",
       Expired: "`spec.trust.expires` has passed. Extend or remove it.",
       PinMismatch:
         "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",

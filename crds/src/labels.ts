@@ -57,6 +57,8 @@ export const ANNOTATIONS = {
   promote: `${GROUP}/promote`,
   /** On the pod template: digest of settings that the process reads only at startup. */
   configHash: `${GROUP}/config-hash`,
+  /** On an HTTPRoute without timeouts: digest of the Gateways, one of which refused the route with them. */
+  timeoutsRefused: `${GROUP}/timeouts-refused`,
 } as const;
 
 /** Suffix of the annotation `promote`: a planned handover goes on although the former primary's pod has not come back. */

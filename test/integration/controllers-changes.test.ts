@@ -143,6 +143,10 @@ test("exclusions are accepted in common notations; one that matches nothing is r
   const excluding = (...exclude: readonly string[]) => ({ collections: [{ name: "news", access: "Public", exclude }] });
   const edit = (spec: object) => world.edit("ArchiveNode", "excluding", { spec });
   await world.ready("excluding");
+  const first = await uidOf("Pod", "excluding-0");
+  await edit(excluding("https://example.org/private"));
+  await isAnother("Pod", "excluding-0", first);
+  await world.ready("excluding");
   const pod = await uidOf("Pod", "excluding-0");
   await edit(excluding("https://example.org/private", "private"));
   const stalled = await world.until("excluding", "Stalled", "True");

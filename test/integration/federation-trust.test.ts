@@ -103,8 +103,17 @@ test("an approved peer's object narrows what a list says of the same id; a block
   await enforced(A, C, D);
 });
 
-test("a list that is damaged, of another type or gone is reported, and removes no peer", async () => {
+test("an id is removed from a list that has a mistake in another line", async () => {
   await objects.allowList("friends", `${C}\nnot a node id\n`);
+  await enforced(A, C);
+  expect(await trustMessage("SecretInvalid")).toContain("only its other lines apply");
+  await objects.allowList("friends", `${C}\n${D}`);
+  await enforced(A, C, D);
+  await trustMessage("Synced");
+});
+
+test("a list that is damaged, of another type or gone is reported, and removes no peer", async () => {
+  await objects.allowList("friends", "# friends\nnot a node id\n");
   expect(await trustMessage("SecretInvalid")).toContain("friends: line 2 is not a node id");
   await world.remove("Secret", "friends");
   expect(await trustMessage("SecretNotFound")).toContain("friends is not there; create it");

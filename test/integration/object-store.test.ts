@@ -3,6 +3,7 @@
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { put } from "../testkit/operator-installation.ts";
 import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -32,6 +33,10 @@ test("a bucket is added to a running archive: its pod is configured, may reach i
   operator.standIn.objectStore = { isWell: false, message };
   const objectStore = { ...PLACE, credentialsRef: { name: "library-bucket" } };
   await world.edit("ArchiveNode", "alpha", { spec: { storage: { objectStore } } });
+  await world.reason("alpha", "ConfigSynced", "SecretNotFound");
+  const stringData = { "access-key-id": "id", "secret-access-key": "key" };
+  const metadata = { namespace: world.namespace, name: "library-bucket" };
+  await put(world.admin, { apiVersion: "v1", kind: "Secret", metadata, stringData } as KubeObject, world.signal);
   await world.reason("alpha", "ObjectStoreHealthy", "Failed");
   expect((await world.condition("alpha", "ObjectStoreHealthy"))?.message).toContain(message);
   // Files on the volume are still served.

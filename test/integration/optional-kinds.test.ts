@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
+import { RESOURCES } from "../../operator/src/cluster/resource-types.ts";
 import { gatewayKinds } from "../cluster/gateway-kinds.mjs";
 import { testAuthority } from "../testkit/certificate-authority.ts";
 import { dedicatedOperatorEnv, type OperatorEnv } from "../testkit/operator-env.ts";
@@ -65,7 +66,7 @@ test("a certificate is requested from cert-manager once it is installed, and is 
 
 type Route = KubeObject & { readonly spec: object };
 
-test("routes are created once the Gateway API is installed, and deleted when spec.endpoint.gateway is removed", async () => {
+test("routes are created once the Gateway API is installed", async () => {
   const gateway = { parentRefs: [{ name: "public" }, { name: "inner", sectionName: "web" }] };
   await world.create("routed", { endpoint: { gateway } });
   await world.reason("routed", "Accepted", "GatewayIncomplete");
@@ -93,6 +94,46 @@ test("routes are created once the Gateway API is installed, and deleted when spe
   const writes = await world.quiet();
   await world.nudge("routed");
   expect(await world.quiet()).toBe(writes);
+  expect((await route("HTTPRoute"))?.spec).toMatchObject({ rules: [{ timeouts: { request: "0s" } }] });
+});
+
+const hasTimeouts = async () =>
+  JSON.stringify((await world.get<Route>("HTTPRoute", "routed"))?.spec ?? {}).includes("timeouts");
+
+test("the HTTPRoute loses its timeouts if a Gateway refuses them, and has them again for other Gateways", async () => {
+  const { generation: observedGeneration } = (await world.get<Route>("HTTPRoute", "routed"))?.metadata ?? {};
+  const refusal = { type: "Accepted", status: "False", reason: "UnsupportedValue", message: "", observedGeneration };
+  const conditions = [{ ...refusal, lastTransitionTime: "2026-01-01T00:00:00Z" }];
+  await world.admin.patch(
+    { resource: RESOURCES.HTTPRoute, key: { namespace: NAMESPACE, name: "routed" } },
+    { status: { parents: [{ parentRef: { name: "public" }, controllerName: "example.org/gateway", conditions }] } },
+    { subresource: "status", contentType: "application/merge-patch+json", fieldManager: "test" },
+    world.signal,
+  );
+  await world.reason("routed", "Accepted", "GatewayIncomplete");
+  await world.quiet();
+  expect(await hasTimeouts()).toBe(false);
+  await world.edit("ArchiveNode", "routed", { spec: { endpoint: { gateway: { parentRefs: [{ name: "envoy" }] } } } });
+  await waitUntil("the timeouts", hasTimeouts, DEADLINE);
+  await world.reason("routed", "Accepted", "Accepted");
+});
+
+test("the HTTPRoute has no timeouts if its kind lacks the field; routes are deleted with spec.endpoint.gateway", async () => {
+  const route = (kind: "HTTPRoute" | "TLSRoute") => world.get<Route>(kind, "routed");
+  const withoutField = (key: string, value: unknown) => (key === "timeouts" ? undefined : value);
+  const older = (await gatewayKinds()).map(
+    async (path) => parse(await readFile(path, "utf8"), (key, value) => withoutField(String(key), value)) as KubeObject,
+  );
+  await install(...(await Promise.all(older)));
+  const isRefused = async () => {
+    await world.remove("HTTPRoute", "routed");
+    await waitUntil("a new HTTPRoute", () => route("HTTPRoute"), DEADLINE);
+    // The API server takes a moment to use the changed kind.
+    return !(await hasTimeouts());
+  };
+  await waitUntil("a route without timeouts", isRefused, DEADLINE);
+  await world.reason("routed", "Accepted", "GatewayIncomplete");
+  await world.ready("routed");
   await world.edit("ArchiveNode", "routed", { spec: { endpoint: { gateway: null } } });
   const areGone = async () => (await route("TLSRoute")) === undefined && (await route("HTTPRoute")) === undefined;
   await waitUntil("the routes to go", areGone, DEADLINE);

@@ -116,7 +116,7 @@ export function statusOf({ observed, input, ...parts }: StatusParts = {}): Archi
     notImplemented: [],
     observed: { ...RUNNING, ...observed },
     documents: {
-      trust: { ...DOCUMENT, entries: 0, members: new Map() },
+      trust: { ...DOCUMENT, entries: 0, members: new Map(), revoked: new Map() },
       federation: { ...DOCUMENT, members: new Map() },
       configText: "{}",
       configDigest: DIGEST,

@@ -10,7 +10,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       ...accepted,
       GatewayIncomplete:
-        "The spec is valid, but routes for `spec.endpoint.gateway` are missing: the cluster lacks a Gateway API kind, or `spec.endpoint.advertised` has no host name. The message says which.",
+        "The spec is valid, but routes for `spec.endpoint.gateway` are missing: the cluster lacks a Gateway API kind, or `spec.endpoint.advertised` has no host name. The message says which. Or the Gateway does not support timeouts in routes: raise its own timeout.",
       OpenSearchNotEnabled: "Set `spec.index.openSearch.enabled`: `true` migrates the full text, `false` leaves it.",
       CrawlsOff:
         "The spec is valid, but the crawls in `spec.crawl` do not run, because `spec.capabilities` is set and does not include `crawl`. Add it there, or remove the crawls.",
@@ -145,6 +145,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "A trust document holds at most 4,000 peers, and more are configured; the message says how many were omitted. Shorten the allow lists.",
       NoAuthority:
         "`spec.trust.require` requires certificates, but no CA is configured. Add one to `spec.trust.caBundleRefs`.",
+      Suspended: "Blocks and other changes of trust are not delivered while `spec.suspend` is true. Set it to false.",
       NoPods: "No pod runs, so nothing enforces an old document.",
     },
   },
@@ -155,10 +156,16 @@ export const ARCHIVE_NODE_CONDITIONS = {
       Pending: READY_PENDING,
       Propagating: "Pods still use an older document or are being replaced. Wait.",
       SecretNotFound:
-        "A Secret of `spec.coordination.redis` is missing. Create the one that the message names. The archive runs without Redis until then.",
+        "A Secret or ConfigMap that the spec names is missing. Create the one that the message names. Until then, the feature that needs it does not work.",
       ClaimNotFound:
         "A volume of `spec.ingest` is missing or being deleted. Create the claim that the message names, or correct `claimName`. The archive runs without that source until then.",
-      SecretInvalid: "A Secret of `spec.coordination.redis` is invalid. Correct what the message names.",
+      SecretInvalid:
+        "A Secret or ConfigMap that the spec names lacks a key or is invalid. Correct what the message names.",
+      SpecNotApplied:
+        "The spec cannot be applied, so the pods run an earlier configuration. The message says whether it has the restrictions of the spec. See the Stalled condition.",
+      RestrictionsPending:
+        "The spec cannot be applied, and some of its restrictions are not in effect, so content may be more accessible than it says. Do what the message says.",
+      Suspended: "Changes, including restrictions, are not delivered while `spec.suspend` is true. Set it to false.",
       DocumentRefused: DOCUMENT_REFUSED,
       PodsUnreachable:
         "The admin port of the pods in the message does not respond. Check the pods and NetworkPolicies.",
@@ -276,6 +283,15 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       NotRepaired:
         "Upload the files again, or restore them from a backup; the message has the command that lists them. The archive rechecks them every hour.",
+      Pending: READY_PENDING,
+    },
+  },
+  CrawlsFailed: {
+    meaning:
+      "Present and True only while the last run of a configured or scheduled crawl captured nothing. Does not gate Ready, because the cause may be at the site.",
+    reasons: {
+      NothingCaptured:
+        "Read the report of the crawl on the archive's page `/crawls`, and correct its seeds or settings.",
       Pending: READY_PENDING,
     },
   },

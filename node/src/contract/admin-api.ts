@@ -72,6 +72,14 @@ const AdminObjectStoreSchema = Type.Object({
 });
 export type AdminObjectStore = Static<typeof AdminObjectStoreSchema>;
 
+/** The configured and scheduled crawls whose last run captured nothing. */
+const AdminFailedCrawlsSchema = Type.Object({
+  count: Type.Integer({ minimum: 0 }),
+  /** Names the first of them, with the causes. Empty if there are none. */
+  message: Type.String({ maxLength: 1024 }),
+});
+export type AdminFailedCrawls = Static<typeof AdminFailedCrawlsSchema>;
+
 /** Body of GET status. Contains only values that rarely change, so that the ETag is stable. Counts are metrics. */
 export const AdminStatusSchema = Type.Object({
   nodeID: NodeIdSchema,
@@ -114,6 +122,8 @@ export const AdminStatusSchema = Type.Object({
       example: Type.String({ maxLength: 64 }),
     }),
   ),
+  /** Absent while it is unknown, on read replicas, and on older nodes. */
+  failedCrawls: Type.Optional(AdminFailedCrawlsSchema),
   /** Role of the process in its archive; absent without `primary` in the configuration, and on older nodes. */
   member: Type.Optional(Type.Union([Type.Literal("primary"), Type.Literal("replica")])),
   /**

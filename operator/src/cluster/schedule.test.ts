@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { scheduleForNode } from "./schedule.ts";
+import { neverBegins, scheduleForNode } from "./schedule.ts";
 
 test.each([
   ["5/15 * * * *", "5-59/15 * * * *"],
@@ -9,4 +9,39 @@ test.each([
   ["@daily", "@daily"],
 ])("%s becomes %s", (written, read) => {
   expect(scheduleForNode(written)).toBe(read);
+});
+
+test.each([
+  "5-1 * * * *",
+  "0 0 * * FRI-MON",
+  "0 0 * dec-jan *",
+  "0 0 31 2 *",
+  "0 0 30,31 feb *",
+  "0 0 31 4,6,9,nov ?",
+  "0 3 30-31 2 *",
+  "0 3 31 4-6/2 *",
+  "0 3 31 2/7 *",
+  "0 3 30/5 feb *",
+  "*/70 * * * *",
+  "0 8-18/30 * * *",
+])("%s never begins", (schedule) => {
+  expect(neverBegins(schedule)).toBe(true);
+});
+
+test.each([
+  "0 3 * * *",
+  "*/15 8-18/2 1,15 jan-jun MON-fri",
+  "0 0 29 2 *",
+  "0 0 30,31 1,2 *",
+  "0 0 31 2 MON",
+  "0 0 LW * 5#2",
+  "0 0 L 2 *",
+  "0 0 28-31 2 *",
+  "0 0 31 */2 *",
+  "0 0 31 2-4 *",
+  "0 0 * * FRI-SUN",
+  "@monthly",
+  "0 0 * * 5-7",
+])("%s begins", (schedule) => {
+  expect(neverBegins(schedule)).toBe(false);
 });

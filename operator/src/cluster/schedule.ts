@@ -1,4 +1,4 @@
-/** Converts schedules from the spec to the form that archives accept. */
+/** Converts schedules from the spec to the form that archives accept, and finds those that never run. */
 
 /** Maximum of each cron field: minute, hour, day of month, month, day of week. */
 const LAST_VALUES = [59, 23, 31, 12, 6] as const;
@@ -25,4 +25,50 @@ export function scheduleForNode(schedule: string): string {
         .join(",");
     })
     .join(" ");
+}
+
+/** Follows the name and value of a field for which {@link neverBegins} holds. */
+export const NEVER_BEGINS =
+  "at which no run ever begins; write ranges upwards (1-5), steps shorter than their field, and days that the months have";
+
+/** Longest step of each field. */
+const LONGEST_STEP = [60, 24, 31, 12, 7] as const;
+const DAYS_OF_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const WEEKDAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
+
+/** Whether a schedule that the API server accepts matches no time at all, so that no run would ever start. */
+export function neverBegins(schedule: string): boolean {
+  if (schedule.startsWith("@")) return false;
+  const fields = scheduleForNode(schedule).split(" ");
+  if (
+    fields.some((field, position) => field.split(",").some((item) => isUnreadable(item, LONGEST_STEP[position] ?? 0)))
+  )
+    return true;
+  const [, , days = "*", months = "*", weekdays = "*"] = fields;
+  // If both days and weekdays are restricted, either is enough.
+  if (!/^[*?]$/.test(weekdays)) return false;
+  const longest = Math.max(...months.split(",").flatMap(lengthsOfMonths));
+  // `L` and `*` are in every month. A range matches if its first day does.
+  return days.split(",").every((item) => Number.parseInt(item, 10) > longest);
+}
+
+function lengthsOfMonths(item: string): readonly number[] {
+  const [range = "", step = "1"] = item.split("/");
+  const [from = 1, to = from] = /^[*?]$/.test(range) ? [1, 12] : range.split("-").map(numberOf);
+  return DAYS_OF_MONTH.slice(from - 1, to).filter((_days, offset) => offset % Number(step) === 0);
+}
+
+/** A range that runs backwards, or a step larger than the field's range. */
+function isUnreadable(item: string, longestStep: number): boolean {
+  const [range = "", step = "1"] = item.split("/");
+  // At the end of a range, Sunday is 7.
+  const [from, to] = range.replace(/-sun$/i, "-7").split("-").map(numberOf);
+  return Number(step) > longestStep || (from !== undefined && to !== undefined && from > to);
+}
+
+function numberOf(text: string): number {
+  const name = text.toLowerCase();
+  if (MONTHS.includes(name)) return MONTHS.indexOf(name) + 1;
+  return WEEKDAYS.includes(name) ? WEEKDAYS.indexOf(name) : Number(text);
 }

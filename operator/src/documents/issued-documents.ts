@@ -13,12 +13,24 @@ export interface Document {
 
 export interface Documents {
   /** Members by node id. */
-  readonly trust: Document & { readonly entries: number; readonly members: Members };
+  readonly trust: Document & { readonly entries: number; readonly members: Members; readonly revoked: Revocations };
   /** Members by UID of the SyncPolicy. */
   readonly federation: Document & { readonly members: Members };
   readonly configText: string;
   readonly configDigest: string;
+  /** The first invalid value. The two documents are valid without it, but the configuration must not be applied. */
+  readonly problem?: DocumentProblem | undefined;
 }
+
+export interface DocumentProblem {
+  readonly document: string;
+  /** JSON pointer. */
+  readonly path: string;
+  readonly problem: string;
+}
+
+/** For each revoked node id, a sequence from which every document revokes it. */
+export type Revocations = ReadonlyMap<string, number>;
 
 /** `sequence` 0: the document had it when this process began. */
 export interface Member {

@@ -58,6 +58,11 @@ export function peersOf(node: ArchiveNode, peers: readonly ResolvedPeer[]): read
   return peersSelecting(peers, node.metadata.labels).filter((peer) => peersWith(node, peer));
 }
 
+/** A block that a user wrote applies even if another object for the same archive takes precedence. */
+export function blocks({ admission, origin, shadowedBy }: ResolvedPeer): boolean {
+  return admission === "Blocked" && (origin === "Authored" || shadowedBy === undefined);
+}
+
 /** Admitted, and not shadowed by another object. */
 export function isApproved(peer: ResolvedPeer): peer is ResolvedPeer & { readonly nodeID: string } {
   return (

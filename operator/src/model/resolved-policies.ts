@@ -6,8 +6,9 @@
 import type { ArchiveNode, SyncPolicy } from "@archivestream/crds";
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
 import type { PolicyEntry } from "@archivestream/node/contract";
+import { NEVER_BEGINS, neverBegins } from "../cluster/schedule.ts";
 import { limitsOf } from "./policy-limits.ts";
-import { neverBegins, type PolicyTiming, timingOf } from "./policy-timing.ts";
+import { type PolicyTiming, timingOf } from "./policy-timing.ts";
 import { isApproved, peersWith, type ResolvedPeer } from "./resolved-peers.ts";
 import { indexBySelector } from "./selector-index.ts";
 import { isTimeZone } from "./time-zone.ts";
@@ -146,7 +147,7 @@ function refusal(spec: SyncPolicy["spec"], timing: PolicyTiming | undefined): Re
   if (timing?.schedule !== undefined && neverBegins(timing.schedule))
     return {
       reason: "InvalidSpec",
-      message: `spec.schedule is ${spec.schedule}, at which no run ever begins; write ranges upwards (1-5), steps shorter than their field, and days that the months have`,
+      message: `spec.schedule is ${spec.schedule}, ${NEVER_BEGINS}`,
     };
   if (timing !== undefined) return undefined;
   return {

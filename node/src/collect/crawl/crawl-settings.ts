@@ -66,9 +66,8 @@ export function withSchedule(settings: CrawlSettings, schedule: string | undefin
   // The parser also accepts a date instead of a cron expression.
   const problem = schedule.includes(":")
     ? "enter a cron expression with five fields, such as 30 2 * * *"
-    : scheduleProblem(schedule);
+    : scheduleProblem(schedule, nowMs);
   if (problem !== undefined) throw invalid(problem);
-  if (nextTimeMs(schedule, nowMs) === undefined) throw invalid(`the schedule "${schedule}" matches no future date`);
   return { ...others, schedule };
 }
 

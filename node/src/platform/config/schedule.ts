@@ -14,11 +14,11 @@ export function nextTimeMs(schedule: string, afterMs: number): number | undefine
  * Describes what is wrong with a schedule. An invalid one must not keep the node from serving its archive, so it is
  * reported rather than rejected.
  */
-export function scheduleProblem(schedule: string | undefined): string | undefined {
+export function scheduleProblem(schedule: string | undefined, nowMs = Date.now()): string | undefined {
   if (schedule === undefined) return undefined;
   try {
-    nextTimeMs(schedule, 0);
-    return undefined;
+    if (nextTimeMs(schedule, nowMs) !== undefined) return undefined;
+    return `the schedule "${schedule}" matches no future date: choose a day that its months have`;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return `the schedule "${schedule}" cannot be read (${reason}): write five fields of cron, as in 30 2 * * *`;

@@ -30,6 +30,8 @@ export interface AdminReports {
 
 export interface AdminRoutesOptions {
   readonly status: () => AdminStatus;
+  /** The part of the status that has to be read from the archive. Never rejects. */
+  readonly storedStatus?: () => Promise<Partial<AdminStatus>>;
   /** @throws {IdentityError} */
   readonly offer: (name: DocumentName, document: unknown) => Promise<void>;
   readonly reports: AdminReports;
@@ -49,7 +51,8 @@ export const adminRoutes: FastifyPluginAsyncTypebox<AdminRoutesOptions> = async 
   app.get(
     ADMIN_PATHS.status,
     { schema: { response: { 200: AdminStatusSchema, 304: Type.Null() } } },
-    async (request, reply) => sendWithETag(request, reply, options.status()),
+    async (request, reply) =>
+      sendWithETag(request, reply, { ...(await options.storedStatus?.()), ...options.status() }),
   );
 
   for (const name of Object.keys(REPORT_SCHEMAS) as (keyof AdminReports)[]) {

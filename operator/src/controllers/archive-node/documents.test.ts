@@ -92,3 +92,22 @@ test("a document is issued again above another one that a retained volume has", 
   const former = { sequence: 7, digest: "sha256:former" };
   expect([issue(former).sequence, issue(former).sequence]).toEqual([8, 8]);
 });
+
+test("an invalid peer, policy or trust mode is reported, and the rest of the documents is issued", () => {
+  const [a = "", b = ""] = ["a", "b"].map((digit) => digit.repeat(64));
+  const entries = [{ nodeID: a, pins: ["not a pin"] }];
+  const { trust, federation, problem } = new DocumentIssuer().issue({
+    node: effectiveNode(archiveNode({ spec: { trust: { mode: "Newer" as "Public" } } }), SETTINGS),
+    stored: { trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 },
+    createdAt: "2026-11-23T00:00:00Z",
+    federation: {
+      trust: { members: { entries, revoked: [b] }, trusted: entries, refused: 0 },
+      federation: { peers: [], policies: [{ name: "bad", intervalSeconds: 0 }, { name: "good" }] },
+      policies: [],
+    },
+    now: new Date("2026-11-24T00:00:00Z"),
+  });
+  expect(problem).toMatchObject({ document: "trust", path: "/mode" });
+  expect(JSON.parse(trust.text)).toMatchObject({ mode: "Private", entries: [], revoked: [b] });
+  expect(JSON.parse(federation.text)).toMatchObject({ policies: [{ name: "good" }] });
+});

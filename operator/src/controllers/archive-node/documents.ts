@@ -17,6 +17,7 @@ import {
   documentDigest,
   type FederationDocument,
   FederationDocumentSchema,
+  type NodeConfig,
   NodeConfigSchema,
   publicUrlProblem,
   type TrustDocument,
@@ -24,15 +25,13 @@ import {
   targetCollectionProblem,
   toStoredText,
 } from "@archivestream/node/contract";
-import type { TSchema } from "typebox";
-import { Value } from "typebox/value";
 import type { NodeFederation } from "../../documents/federation-content.ts";
-import type { Document, Documents } from "../../documents/issued-documents.ts";
+import type { Document, DocumentProblem, Documents } from "../../documents/issued-documents.ts";
 import { membersSince } from "../../documents/issued-documents.ts";
 import { wholeSeconds } from "../../model/kstatus.ts";
 import type { EffectiveNode } from "./effective.ts";
-import { ArchiveNodeError } from "./errors.ts";
 import { assignmentOf, nodeConfig } from "./resources/node-config.ts";
+import { type DocumentRules, schemaProblem, validMembers } from "./valid-members.ts";
 
 interface Issued {
   readonly sequence: number;
@@ -65,6 +64,16 @@ export interface IssueContext {
   readonly now: Date;
 }
 
+const TRUST_RULES: DocumentRules<Omit<TrustDocument, keyof Issued>> = {
+  document: "trust",
+  schema: TrustDocumentSchema,
+  strictest: { mode: "Private", require: "KeyAndCA" },
+};
+const FEDERATION_RULES: DocumentRules<Omit<FederationDocument, keyof Issued>> = {
+  document: "federation",
+  schema: FederationDocumentSchema,
+};
+
 /** Issues the documents of all nodes, each content once. */
 export class DocumentIssuer {
   readonly #issued = new Map<
@@ -75,8 +84,8 @@ export class DocumentIssuer {
   readonly #uids = new Map<string, string>();
 
   /**
-   * @throws {ArchiveNodeError} CONFIG_INVALID: the rendered document violates the node's schema; the message names the
-   *   field
+   * Each of the three is validated by itself, so that a mistake elsewhere never holds back a block. See
+   * `Documents.problem`.
    */
   issue(context: IssueContext): Documents {
     const { node, stored } = context;
@@ -85,27 +94,19 @@ export class DocumentIssuer {
       trust: before?.trust ?? parseIssued(stored.trust),
       federation: before?.federation ?? parseIssued(stored.federation),
     };
-    const trust = sequenced(trustOf(context), parsed.trust, "trust", context);
-    const federation = sequenced(federationOf(context), parsed.federation, "federation", context);
+    const validTrust = validated(trustOf(context), TRUST_RULES, before?.trust);
+    const validFederation = validated(federationOf(context), FEDERATION_RULES, before?.federation);
+    const trust = sequenced(validTrust, parsed.trust, "trust", context);
+    const federation = sequenced(validFederation, parsed.federation, "federation", context);
     const config = nodeConfig(node);
-    const configText = `${canonicalJson(config)}\n`;
-    // Documents that this process issued earlier have already been validated.
-    if (trust.issued !== before?.trust) check("trust", TrustDocumentSchema, trust.content);
-    if (federation.issued !== before?.federation) check("federation", FederationDocumentSchema, federation.content);
-    if (configText !== before?.documents.configText) {
-      check("config", NodeConfigSchema, config);
-      const unusable =
-        collectionExclusionProblem(config) ??
-        targetCollectionProblem(config) ??
-        crawlPatternProblem(config) ??
-        publicUrlProblem(config) ??
-        archivedSitesProblem(config);
-      if (unusable !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", { document: "config", ...unusable });
-    }
+    const { configText, configDigest } = configFile(config);
+    const isKnownValid = configText === before?.documents.configText && before.documents.problem === undefined;
+    const problem = validTrust.problem ?? validFederation.problem ?? (isKnownValid ? undefined : configProblem(config));
     const isSame =
       trust.issued === before?.trust &&
       federation.issued === before.federation &&
-      configText === before.documents.configText;
+      configText === before.documents.configText &&
+      problem === before.documents.problem;
     if (isSame) return before.documents;
     const documents = {
       trust: {
@@ -118,6 +119,9 @@ export class DocumentIssuer {
           sequence: trust.issued.sequence,
           isNew: trust.issued !== parsed.trust,
         }),
+        revoked: new Map(
+          trust.content.revoked.map((id) => [id, before?.documents.trust.revoked.get(id) ?? trust.issued.sequence]),
+        ),
       },
       federation: {
         ...toDocument(federation),
@@ -129,7 +133,8 @@ export class DocumentIssuer {
         }),
       },
       configText,
-      configDigest: sha256(configText),
+      configDigest,
+      problem,
     };
     if (before === undefined) this.#forgetOthers(node);
     this.#issued.set(node.uid, { trust: trust.issued, federation: federation.issued, documents });
@@ -155,6 +160,28 @@ export class DocumentIssuer {
   }
 }
 
+/** The digests that pods would report if they got what the spec asks for. Nothing is issued. */
+export function wantedDigests(context: IssueContext): Readonly<Record<"trust" | "federation" | "config", string>> {
+  return {
+    trust: documentDigest(trustOf(context)),
+    federation: documentDigest(federationOf(context)),
+    config: configFile(nodeConfig(context.node)).configDigest,
+  };
+}
+
+export function configFile(config: NodeConfig): Pick<Documents, "configText" | "configDigest"> {
+  const configText = `${canonicalJson(config)}\n`;
+  return { configText, configDigest: sha256(configText) };
+}
+
+/** @param issued - what this process issued last, which it has already validated */
+function validated<T extends object>(wanted: T, rules: DocumentRules<T>, issued: Issued | undefined) {
+  const digest = documentDigest(wanted);
+  if (digest === issued?.digest) return { content: wanted, digest, problem: undefined };
+  const { content, problem } = validMembers(wanted, rules);
+  return { content, digest: problem === undefined ? digest : documentDigest(content), problem };
+}
+
 function entriesIn({ entries, conditional = [] }: Pick<TrustDocument, "entries" | "conditional">) {
   return [...entries, ...conditional];
 }
@@ -178,12 +205,11 @@ function federationOf({ node, federation, requests }: IssueContext): Omit<Federa
 }
 
 function sequenced<T extends object>(
-  content: T,
+  { content, digest }: { readonly content: T; readonly digest: string },
   before: Issued | undefined,
   name: "trust" | "federation",
   context: IssueContext,
 ) {
-  const digest = documentDigest(content);
   const held = (context.stored.held ?? []).map((status) => status[name]);
   const last = before?.sequence ?? 0;
   // A pod rejects any document whose sequence is not higher than that of its current one.
@@ -215,10 +241,15 @@ function parseIssued(annotation: string | undefined): Issued | undefined {
   return { sequence: Number(sequence), issuedAt, digest };
 }
 
-function check(document: string, schema: TSchema, value: unknown): void {
-  const [problem] = Value.Errors(schema, value);
-  if (problem === undefined) return;
-  throw new ArchiveNodeError("CONFIG_INVALID", { document, path: problem.instancePath, problem: problem.message });
+function configProblem(config: NodeConfig): DocumentProblem | undefined {
+  const found =
+    schemaProblem("config", NodeConfigSchema, config) ??
+    collectionExclusionProblem(config) ??
+    targetCollectionProblem(config) ??
+    crawlPatternProblem(config) ??
+    publicUrlProblem(config) ??
+    archivedSitesProblem(config);
+  return found && { document: "config", ...found };
 }
 
 function sha256(text: string): string {

@@ -21,6 +21,7 @@ import type {
   ObservedStatefulSet,
 } from "./observed.ts";
 import { CACHE_VOLUME, readersName } from "./readers/reader-names.ts";
+import { observedRoute } from "./resources/route-timeouts.ts";
 import { RESTARTED_AT } from "./resources/stateful-set.ts";
 import { DOCUMENT_ANNOTATION } from "./resources/stored-documents.ts";
 import { ARCHIVE, BROWSER, type Program, podProblem } from "./status/pod-problems.ts";
@@ -48,6 +49,7 @@ export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): Ob
     browser: observedBrowser({ namespace, name }, caches),
     readers: node.spec.storage?.objectStore && observedReaders({ namespace, name }, caches),
     balancerHosts: balancerHosts(caches.services.get({ namespace, name: childNames(name).service })),
+    httpRoute: observedRoute(caches.of("HTTPRoute")?.get({ namespace, name: childNames(name).service })),
     facts: nodeFacts(facts, keyText({ namespace, name })),
     recoveryKeyInCluster: caches.secrets.get({ namespace, name: childNames(name).recovery }) !== undefined,
     optionalKinds: new Set(OPTIONAL_KINDS.filter((kind) => caches.of(kind)?.isServed === true)),
@@ -107,6 +109,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     terminating: metadata.deletionTimestamp !== undefined,
     claim: claimTemplate(spec.volumeClaimTemplates?.[0]?.spec ?? {}),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
+    configDigest: spec.template?.metadata?.annotations?.[ANNOTATIONS.configHash],
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],
     retriedAt: metadata.annotations?.[ANNOTATIONS.retriedAt],
     upToDate: status?.observedGeneration === metadata.generation,

@@ -12,6 +12,13 @@ export interface ClaimTemplate {
   readonly accessMode: string;
 }
 
+export interface ObservedRoute {
+  /** Value of the annotation `timeoutsRefused`. */
+  readonly timeoutsRefused: string | undefined;
+  /** It has timeouts, and a Gateway reports an unsupported value in its current spec. */
+  readonly hasUnsupportedTimeouts: boolean;
+}
+
 export interface ObservedStatefulSet {
   readonly uid: string;
   readonly resourceVersion: string;
@@ -20,6 +27,8 @@ export interface ObservedStatefulSet {
   readonly claim: ClaimTemplate;
   /** Image in the pod template. */
   readonly image: string;
+  /** Digest of the configuration in the pod template. */
+  readonly configDigest?: string | undefined;
   /** Digest of these pods; absent where an older release applied them. */
   readonly podsHash?: string | undefined;
   /** RFC 3339: when the operator last made the StatefulSet controller retry a pod that exceeded a quota. */
@@ -107,6 +116,7 @@ export interface ObservedState extends ObservedPods {
   readonly refusal?: string | undefined;
   /** Host names and IP addresses that a load balancer assigned to the client Service. */
   readonly balancerHosts: readonly string[];
+  readonly httpRoute?: ObservedRoute | undefined;
   readonly facts: NodeFacts;
   /** The Secret with both halves of the recovery key has not been removed from the cluster yet. */
   readonly recoveryKeyInCluster: boolean;

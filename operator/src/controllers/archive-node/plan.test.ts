@@ -18,7 +18,11 @@ function setUp({ observed = {}, ...parts }: ArchiveNodeParts & { observed?: Part
   });
   const planned = plan({ node, observed: { ...NEW_NODE_FACTS, ...observed }, documents, settings: SETTINGS });
   // In the order in which they are applied.
-  return { ...planned, apply: [...planned.apply, ...(planned.pods === undefined ? [] : [planned.pods])] };
+  return {
+    ...planned,
+    problem: documents.problem,
+    apply: [...planned.apply, ...(planned.pods === undefined ? [] : [planned.pods])],
+  };
 }
 
 const names = (children: readonly Child[]) => children.map((child) => `${child.kind}/${child.metadata.name}`);
@@ -260,7 +264,8 @@ test("sources are mounted read-only and named in the configuration", () => {
 
 test("a crawl into a collection that does not exist is refused by name", () => {
   const crawl = [{ name: "manual", seeds: ["https://docs.example/"], collection: "books" }];
-  expect(() => setUp({ spec: { crawl } })).toThrow(/\/crawls\/0\/collection.*there is no collection "books"/);
+  const problem = expect.stringContaining('there is no collection "books"') as string;
+  expect(setUp({ spec: { crawl } }).problem).toMatchObject({ path: "/crawls/0/collection", problem });
 });
 
 test("pods get the Secrets of their Redis as files, and start without them", () => {

@@ -22,6 +22,7 @@ import {
 } from "./resources/browser.ts";
 import { certificate } from "./resources/certificate.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
+import { timeoutsRefusal, withTimeouts } from "./resources/route-timeouts.ts";
 import { httpRoute, isRouted, tlsRoute } from "./resources/routes.ts";
 import { clientService, headlessService, readService, serviceMonitor } from "./resources/services.ts";
 import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
@@ -56,7 +57,7 @@ export function plan({ node, observed, documents, settings, called }: PlanInput)
     [node.spec.networkPolicy?.mode !== "Disabled", networkPolicy(node, settings, called)],
     [node.replicas + readersOf(node.spec) > 1, podDisruptionBudget(node)],
     ...ofBrowser(node, settings, observed),
-    ...ofOptionalKinds(node).filter(([, { kind }]) => observed.optionalKinds.has(kind as OptionalKind)),
+    ...ofOptionalKinds(node, observed).filter(([, { kind }]) => observed.optionalKinds.has(kind as OptionalKind)),
   ];
   const always = [
     configConfigMap(node, documents.configText),
@@ -95,12 +96,15 @@ function ofBrowser(
   ];
 }
 
-function ofOptionalKinds(node: EffectiveNode): readonly (readonly [wanted: boolean, child: Child])[] {
+function ofOptionalKinds(
+  node: EffectiveNode,
+  observed: ObservedState,
+): readonly (readonly [wanted: boolean, child: Child])[] {
   const { monitoring, tls } = node.spec;
   return [
     [monitoring?.mode !== "Disabled", serviceMonitor(node)],
     [tls?.certManager !== undefined, certificate(node)],
-    [isRouted(node), httpRoute(node)],
+    [isRouted(node), withTimeouts(httpRoute(node), timeoutsRefusal(node, observed.httpRoute))],
     [isRouted(node), tlsRoute(node)],
   ];
 }

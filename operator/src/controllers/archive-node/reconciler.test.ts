@@ -49,7 +49,13 @@ const RUNNING = [
   cachedObject("Pod", "alpha-0", { status: { conditions: [{ type: "Ready", status: "True" }] } }),
 ];
 
-function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly cached?: readonly KubeObject[] } = {}) {
+interface Circumstances {
+  readonly refusal?: Error;
+  readonly finalizerFailure?: Error;
+  readonly cached?: readonly KubeObject[];
+}
+
+function setUp({ refusal, finalizerFailure, cached = [] }: Circumstances = {}) {
   const replaced: string[] = [];
   const blockers: (string | undefined)[] = [];
   const statuses: ArchiveNodeStatus[] = [];
@@ -110,7 +116,9 @@ function setUp({ refusal, cached = [] }: { readonly refusal?: Error; readonly ca
     writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
     deletion: {
       deleteData: async () => {},
-      updateFinalizer: async () => {},
+      updateFinalizer: async () => {
+        if (finalizerFailure !== undefined) throw finalizerFailure;
+      },
       announce: async () => DONE,
       forgetInputs: () => {},
     },
@@ -309,4 +317,15 @@ test("a browser pod that failed before its image was corrected is replaced", asy
   const { see, replaced } = setUp({ cached: [...RUNNING, set, pod] });
   await see({ status: statusOf(), spec: { browser: { mode: "Always" } } });
   expect(replaced).toEqual(["alpha-browser-0"]);
+});
+
+test.each([
+  ["a quota", refused("FORBIDDEN", "exceeded quota")],
+  ["a webhook that is down", refused("SERVER_ERROR", "failed calling webhook")],
+])("trust is issued and stored although %s stops the reconcile at its first write", async (_what, failure) => {
+  const { see, trust, applied } = setUp({ cached: RUNNING, finalizerFailure: failure });
+  const denied = "a".repeat(64);
+  await expect(see({ status: statusOf(), spec: { discovery: { deny: [denied] } } })).rejects.toBe(failure);
+  expect(trust()?.revoked.has(denied)).toBe(true);
+  expect(applied).toContain("Secret");
 });

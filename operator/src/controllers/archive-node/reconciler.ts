@@ -3,9 +3,10 @@
  *
  * Level-based: the triggering event is not an input, and every step is idempotent. Decisions are made in `plan.ts`,
  * `volumes/volume-growth.ts`, `status/conditions.ts` and `requeue.ts` (pure); this file only moves data between the cluster
- * and the plan.
+ * and the plan. If the plan cannot be applied, `restrictions` still are.
  */
 import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeStatus, notImplementedFields } from "@archivestream/crds";
+import { KubeError } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { awaitAll } from "@archivestream/kube-runtime/runtime/await-all.ts";
 import {
@@ -13,12 +14,13 @@ import {
   type ReconcileResult,
   type Reconciler,
   requeueAfter,
+  TerminalError,
 } from "@archivestream/kube-runtime/runtime/reconciler.ts";
 import type { CalledServer } from "../../cluster/called-server.ts";
 import { childNames } from "../../cluster/names.ts";
+import type { Child } from "../../cluster/ownership.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { serversOf } from "../../documents/federation-content.ts";
-import type { Documents } from "../../documents/issued-documents.ts";
 import { nodeFacts } from "../../model/facts.ts";
 import type { ControllerContext } from "../../wiring/wiring.ts";
 import { openRequests } from "./backup-requests.ts";
@@ -26,8 +28,9 @@ import type { Children } from "./children/children.ts";
 import type { ForeignObjects } from "./children/foreign-objects.ts";
 import { retryAfterQuota, withRefusal } from "./children/missing-pods.ts";
 import type { DataRetention } from "./deletion/data-retention.ts";
-import type { DocumentIssuer } from "./documents.ts";
+import { type DocumentIssuer, type IssueContext, wantedDigests } from "./documents.ts";
 import { type EffectiveNode, effectiveNode, type OperatorSettings } from "./effective.ts";
+import { ArchiveNodeError } from "./errors.ts";
 import { observe, restartedAt, storedDocuments } from "./observe.ts";
 import type { ObservedPod, ObservedState } from "./observed.ts";
 import { type Plan, plan } from "./plan.ts";
@@ -35,15 +38,18 @@ import { type PromotionStep, planPromotion } from "./promotion/promotion.ts";
 import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion/promotion-effects.ts";
 import { combinedArchive } from "./readers/combined-archive.ts";
 import { planCacheResize, withReaders } from "./readers/plan.ts";
-import type { Referenced, References } from "./references/references.ts";
+import type { ReferencedSecrets, References } from "./references/references.ts";
 import { missingClaims, withoutSourcesOn } from "./references/source-claims.ts";
 import { requeueMs } from "./requeue.ts";
+import { withoutTimeouts } from "./resources/route-timeouts.ts";
 import { withRestart } from "./resources/stateful-set.ts";
+import { enforceRestrictions } from "./restrictions/enforce-restrictions.ts";
 import { podToReplace } from "./rollout/failed-pods.ts";
 import type { Rollouts } from "./rollout/rollouts.ts";
 import { type Blocked, blockedBy } from "./status/blocked.ts";
-import { peeringOf } from "./status/peering.ts";
-import { archiveNodeStatus } from "./status/status.ts";
+import { type PeeringInput, peeringOf } from "./status/peering.ts";
+import { archiveNodeStatus, interruptedStatus } from "./status/status.ts";
+import { type SyncInput, TRUST_UNREADABLE } from "./status/sync-conditions.ts";
 import { growVolumes, resizeCaches } from "./volumes/volume-effects.ts";
 import { planGrowth, type VolumeGrowth, withGrownVolumes } from "./volumes/volume-growth.ts";
 
@@ -81,8 +87,7 @@ const RECORDED_RECHECK_MS = 500;
 
 /** The reconciler writes the status and throws a TerminalError if only a change to the spec or a child can help. */
 export function createArchiveNodeReconciler(deps: Deps): Reconciler {
-  const { caches, client, facts, deletion } = deps;
-  const readClaim = (key: ObjectKey, signal: AbortSignal) => client.get(RESOURCES.PersistentVolumeClaim, key, signal);
+  const { caches, facts, deletion } = deps;
   return async (key, signal) => {
     await deletion.deleteData(key, signal);
     const object = deps.archiveNodes.get(key);
@@ -93,46 +98,88 @@ export function createArchiveNodeReconciler(deps: Deps): Reconciler {
       return DONE;
     }
     if (object.metadata.deletionTimestamp !== undefined) return deletion.announce(object, signal);
-    await deletion.updateFinalizer(object, signal);
 
-    const now = deps.now();
-    const missing = await missingClaims(object, readClaim, signal);
-    const cached = observe(object, caches, facts);
-    const node = withGrownVolumes(withoutSourcesOn(missing, effectiveNode(object, deps.settings)), cached);
-    const observed = await withRefusal(client, { object, node, observed: cached, now }, signal);
-    const work = { object, node, observed, now, ...(await deps.references.of(object, signal)) };
-
-    const done = node.spec.suspend === true ? keepAsIs(deps, work) : await applyPlan(deps, work, signal);
-    if (done.promotion?.next !== undefined) return requeueAfter(RECORDED_RECHECK_MS);
-    deps.watchBlocker(key, done.blocked);
-
-    const contested = await deps.children.contests.of(object.metadata, signal);
-    const outcome = { ...done, now, contested, missingClaims: missing };
-    const status = archiveNodeStatus(object, {
-      ...outcome,
-      ...combinedArchive(work),
-      notImplemented: notImplementedFields("ArchiveNode", object.spec),
-      peering: peeringOf(work.peering),
-      redis: work.redis,
-      backup: work.backup,
-    });
-    deps.rollouts.record(work, done, status);
-    const deferredMs = await deps.writeStatus(object, status, signal);
-    return requeueAfter(deferredMs ?? requeueMs({ ...outcome, observed }, status));
+    const node = effectiveNode(object, deps.settings);
+    const archive = { object, node, observed: observe(object, caches, facts), now: deps.now() };
+    let peering: PeeringInput | undefined;
+    try {
+      peering = await deps.references.peering(object, signal);
+      return await converge(deps, { ...archive, peering }, signal);
+    } catch (error) {
+      if (!(error instanceof TerminalError || signal.aborted)) await afterFailure(deps, archive, peering, signal);
+      throw error;
+    }
   };
 }
 
-interface Work extends Referenced {
+interface Archive {
   readonly object: ArchiveNode;
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
   readonly now: Date;
 }
 
+interface PeeredArchive extends Archive {
+  readonly peering: PeeringInput;
+}
+
+async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal): Promise<ReconcileResult> {
+  const { client } = deps;
+  const { object, observed: cached, now } = archive;
+  await deps.deletion.updateFinalizer(object, signal);
+  const readClaim = (key: ObjectKey) => client.get(RESOURCES.PersistentVolumeClaim, key, signal);
+  const missing = await missingClaims(object, readClaim, signal);
+  const node = withGrownVolumes(withoutSourcesOn(missing, archive.node), cached);
+  const observed = await withRefusal(client, { object, node, observed: cached, now }, signal);
+  const work = { ...archive, node, observed, ...(await deps.references.secrets(object, signal)) };
+
+  const done = node.spec.suspend === true ? keepAsIs(deps, work) : await applyPlan(deps, work, signal);
+  if (done.promotion?.next !== undefined) return requeueAfter(RECORDED_RECHECK_MS);
+  deps.watchBlocker(node, done.blocked);
+
+  const contested = await deps.children.contests.of(object.metadata, signal);
+  const outcome = { ...done, now, contested, missingClaims: missing };
+  const status = archiveNodeStatus(object, {
+    ...outcome,
+    ...combinedArchive(work),
+    notImplemented: notImplementedFields("ArchiveNode", object.spec),
+    peering: peeringOf(work.peering),
+    redis: work.redis,
+    backup: work.backup,
+    unresolved: work.unresolved,
+  });
+  deps.rollouts.record(work, done, status);
+  const deferredMs = await deps.writeStatus(object, status, signal);
+  return requeueAfter(deferredMs ?? requeueMs({ ...outcome, observed }, status));
+}
+
+/**
+ * A reconcile may fail for hours, as when a webhook is down. Restrictions take effect all the same, or the status says
+ * that they do not.
+ *
+ * @param peering - undefined if it could not be read
+ */
+async function afterFailure(
+  deps: Deps,
+  archive: Archive,
+  peering: PeeringInput | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const { object, node, observed, now } = archive;
+  if (node.spec.suspend === true || observed.statefulSet === undefined) return;
+  const documents = peering && deps.issuer.issue(issueContext(deps, { ...archive, peering }));
+  const restrictions = await enforceRestrictions(deps, { ...archive, documents }, signal);
+  if (object.status?.conditions === undefined) return;
+  const trustProblem = peering === undefined ? TRUST_UNREADABLE : peeringOf(peering).trustProblem;
+  const input = { ...combinedArchive(archive), documents, restrictions, peering: { trustProblem }, now };
+  // The caller reports the first failure, and retries.
+  await deps.writeStatus(object, interruptedStatus(object, input), signal).catch(() => undefined);
+}
+
+interface Work extends PeeredArchive, ReferencedSecrets {}
+
 /** The result of the steps that were completed. */
-interface Done {
-  /** The node's documents; undefined if no valid ones could be rendered and there are no earlier ones. */
-  readonly documents: Documents | undefined;
+interface Done extends Pick<SyncInput, "documents" | "restrictions" | "withheld"> {
   readonly growth: VolumeGrowth;
   readonly blocked: Blocked | undefined;
   /** Hash of the desired pods; undefined if there should be none, or they are left unchanged. */
@@ -142,22 +189,25 @@ interface Done {
 }
 
 /** While a node is suspended, its children stay as they are, and its pods get no newer documents. */
-function keepAsIs(deps: Deps, { node, observed }: Work): Done {
+function keepAsIs(deps: Deps, work: Work): Done {
+  const { node, observed } = work;
+  const withheld = wantedDigests(issueContext(deps, work));
   const growth = planGrowth(node.storage, observed);
-  return { documents: deps.issuer.issued(node.uid), growth, blocked: undefined, waitsForTurn: false };
+  return { documents: deps.issuer.issued(node.uid), withheld, growth, blocked: undefined, waitsForTurn: false };
 }
 
 async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<Done> {
   const { node, observed } = work;
+  const documents = deps.issuer.issue(issueContext(deps, work));
   let growth = planGrowth(node.storage, observed);
   try {
     const next = newerOnClaims(node, observed);
     if (next !== undefined) {
       await recordPrimary(deps.client, work.object, next, signal);
-      return { documents: undefined, growth, blocked: undefined, waitsForTurn: false, promotion: { next } };
+      return { documents, growth, blocked: undefined, waitsForTurn: false, promotion: { next } };
     }
     await copyPrimaryToClaims(deps.client, node, observed, signal);
-    const documents = issueDocuments(deps, work);
+    if (documents.problem !== undefined) throw new ArchiveNodeError("CONFIG_INVALID", documents.problem);
     const called = calledServers(work);
     const browserImage = deps.rollouts.browserImage(work);
     const planned = plan({ node, observed, documents, called, settings: { ...deps.settings, browserImage } });
@@ -175,7 +225,8 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
   } catch (error) {
     const blocked = blockedBy(error);
     if (blocked === undefined) throw error;
-    return { documents: deps.issuer.issued(node.uid), growth, blocked, waitsForTurn: false };
+    const restrictions = await enforceRestrictions(deps, { ...work, documents }, signal);
+    return { documents, restrictions, growth, blocked, waitsForTurn: false };
   }
 }
 
@@ -229,22 +280,34 @@ async function applyChildren(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { children, caches } = deps;
-  await awaitAll(planned.apply.map((child) => children.apply(child, signal)));
+  await awaitAll(planned.apply.map((child) => applyChild(children, node, child, signal)));
   // The restart time is read right before the apply, which would otherwise undo a later `kubectl rollout restart`.
   if (planned.pods !== undefined) await children.apply(withRestart(planned.pods, restartedAt(node, caches)), signal);
   await awaitAll(planned.remove.map((child) => children.remove(child, signal)));
   return growVolumes(deps, node, planned.growth, signal);
 }
 
-function issueDocuments(deps: Deps, { object, node, peering, now }: Work): Documents {
+/** Before Gateway API 1.2, the standard channel of HTTPRoute has no timeouts. */
+async function applyChild(children: Children, node: EffectiveNode, child: Child, signal: AbortSignal): Promise<void> {
+  try {
+    await children.apply(child, signal);
+  } catch (error) {
+    const lacksTimeouts = error instanceof KubeError && /\.timeouts: field not declared/.test(error.message);
+    if (!lacksTimeouts) throw error;
+    await children.apply(withoutTimeouts(child, node), signal);
+  }
+}
+
+function issueContext(deps: Deps, { object, node, observed, peering, now }: PeeredArchive): IssueContext {
   const createdAt = object.metadata.creationTimestamp;
   if (createdAt === undefined) throw new TypeError(`${keyText(node)} has no creationTimestamp`);
-  return deps.issuer.issue({
-    node,
+  return {
+    // Pods must not learn of a primary that the claims know to be outdated.
+    node: { ...node, primary: newerOnClaims(node, observed) ?? node.primary },
     createdAt,
     now,
     stored: storedDocuments(object, deps.caches, nodeFacts(deps.facts, keyText(node))),
     federation: peering.federation,
     requests: openRequests(object),
-  });
+  };
 }

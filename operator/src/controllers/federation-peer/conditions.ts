@@ -2,7 +2,7 @@
 import type { ConditionStatus, FederationPeerConditionType, FederationPeerReason } from "@archivestream/crds";
 import type { Verdict } from "../../model/kstatus.ts";
 import type { Finding } from "../../model/peer-finding.ts";
-import type { ResolvedPeer } from "../../model/resolved-peers.ts";
+import { blocks, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { movedVerdict } from "./successor.ts";
 
 /** The state of the peer at one matched ArchiveNode. */
@@ -13,6 +13,8 @@ export interface PeerAtNode {
    * have not responded yet.
    */
   readonly trust: "enforced" | "propagating" | "absent" | "unknown";
+  /** Whether all its pods reject the peer. `unknown`: this process has not issued a document to it. */
+  readonly block: "enforced" | "pending" | "unknown";
   /** Lowest sequence that any pod enforces. */
   readonly sequence: number | undefined;
   readonly finding: Finding;
@@ -109,10 +111,25 @@ function acceptedCondition({ peer, claims, claimFailure, notImplemented }: PeerV
   return verdict("Accepted", "True", "NotImplementedFields", message);
 }
 
-function trustedCondition({ peer, nodes, now }: PeerView): PeerDecision {
+function blockedCondition({ peer, nodes }: PeerView): PeerDecision {
+  const notYet = (why: string) => verdict("Trusted", "Unknown", "BlockPending", `the block is not in effect: ${why}`);
+  if (!blocks(peer)) return notYet(duplicateMessage(peer.shadowedBy ?? ""));
+  if (peer.nodeID === undefined) return notYet("the peer's node id is unknown; set spec.nodeID");
+  const { metadata, status } = peer.object;
+  const wasBlocked = status?.conditions?.some(
+    ({ reason, observedGeneration }) => reason === "Blocked" && observedGeneration === metadata.generation,
+  );
+  // After a restart of this process, what the pods confirmed before still holds.
+  const open = nodes.find(({ block }) => block === "pending" || (block === "unknown" && wasBlocked !== true));
+  if (open !== undefined)
+    return notYet(`not all pods of ArchiveNode ${open.node} have confirmed it; see its TrustSynced condition`);
+  return verdict("Trusted", "False", "Blocked", "spec.admission is Blocked; set it to Approved to admit the peer");
+}
+
+function trustedCondition(view: PeerView): PeerDecision {
+  const { peer, nodes, now } = view;
   const no = (reason: FederationPeerReason<"Trusted">, message: string) => verdict("Trusted", "False", reason, message);
-  if (peer.admission === "Blocked")
-    return no("Blocked", "spec.admission is Blocked; set it to Approved to admit the peer");
+  if (peer.admission === "Blocked") return blockedCondition(view);
   if (peer.refused !== undefined) return no("NotAccepted", peer.refused.message);
   if (peer.admission === "Pending")
     return no("AdmissionPending", "the peer awaits a decision; set spec.admission to Approved or Blocked");
@@ -209,7 +226,8 @@ export function readyOf(view: PeerView, conditions: readonly ConditionSummary[])
     verdict("Ready", "False", reason, of(why)?.message ?? "");
   if (peer.shadowedBy !== undefined) return no("DuplicateNodeID", "Shadowed");
   if (of("Accepted")?.status === "False") return no("NotAccepted", "Accepted");
-  if (peer.admission === "Blocked") return no("Blocked", "Trusted");
+  if (peer.admission === "Blocked")
+    return no(of("Trusted")?.status === "False" ? "Blocked" : "BlockPending", "Trusted");
   if (peer.admission === "Pending") return no("AdmissionPending", "Trusted");
   if (peer.object.spec.suspend === true) return no("Suspended", "Suspended");
   for (const [type, reason] of GATES) if (of(type)?.status === "False") return no(reason, type);

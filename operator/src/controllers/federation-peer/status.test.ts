@@ -15,7 +15,13 @@ const FAILURE = { reason: "DialFailed", message: "connection refused" } as const
 const LOST: Finding = { state: "unreachable", failure: FAILURE, report: { ...report, state: "dead" } };
 
 const found = (findings: readonly Finding[]): PeerAtNode[] =>
-  findings.map((finding, index) => ({ node: `node-${index}`, trust: "enforced", sequence: 2, finding }));
+  findings.map((finding, index) => ({
+    node: `node-${index}`,
+    trust: "enforced",
+    block: "pending",
+    sequence: 2,
+    finding,
+  }));
 
 function statusOf(findings: readonly Finding[], before?: FederationPeer["status"], successors?: readonly string[]) {
   const object = {

@@ -13,7 +13,10 @@ export function peerStatus(view: PeerView): FederationPeerStatus {
   const before = stored.conditions ?? [];
   const merged = mergeConditions<FederationPeerConditionType>(before, decidePeer(view), context);
   const ready = readyOf(view, merged);
-  const isWaiting = ready.status === "Unknown" || merged.some(({ reason }) => reason === "Propagating");
+  const isWaiting =
+    ready.status === "Unknown" ||
+    ready.reason === "BlockPending" ||
+    merged.some(({ reason }) => reason === "Propagating");
   const summary: Verdict<FederationPeerConditionType>[] = [
     ready,
     ...(isWaiting

@@ -50,7 +50,25 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
   const document = issued(node.metadata.uid)?.trust;
   const member = peer.nodeID === undefined ? undefined : document?.members.get(peer.nodeID);
   const finding = peer.nodeID === undefined ? ({ state: "unknown" } as const) : findingOf(reports(key), peer.nodeID);
-  return { node: node.metadata.name, trust: trustAt(document, member, sequence), sequence, finding };
+  const block = blockAt(node, peer, document, facts(key));
+  return { node: node.metadata.name, trust: trustAt(document, member, sequence), block, sequence, finding };
+}
+
+/** A block is enforced only if no pod can still have a document without it. */
+function blockAt(
+  { status }: ArchiveNode,
+  { nodeID = "" }: ResolvedPeer,
+  document: Documents["trust"] | undefined,
+  facts: NodeFacts,
+): PeerAtNode["block"] {
+  if (document === undefined) return "unknown";
+  const since = document.revoked.get(nodeID);
+  if (since === undefined) return "pending";
+  const reports = [...facts.pods.values()];
+  const haveAllAnswered =
+    reports.length >= (status?.readyReplicas ?? 0) && reports.every(({ state }) => state === "answered");
+  const sequence = (haveAllAnswered ? enforcedBy(facts) : undefined) ?? status?.trust?.observedSequence ?? 0;
+  return sequence >= since ? "enforced" : "pending";
 }
 
 function trustAt(

@@ -71,7 +71,11 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
   const encoded = secret.data?.[ALLOW_LIST_KEY];
   if (encoded === undefined) return invalid(`it has no key ${ALLOW_LIST_KEY}`);
   const list = parseAllowList(Buffer.from(encoded, "base64").toString());
-  return list.state === "read" ? { version, items: list.nodeIDs } : invalid(list.problem);
+  if (list.state === "read") return { version, items: list.nodeIDs };
+  if (list.nodeIDs.length === 0) return invalid(list.problem);
+  // Otherwise a mistake in one line would keep an id trusted that was removed from another.
+  const message = `allow list Secret ${name}: ${list.problem}; correct it, until then only its other lines apply`;
+  return { version, items: list.nodeIDs, problem: { reason: "SecretInvalid", message } };
 }
 
 /** Key inside the Secret. */
@@ -79,19 +83,20 @@ export const ALLOW_LIST_KEY = "node-ids";
 
 export type AllowList =
   | { readonly state: "read"; readonly nodeIDs: readonly string[] }
-  /** The message names the line. */
-  | { readonly state: "invalid"; readonly problem: string };
+  /** The message names the first invalid line. */
+  | { readonly state: "invalid"; readonly problem: string; readonly nodeIDs: readonly string[] };
 
 /** One node id per line; `#` starts a comment. */
 export function parseAllowList(text: string): AllowList {
   const nodeIDs = new Set<string>();
+  let problem: string | undefined;
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     const typed = line.replace(/#.*$/, "").trim();
     if (typed === "") continue;
     const nodeID = parseHash(typed);
-    if (nodeID === undefined)
-      return { state: "invalid", problem: `line ${index + 1} is not a node id (64 hexadecimal digits)` };
-    nodeIDs.add(nodeID);
+    if (nodeID === undefined) problem ??= `line ${index + 1} is not a node id (64 hexadecimal digits)`;
+    else nodeIDs.add(nodeID);
   }
-  return { state: "read", nodeIDs: [...nodeIDs].sort() };
+  const sorted = [...nodeIDs].sort();
+  return problem === undefined ? { state: "read", nodeIDs: sorted } : { state: "invalid", problem, nodeIDs: sorted };
 }

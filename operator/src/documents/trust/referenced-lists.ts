@@ -23,7 +23,7 @@ export interface NamedList {
 
 /** The content of a list, or why it has none. `version` is that of the object; empty if it does not exist. */
 export type ReadList = { readonly version: string } & (
-  | { readonly items: readonly string[]; readonly sequence?: number | undefined }
+  | { readonly items: readonly string[]; readonly sequence?: number | undefined; readonly problem?: SourceProblem }
   | { readonly problem: SourceProblem }
 );
 
@@ -95,7 +95,7 @@ export class ReferencedLists {
     if (before !== undefined && watch.isLive(key.namespace) && before.version === watch.version(key)) return before;
     const found = await read(signal, before);
     const kept = { items: before?.items, sequence: found.version === "" ? undefined : before?.sequence };
-    const contents = "items" in found ? { sequence: undefined, ...found, problem: undefined } : { ...found, ...kept };
+    const contents = "items" in found ? { sequence: undefined, problem: undefined, ...found } : { ...found, ...kept };
     this.#states.set(id, contents);
     return contents;
   }

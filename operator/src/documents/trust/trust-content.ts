@@ -3,7 +3,7 @@ import type { ArchiveNode } from "@archivestream/crds";
 import type { ConditionalEntry, TrustDocument, TrustEntry } from "@archivestream/node/contract";
 import { isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { Authorities } from "../../model/authorities.ts";
-import { isApproved, peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
+import { blocks, isApproved, peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
 import { authorityDigest } from "./ca-bundle.ts";
 
 export interface TrustContent {
@@ -67,9 +67,7 @@ function isConditional({ authorities, minVersion }: ConditionalEntry): boolean {
 }
 
 function revokedIds(node: ArchiveNode, peers: readonly ResolvedPeer[]): ReadonlySet<string> {
-  const blocked = peers.filter(
-    (peer) => peer.admission === "Blocked" && peer.shadowedBy === undefined && peersWith(node, peer),
-  );
+  const blocked = peers.filter((peer) => blocks(peer) && peersWith(node, peer));
   return new Set([...(node.spec.discovery?.deny ?? []), ...blocked.flatMap(({ nodeID }) => nodeID ?? [])]);
 }
 

@@ -1,8 +1,8 @@
 /** `/state`: the status of the archive, and everything that needs action. */
 import type { FastifyPluginAsync } from "fastify";
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { failedCrawls } from "../../../collect/crawl/failed-crawls.ts";
 import { hasInvalidDate } from "../../../contract/address-in-time.ts";
-import { hasFailed } from "../../../contract/crawl-requests.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { CollectionOwner } from "../../pages/collection-settings-page.ts";
 import type { ArchiveState, DamagedFile, StatePage } from "../../pages/state/archive-state.ts";
@@ -40,23 +40,14 @@ export const statePageRoutes: FastifyPluginAsync<StatePageOptions> = async (app,
 
 export async function readState(options: StatePageOptions, signal: AbortSignal): Promise<StatePage> {
   const { archiveState, crawls, withdrawalRequests, owner } = options;
-  const [state, { configured, started }, sessions] = await Promise.all([
-    archiveState(),
-    crawls.all(),
-    crawls.sessions.list(),
-  ]);
+  const [state, allCrawls, sessions] = await Promise.all([archiveState(), crawls.all(), crawls.sessions.list()]);
   const damaged = state.damaged.slice(0, SHOWN_DAMAGED_FILES);
-  // The user who starts a single run sees its result. A schedule fails unattended.
-  const scheduled = started.filter(({ settings }) => settings.schedule !== undefined);
   return {
     ...state,
     owner,
     damagedFiles: await Promise.all(damaged.map((hash) => locate(hash, options, signal))),
     undecidedRequests: withdrawalRequests.received.all().filter((request) => request.state === "received").length,
-    failedCrawls: [
-      ...configured.filter(hasFailed).map(({ name }) => name),
-      ...scheduled.filter(hasFailed).map(({ seed }) => seed),
-    ],
+    failedCrawls: failedCrawls(allCrawls).map(({ name }) => name),
     unusableSessions: sessions.filter(({ condition }) => condition !== "usable").map(({ name }) => name),
     misdatedWithdrawals: options.services.collectionList
       .all()

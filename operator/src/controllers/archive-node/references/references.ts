@@ -1,6 +1,6 @@
 /**
  * Reads and watches the objects that an ArchiveNode depends on but does not own: the peers and policies of its
- * namespace, its allow lists and trusted CAs, and the Secrets for Redis and backups.
+ * namespace, its allow lists and trusted CAs, and the Secrets and ConfigMaps that its pods use.
  */
 import type { ArchiveNode } from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
@@ -13,16 +13,18 @@ import { AllowLists } from "../../../documents/trust/allow-lists.ts";
 import { CaBundles, type CaBundlesDeps } from "../../../documents/trust/ca-bundles.ts";
 import { PinGrace } from "../../../documents/trust/pin-grace.ts";
 import { peerAuthorityRefs } from "../../../documents/trust/trust-content.ts";
+import type { SourceProblem } from "../../../model/authorities.ts";
 import { federationReports } from "../../../model/facts.ts";
 import { watchNamed } from "../../../wiring/named-objects.ts";
 import type { ControllerContext } from "../../../wiring/wiring.ts";
 import type { PeeringInput } from "../status/peering.ts";
 import { type BackupFinding, BackupSecrets } from "./backup-secrets.ts";
+import { type KeyedObject, PodReferences } from "./pod-references.ts";
 import { type RedisFinding, RedisSecrets } from "./redis-secrets.ts";
 
-export interface Referenced {
-  /** The node's peers, and what its pods report about them. */
-  readonly peering: PeeringInput;
+export interface ReferencedSecrets {
+  /** What is wrong with the other Secrets and ConfigMaps that the pods use. */
+  readonly unresolved: readonly SourceProblem[];
   /** Undefined without Redis. */
   readonly redis: RedisFinding | undefined;
   /** Undefined without backups. */
@@ -30,7 +32,9 @@ export interface Referenced {
 }
 
 export interface References {
-  of(node: ArchiveNode, signal: AbortSignal): Promise<Referenced>;
+  /** The node's peers, and what its pods report about them. It reads nothing that trust does not depend on. */
+  peering(node: ArchiveNode, signal: AbortSignal): Promise<PeeringInput>;
+  secrets(node: ArchiveNode, signal: AbortSignal): Promise<ReferencedSecrets>;
   /** Drops the state of a deleted node. */
   forget(node: ObjectKey): void;
   /** Trigger a reconcile of the nodes that reference a Secret or ConfigMap when it changes. */
@@ -53,35 +57,43 @@ export function watchReferences(context: ControllerContext, { readSecret, isOver
   const configMaps = watchNamed(context, "ca-config-map-watch", "ConfigMap");
   const redisWatch = watchNamed(context, "redis-secret-watch", "Secret");
   const backupWatch = watchNamed(context, "backup-secret-watch", "Secret");
-  const all = [lists, secrets, configMaps, redisWatch, backupWatch];
+  const podSecrets = watchNamed(context, "pod-secret-watch", "Secret");
+  const podConfigMaps = watchNamed(context, "pod-config-map-watch", "ConfigMap");
+  const all = [lists, secrets, configMaps, redisWatch, backupWatch, podSecrets, podConfigMaps];
   const read = (key: ObjectKey, signal: AbortSignal) =>
     context.client.get<SecretObject & KubeObject>(RESOURCES.Secret, key, signal);
   const redis = new RedisSecrets({ read, watch: redisWatch.watch });
   const backup = new BackupSecrets({ read, watch: backupWatch.watch });
+  const podReferences = new PodReferences({
+    read: (kind, key, signal) => context.client.get<KubeObject & KeyedObject>(RESOURCES[kind], key, signal),
+    watches: { Secret: podSecrets.watch, ConfigMap: podConfigMaps.watch },
+  });
   const allowLists = new AllowLists({ read: readSecret, watch: lists.watch });
   const watches = { Secret: secrets.watch, ConfigMap: configMaps.watch };
   const caBundles = new CaBundles({ read: bundleReader(context, readSecret), watches });
   const pinGrace = new PinGrace(readSecret, now);
   return {
-    of: async (node, signal) => {
+    peering: async (node, signal) => {
       const allowed = await allowLists.of(node, signal);
       const neighbourhood = neighbourhoods.of(node.metadata.namespace);
       const authorities = await caBundles.of(node, peerAuthorityRefs(node, neighbourhood.peers), signal);
       const reports = federationReports(facts, keyText(node.metadata));
       const wanted = nodeFederation(node, neighbourhood, allowed.nodeIDs, authorities, reports);
       const federation = { ...wanted, trust: await pinGrace.apply(node, wanted.trust, signal) };
-      return {
-        peering: { node, neighbourhood, federation, allowed, authorities, reports, isOverBudget: isOverBudget(node) },
-        redis: await redis.of(node, signal),
-        backup: await backup.of(node, signal),
-      };
+      return { node, neighbourhood, federation, allowed, authorities, reports, isOverBudget: isOverBudget(node) };
     },
+    secrets: async (node, signal) => ({
+      redis: await redis.of(node, signal),
+      backup: await backup.of(node, signal),
+      unresolved: await podReferences.of(node, signal),
+    }),
     forget: (node) => {
       allowLists.forget(node);
       caBundles.forget(node);
       pinGrace.forget(node);
       redis.forget(node);
       backup.forget(node);
+      podReferences.forget(node);
     },
     sources: all.map(({ source }) => source),
     backgrounds: all.map(({ background }) => background),

@@ -1,10 +1,12 @@
 /** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect or another one than they specify. Pure. */
 import { ANNOTATIONS, type ArchiveNodeConditionType, type ArchiveNodeReason, LABELS } from "@archivestream/crds";
+import { childNames } from "../../../cluster/names.ts";
 import { isUrl } from "../../../cluster/peer-address.ts";
 import { outsideOfRange, partsOfBytes } from "../../../model/adjusted-values.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
-import { type EffectiveNode, storageProblem } from "../effective.ts";
+import { type EffectiveNode, scheduleProblem, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
+import { timeoutsRefusal } from "../resources/route-timeouts.ts";
 import { isRouted } from "../resources/routes.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { unconfirmedOpenSearch } from "./backend-conditions.ts";
@@ -29,7 +31,8 @@ export function acceptedCondition(input: AcceptedInput): Verdict<ArchiveNodeCond
     return verdict("Accepted", "False", "InvalidSpec", message);
   }
   const tooSmall = input.growth.step === "rejected" ? undefined : storageProblem(node);
-  if (tooSmall !== undefined) return verdict("Accepted", "False", "InvalidSpec", tooSmall);
+  const problem = tooSmall ?? scheduleProblem(node);
+  if (problem !== undefined) return verdict("Accepted", "False", "InvalidSpec", problem);
   return acceptedWithNotes(input);
 }
 
@@ -58,6 +61,10 @@ function notesOn({ node, notImplemented, observed }: AcceptedInput): readonly No
   if (unconfirmed !== undefined) notes.push(["OpenSearchNotEnabled", unconfirmed]);
   const unrouted = unroutedMessage(node, observed);
   if (unrouted !== undefined) notes.push(["GatewayIncomplete", unrouted]);
+  if (isRouted(node) && timeoutsRefusal(node, observed.httpRoute) !== undefined) {
+    const message = `the Gateway or its version of the Gateway API does not support timeouts in HTTPRoutes, so its own timeout may end long downloads and uploads; raise it there. To try again: kubectl delete httproute ${childNames(node.name).service}`;
+    notes.push(["GatewayIncomplete", message]);
+  }
   notes.push(...adjustedValues(node).map((message): Note => ["ValuesAdjusted", message]));
   const kept = immutableSettingsMessage(node, observed);
   if (kept !== undefined) notes.push(["VolumesKept", kept]);

@@ -4,51 +4,40 @@
  */
 import type { ArchiveNodeConditionType, ArchiveNodeStatus, Condition } from "@archivestream/crds";
 import { childNames } from "../../../cluster/names.ts";
-import type { Document, Documents } from "../../../documents/issued-documents.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
 import { backupRestoredCondition } from "../backup-requests.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
-import { type EffectiveNode, storageProblem } from "../effective.ts";
+import { type EffectiveNode, scheduleProblem, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
-import { podResponses, reportOf } from "../observed.ts";
 import type { PromotionStep } from "../promotion/promotion.ts";
 import { promotedCondition } from "../promotion/promotion-status.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
-import type { RedisFinding } from "../references/redis-secrets.ts";
 import type { VolumeGrowth } from "../volumes/volume-growth.ts";
 import { acceptedCondition } from "./accepted-condition.ts";
 import { availableCondition } from "./available-condition.ts";
 import { objectStoreCondition, openSearchConditions, redisConditions } from "./backend-conditions.ts";
 import { backupCondition } from "./backup-condition.ts";
 import type { Blocked } from "./blocked.ts";
+import { crawlsCondition } from "./crawls-condition.ts";
 import type { Peering } from "./peering.ts";
 import { replicasCondition } from "./replicas-condition.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
+import { configCondition, restrictionsWarning, type SyncInput, trustCondition } from "./sync-conditions.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
-export interface ConditionInput {
-  readonly node: EffectiveNode;
+export interface ConditionInput extends SyncInput {
   readonly notImplemented: readonly string[];
-  readonly observed: ObservedState;
-  /** The documents last issued to the node; undefined if this process has issued none. */
-  readonly documents: Documents | undefined;
   readonly growth: VolumeGrowth;
+  /** Absent if the node cannot have peers. */
+  readonly peering?: Peering | undefined;
   /** What blocks reconciliation, if anything: an invalid spec, or a foreign object with a child's name. */
   readonly blocked: Blocked | undefined;
   /** Fields that other programs keep changing. */
   readonly contested?: readonly ContestedField[];
-  /** Absent if the node cannot have peers. */
-  readonly peering?: Peering | undefined;
-  /** Claims that `spec.ingest` references but that do not exist. */
-  readonly missingClaims?: readonly string[];
-  /** Absent when the node has no Redis. */
-  readonly redis?: RedisFinding | undefined;
   /** Absent when the node has no backups. */
   readonly backup?: BackupFinding | undefined;
   /** A pod of the archive has responded at least once. */
   readonly hasStartedBefore?: boolean;
-  /** The archive keeps the pods of a previous operator release until its turn in the rollout. */
-  readonly waitsForTurn?: boolean;
   readonly promotion?: PromotionStep | undefined;
   /** The value currently stored in the status. */
   readonly storedBackup?: ArchiveNodeStatus["backup"] | undefined;
@@ -75,6 +64,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     ...openSearchConditions(input),
     backupCondition(input),
     damageCondition(input, before),
+    crawlsCondition(input, before),
     backupRestoredCondition(input, input.storedBackup),
     promotedCondition(input),
     input.peering?.restored,
@@ -151,76 +141,19 @@ function recoveryHint(node: EffectiveNode, { recoveryKeyInCluster }: ObservedSta
   return `; the recovery key is still in Secret ${childNames(node.name).recovery}: save it outside the cluster, then delete that Secret`;
 }
 
-function trustCondition(input: ConditionInput): Decision {
-  if (input.peering?.trustProblem !== undefined) return input.peering.trustProblem;
-  return documentCondition("TrustSynced", input, input.documents?.trust, "trust");
-}
-
-function configCondition(input: ConditionInput): Decision {
-  const { observed, documents, redis } = input;
-  if (redis?.problem !== undefined) {
-    const { reason, message } = redis.problem;
-    return verdict("ConfigSynced", "False", reason, `${message}; until then the archive works without Redis`);
-  }
-  const [claim] = input.missingClaims ?? [];
-  if (claim !== undefined) {
-    const message = `claim ${claim}, which spec.ingest names, does not exist; create it, or correct claimName; until then the archive works without that source`;
-    return verdict("ConfigSynced", "False", "ClaimNotFound", message);
-  }
-  const synced = documentCondition("ConfigSynced", input, documents?.federation, "federation");
-  if (documents === undefined || "keep" in synced || synced.status !== "True" || input.waitsForTurn) return synced;
-  const stale = podResponses(observed).find(({ report }) => report.status.configDigest !== documents.configDigest);
-  if (stale === undefined) return synced;
-  const message = `pod ${stale.pod} runs an older configuration and is being replaced; with updateStrategy OnDelete, delete it`;
-  return verdict("ConfigSynced", "False", "Propagating", message);
-}
-
-function documentCondition<T extends "TrustSynced" | "ConfigSynced">(
-  type: T,
-  { node, observed }: ConditionInput,
-  document: Document | undefined,
-  name: "trust" | "federation",
-): Decision {
-  if (observed.pods.length === 0 && node.replicas === 0) return verdict(type, "True", "NoPods", "no pod runs");
-  if (document === undefined) return storedOrPending(type, "no document has been issued");
-  const lagging = podResponses(observed).filter(({ report }) => report.status[name].sequence < document.sequence);
-  const refusing = lagging.find(({ report }) => report.refused?.includes(name));
-  if (refusing !== undefined) return verdict(type, "False", "DocumentRefused", refusedMessage(refusing.pod, name));
-  const [first] = lagging;
-  if (first !== undefined) {
-    const current = first.report.status[name].sequence;
-    const message = `pod ${first.pod} has sequence ${current} of ${document.sequence}; the update takes up to two minutes`;
-    return verdict(type, "False", "Propagating", message);
-  }
-  const [unreachable] = observed.pods.flatMap((pod) => {
-    const report = pod.ready ? reportOf(observed, pod) : undefined;
-    return report?.state === "unreachable" ? [`the admin port of pod ${pod.name} ${report.message}`] : [];
-  });
-  if (unreachable !== undefined) return verdict(type, "Unknown", "PodsUnreachable", unreachable);
-  const known = observed.pods.every((pod) => reportOf(observed, pod)?.state === "answered");
-  if (observed.pods.length === 0 || !known) return storedOrPending(type, "waiting for the pods to report");
-  return verdict(type, "True", "Synced", `all pods have sequence ${document.sequence}`);
-}
-
-/** The operator and the pod check documents with the same schema, so only different releases can disagree about one. */
-function refusedMessage(pod: string, name: "trust" | "federation"): string {
-  return `pod ${pod} refuses the ${name} document and keeps the previous one, probably because it runs a different release; set spec.version to the operator's release, and see kubectl logs ${pod}`;
-}
-
-function stalledCondition({
-  node,
-  observed,
-  growth,
-  blocked,
-}: ConditionInput): Verdict<ArchiveNodeConditionType> | undefined {
+function stalledCondition(input: ConditionInput): Verdict<ArchiveNodeConditionType> | undefined {
+  const { node, observed, growth, blocked } = input;
   const identity = observed.facts.identity;
   if (identity?.state === "lost") return verdict("Stalled", "True", "IdentityLost", identity.message);
   if (identity?.state === "blocked") return verdict("Stalled", "True", identity.reason, identity.message);
-  if (blocked !== undefined) return verdict("Stalled", "True", blocked.reason, blocked.message);
+  if (blocked !== undefined) {
+    const warning = restrictionsWarning(input);
+    return verdict("Stalled", "True", blocked.reason, warning ? `${warning}; ${blocked.message}` : blocked.message);
+  }
   if (growth.step === "rejected")
     return verdict("Stalled", "True", "StorageShrinkRejected", shrinkMessage(node.storage.size, growth.current));
   if (growth.step === "not-expandable") return verdict("Stalled", "True", "StorageNotExpandable", growth.message);
-  const problem = storageProblem(node);
+  const problem = storageProblem(node) ?? scheduleProblem(node);
   if (problem !== undefined) return verdict("Stalled", "True", "InvalidSpec", problem);
   if (identity?.state === "present" && identity.rotationRefused !== undefined)
     return verdict("Stalled", "True", "RotationRefused", identity.rotationRefused);

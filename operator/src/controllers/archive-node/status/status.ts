@@ -22,6 +22,7 @@ import { missingPods } from "./available-condition.ts";
 import { backupStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
 import { smallestCapacity } from "./storage-conditions.ts";
+import { restrictionsWarning, type SyncInput, trustCondition } from "./sync-conditions.ts";
 import { type Decision, verdict } from "./verdict.ts";
 
 type Stored = ArchiveNodeStatus;
@@ -82,11 +83,36 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
   };
 }
 
+/**
+ * The status after a reconcile that failed and is retried. It describes the same generation as before, but does not
+ * claim that the pods have trust or restrictions that they lack.
+ */
+export function interruptedStatus(object: ArchiveNode, input: SyncInput & { readonly now: Date }): ArchiveNodeStatus {
+  const stored: Stored = object.status ?? {};
+  const before = stored.conditions ?? [];
+  const context = { generation: stored.observedGeneration ?? 0, now: input.now };
+  const trust = trustCondition({ ...input, storedTrust: stored.trust });
+  const warning = restrictionsWarning(input);
+  const decided: Decision[] = [trust];
+  if (warning !== undefined) decided.push(verdict("ConfigSynced", "False", "RestrictionsPending", warning));
+  const changed = mergeConditions(before, decided, context);
+  const failing = changed.find(({ status }) => status === "False");
+  if (failing !== undefined && before.some(({ type, status }) => type === "Ready" && status === "True")) {
+    const reason = failing.type === "TrustSynced" ? "TrustNotSynced" : "ConfigNotSynced";
+    changed.push(...mergeConditions(before, [verdict("Ready", "False", reason, failing.message)], context));
+  }
+  const conditions = before.map((condition) => changed.find(({ type }) => type === condition.type) ?? condition);
+  return { ...stored, trust: trustStatus(input, stored), conditions };
+}
+
 function conditionsOf(object: ArchiveNode, input: ConditionInput): ArchiveNodeCondition[] {
   const context = { generation: object.metadata.generation ?? 0, now: input.now };
   const stored = object.status?.conditions ?? [];
   const hasStartedBefore = object.status?.version?.current !== undefined;
-  const decided = decideConditions({ ...input, hasStartedBefore, storedBackup: object.status?.backup }, stored);
+  const decided = decideConditions(
+    { ...input, hasStartedBefore, storedBackup: object.status?.backup, storedTrust: object.status?.trust },
+    stored,
+  );
   const merged = mergeConditions(stored, decided, context);
   const before = stored.find((condition) => condition.type === "Ready");
   const ready = whileSuspended(input, readyVerdict(input, merged, before));
@@ -122,7 +148,9 @@ function readyVerdict(
     const condition = of(type);
     if (condition?.status !== "True") return verdict("Ready", "Unknown", "Pending", condition?.message ?? "waiting");
   }
-  return servingVerdict(input, of("Available"), before);
+  const serving = servingVerdict(input, of("Available"), before);
+  const crawls = serving.reason === "Ready" ? of("CrawlsFailed") : undefined;
+  return crawls === undefined ? serving : { ...serving, message: `the archive is running, but ${crawls.message}` };
 }
 
 /** For a node that serves, possibly with fewer pods than desired. */
@@ -213,7 +241,10 @@ function identityStatus({ observed }: ConditionInput, stored: Stored): Partial<A
   return isStillOld ? { certificate } : { nodeID: identity.nodeID, certificate };
 }
 
-function trustStatus(input: ConditionInput, stored: Stored): NonNullable<ArchiveNodeStatus["trust"]> {
+function trustStatus(
+  input: SyncInput & { readonly now: Date },
+  stored: Stored,
+): NonNullable<ArchiveNodeStatus["trust"]> {
   const before = stored.trust;
   const { sequence, entries } = input.documents?.trust ?? { sequence: before?.sequence, entries: before?.entries };
   const observed = observedSequence(input, "trust") ?? before?.observedSequence;
@@ -237,7 +268,7 @@ function federationStatus(input: ConditionInput, stored: Stored): NonNullable<Ar
 }
 
 /** Lowest sequence of any pod; absent until every pod has reported. */
-function observedSequence(input: ConditionInput, document: "trust" | "federation"): number | undefined {
+function observedSequence(input: SyncInput, document: "trust" | "federation"): number | undefined {
   const known = podResponses(input.observed);
   if (known.length === 0 || known.length < input.observed.pods.length) return undefined;
   return Math.min(...known.map(({ report }) => report.status[document].sequence));

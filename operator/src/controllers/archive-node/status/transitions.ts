@@ -17,13 +17,20 @@ const ANNOUNCED: readonly ArchiveNodeConditionType[] = [
   "ObjectStoreHealthy",
   "BackupHealthy",
   "FilesDamaged",
+  "CrawlsFailed",
   "Restored",
   "DiscoveryLimited",
   "BackupRestored",
   "Promoted",
 ];
 
-const BAD_WHEN_TRUE: ReadonlySet<string> = new Set(["Stalled", "Reconciling", "FilesDamaged", "DiscoveryLimited"]);
+const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
+  "Stalled",
+  "Reconciling",
+  "FilesDamaged",
+  "CrawlsFailed",
+  "DiscoveryLimited",
+]);
 
 /** Intermediate steps, which the first `Ready` implies. */
 const STEPS: ReadonlySet<string> = new Set(["StorageReady", "CertificateValid", "ObjectStoreHealthy", "RedisHealthy"]);

@@ -1,0 +1,133 @@
+/**
+ * Checks the Secrets and ConfigMaps that the pods use and that have no check of their own, each only when it has
+ * changed. Their volumes are optional, so the pods start without them and nothing else would report them.
+ */
+import type { ArchiveNode } from "@archivestream/crds";
+import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import type { NamedWatch } from "../../../cluster/named-watch.ts";
+import type { SourceProblem } from "../../../model/authorities.ts";
+import { NOTIFICATION_FILE, OPENSEARCH_CA_FILE, SEEDS_FILE } from "../resources/mounts.ts";
+import { enabledOpenSearch } from "../resources/node-config.ts";
+import { SecretFindings } from "./secret-findings.ts";
+
+type Spec = ArchiveNode["spec"];
+const KINDS = ["Secret", "ConfigMap"] as const;
+type Kind = (typeof KINDS)[number];
+
+export interface KeyedObject {
+  readonly data?: Readonly<Record<string, string>> | undefined;
+  readonly binaryData?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface PodReferencesDeps {
+  readonly read: (kind: Kind, key: ObjectKey, signal: AbortSignal) => Promise<KeyedObject | undefined>;
+  readonly watches: Readonly<Record<Kind, NamedWatch>>;
+}
+
+interface Need {
+  /** Absent: a Secret. */
+  readonly kind?: Kind;
+  readonly field: string;
+  /** One of these sets of keys must be complete. */
+  readonly keys: readonly (readonly string[])[];
+  /** An object with nothing but a CA is valid too: it is for a client without credentials. */
+  readonly mayBeCaOnly?: true;
+  readonly mayBeEmpty?: true;
+}
+
+type Reference = Need & { readonly name: string };
+
+export class PodReferences {
+  readonly #read: PodReferencesDeps["read"];
+  readonly #findings: Readonly<Record<Kind, SecretFindings<readonly SourceProblem[]>>>;
+
+  constructor({ read, watches }: PodReferencesDeps) {
+    this.#read = read;
+    this.#findings = { Secret: new SecretFindings(watches.Secret), ConfigMap: new SecretFindings(watches.ConfigMap) };
+  }
+
+  async of({ metadata, spec }: ArchiveNode, signal: AbortSignal): Promise<readonly SourceProblem[]> {
+    const all = referencesOf(spec);
+    const problems: SourceProblem[] = [];
+    for (const kind of KINDS) {
+      const references = all.filter((reference) => (reference.kind ?? "Secret") === kind);
+      if (references.length === 0) {
+        this.#findings[kind].forget(metadata);
+        continue;
+      }
+      const check = async (reference: Reference) =>
+        problemOf(reference, await this.#read(kind, { namespace: metadata.namespace, name: reference.name }, signal));
+      const about = { spec: references, names: references.map(({ name }) => name) };
+      const read = async () => (await Promise.all(references.map(check))).filter((problem) => problem !== undefined);
+      problems.push(...(await this.#findings[kind].of(metadata, about, read)));
+    }
+    return problems;
+  }
+
+  /** Drops the state of a deleted node. */
+  forget(node: ObjectKey): void {
+    for (const kind of KINDS) this.#findings[kind].forget(node);
+  }
+}
+
+function problemOf(reference: Reference, found: KeyedObject | undefined): SourceProblem | undefined {
+  const { kind = "Secret", name, field, keys, mayBeCaOnly, mayBeEmpty } = reference;
+  const named = `${kind} ${name}, which ${field} names,`;
+  if (found === undefined) return { reason: "SecretNotFound", message: `${named} does not exist; create it` };
+  const present = Object.entries({ ...found.data, ...found.binaryData })
+    .filter(([, value]) => mayBeEmpty === true || value !== "")
+    .map(([key]) => key);
+  if (mayBeCaOnly === true && present.join() === "ca.crt") return undefined;
+  const missing = keys.map((set) => set.filter((key) => !present.includes(key)));
+  if (missing.some(({ length }) => length === 0)) return undefined;
+  const message = `${named} lacks a key; add ${missing.map((set) => set.join(" and ")).join(", or ")}`;
+  return { reason: "SecretInvalid", message };
+}
+
+function at(reference: { readonly name: string } | undefined, need: Need): readonly Reference[] {
+  return reference === undefined ? [] : [{ ...need, name: reference.name }];
+}
+
+function referencesOf(spec: Spec): readonly Reference[] {
+  const { login, notifications, storage, crawl = [], ingest = [] } = spec;
+  const { credentialsRef, caRef } = enabledOpenSearch({ spec }) ?? {};
+  const wasapiKeys = [
+    ["host", "username", "password"],
+    ["host", "token"],
+  ];
+  return [
+    ...at(login?.secretRef, { field: "spec.login.secretRef", keys: [["client-secret"]], mayBeCaOnly: true }),
+    ...(["webhook", "email"] as const).flatMap((channel) =>
+      at(notifications?.[channel]?.secretRef, {
+        field: `spec.notifications.${channel}.secretRef`,
+        keys: [[NOTIFICATION_FILE]],
+      }),
+    ),
+    ...at(storage?.objectStore?.credentialsRef, bucketNeed("spec.storage.objectStore.credentialsRef", spec)),
+    ...at(credentialsRef, { field: "spec.index.openSearch.credentialsRef", keys: [["username", "password"]] }),
+    ...at(caRef, { field: "spec.index.openSearch.caRef", keys: [[caRef?.key ?? OPENSEARCH_CA_FILE]] }),
+    ...ingest.flatMap(({ name, s3, wasapi }) => [
+      ...at(s3?.credentialsRef, bucketNeed(`spec.ingest[${name}].s3.credentialsRef`, spec)),
+      ...at(wasapi?.credentialsRef, { field: `spec.ingest[${name}].wasapi.credentialsRef`, keys: wasapiKeys }),
+    ]),
+    ...crawl.flatMap(({ name, seedsRef }) =>
+      at(seedsRef, { kind: "ConfigMap", field: `spec.crawl[${name}].seedsRef`, keys: [[SEEDS_FILE]] }),
+    ),
+    ...environmentReferences(spec),
+  ];
+}
+
+/** Pods that may have a role need no access keys. */
+function bucketNeed(field: string, { podTemplate }: Spec): Need {
+  const mayHaveRole = podTemplate?.webIdentity !== undefined || podTemplate?.serviceAccountName !== undefined;
+  return { field, keys: [mayHaveRole ? [] : ["access-key-id", "secret-access-key"]], mayBeCaOnly: true };
+}
+
+/** Running pods do not notice that one of these is gone, but the next pod would not start. */
+function environmentReferences({ podTemplate }: Spec): readonly Reference[] {
+  return (podTemplate?.env ?? []).flatMap(({ name, valueFrom: { secretKeyRef, configMapKeyRef } = {} }) => {
+    const source = secretKeyRef ?? configMapKeyRef;
+    const kind = secretKeyRef === undefined ? "ConfigMap" : "Secret";
+    return at(source, { kind, field: `spec.podTemplate.env[${name}]`, keys: [[source?.key ?? ""]], mayBeEmpty: true });
+  });
+}

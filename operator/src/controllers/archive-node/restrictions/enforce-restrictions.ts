@@ -1,0 +1,93 @@
+/**
+ * Applies what restricts access when the plan of an archive cannot be applied: it stores the trust and federation
+ * documents, and restarts the pods if the spec has restrictions that their configuration lacks. No step depends on
+ * another one or on any other child.
+ */
+import { ANNOTATIONS } from "@archivestream/crds";
+import type { KubeClient } from "@archivestream/kube-runtime/client/client.ts";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
+import { type NodeConfig, NodeConfigSchema } from "@archivestream/node/contract";
+import { childNames } from "../../../cluster/names.ts";
+import { isOwnedBy, MERGE_PATCH } from "../../../cluster/ownership.ts";
+import { RESOURCES } from "../../../cluster/resource-types.ts";
+import type { Documents } from "../../../documents/issued-documents.ts";
+import type { Children } from "../children/children.ts";
+import { configFile } from "../documents.ts";
+import type { EffectiveNode } from "../effective.ts";
+import type { ObservedState } from "../observed.ts";
+import { readersName } from "../readers/reader-names.ts";
+import { CONFIG_FILE } from "../resources/mounts.ts";
+import { nodeConfig } from "../resources/node-config.ts";
+import { configConfigMap, federationConfigMap, trustSecret } from "../resources/stored-documents.ts";
+import type { Restrictions } from "../status/sync-conditions.ts";
+import { schemaProblem } from "../valid-members.ts";
+import { hasRestrictions, invalidExclusions, restrictedConfig } from "./restricted-config.ts";
+
+interface Deps {
+  readonly client: KubeClient;
+  readonly children: Pick<Children, "apply">;
+}
+
+interface Archive {
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+  /** Undefined if they could not be issued. */
+  readonly documents: Documents | undefined;
+}
+
+type ConfigMapObject = KubeObject & { readonly data?: Readonly<Record<string, string>> };
+
+/** Never rejects. @returns undefined if the archive has never had pods */
+export async function enforceRestrictions(
+  deps: Deps,
+  archive: Archive,
+  signal: AbortSignal,
+): Promise<Restrictions | undefined> {
+  const { node, observed, documents } = archive;
+  if (observed.statefulSet === undefined && observed.pods.length === 0) return undefined;
+  const stored = documents ? [trustSecret(node, documents.trust), federationConfigMap(node, documents.federation)] : [];
+  // They are also pushed to the pods, whose reports decide the conditions.
+  await Promise.allSettled(stored.map((child) => deps.children.apply(child, signal)));
+  const wanted = nodeConfig(node);
+  const invalid = invalidExclusions(wanted);
+  try {
+    return { invalid, configDigest: await restrictPods(deps, archive, wanted, signal) };
+  } catch (error) {
+    return {
+      invalid,
+      ...(hasRestrictions(wanted) && { failure: error instanceof Error ? error.message : String(error) }),
+    };
+  }
+}
+
+/** @returns the digest of the configuration that the pods must run; undefined if any will do */
+async function restrictPods(
+  { client, children }: Deps,
+  { node, observed }: Archive,
+  wanted: NodeConfig,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { namespace } = node;
+  const names = childNames(node.name);
+  const map = await client.get<ConfigMapObject>(RESOURCES.ConfigMap, { namespace, name: names.config }, signal);
+  const text = map !== undefined && isOwnedBy(map.metadata, node.uid) ? map.data?.[CONFIG_FILE] : undefined;
+  if (text === undefined) throw new Error(`ConfigMap ${names.config} has no configuration of this archive`);
+  const restricted = restrictedConfig(JSON.parse(text) as NodeConfig, wanted);
+  const { configText, configDigest } = configFile(restricted);
+  if (configText !== text) {
+    const found = schemaProblem("config", NodeConfigSchema, restricted);
+    if (found !== undefined) throw new Error(`${found.path} ${found.problem}`);
+    await children.apply(configConfigMap(node, configText), signal);
+  } else if (!hasRestrictions(restricted)) return undefined;
+  const sets = [
+    { name: names.statefulSet, set: observed.statefulSet },
+    { name: readersName(node.name), set: observed.readers?.statefulSet },
+  ];
+  const template = { metadata: { annotations: { [ANNOTATIONS.configHash]: configDigest } } };
+  for (const { name, set } of sets) {
+    if (set === undefined || set.configDigest === configDigest) continue;
+    const body = { metadata: { uid: set.uid }, spec: { template } };
+    await client.patch({ resource: RESOURCES.StatefulSet, key: { namespace, name } }, body, MERGE_PATCH, signal);
+  }
+  return configDigest;
+}

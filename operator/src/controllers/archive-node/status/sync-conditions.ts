@@ -1,0 +1,171 @@
+/** The conditions `TrustSynced` and `ConfigSynced`: whether the pods have confirmed what the spec asks for. Pure. */
+import type { ArchiveNodeStatus } from "@archivestream/crds";
+import type { AdminStatus } from "@archivestream/node/contract";
+import type { Documents } from "../../../documents/issued-documents.ts";
+import type { SourceProblem } from "../../../model/authorities.ts";
+import type { EffectiveNode } from "../effective.ts";
+import type { ObservedState } from "../observed.ts";
+import { podResponses, reportOf } from "../observed.ts";
+import type { RedisFinding } from "../references/redis-secrets.ts";
+import { type Decision, storedOrPending, verdict } from "./verdict.ts";
+
+/** What became of the restrictions of a spec that could not be applied. */
+export interface Restrictions {
+  /** The pods enforce them when they run this configuration. Absent: there are none, or see `failure`. */
+  readonly configDigest?: string | undefined;
+  /** Why the pods cannot get them. */
+  readonly failure?: string;
+  /** Fields that restrict nothing, because their values are invalid. */
+  readonly invalid: readonly string[];
+}
+
+export interface SyncInput {
+  readonly node: EffectiveNode;
+  readonly observed: ObservedState;
+  /** The documents last issued to the node; undefined if this process has issued none. */
+  readonly documents: Documents | undefined;
+  /** Absent if the node cannot have peers. */
+  readonly peering?: { readonly trustProblem: Decision<"TrustSynced"> | undefined } | undefined;
+  /** Claims that `spec.ingest` references but that do not exist. */
+  readonly missingClaims?: readonly string[];
+  /** Absent when the node has no Redis. */
+  readonly redis?: RedisFinding | undefined;
+  /** What is wrong with other Secrets and ConfigMaps that the pods use. */
+  readonly unresolved?: readonly SourceProblem[];
+  /** The archive keeps the pods of a previous operator release until its turn in the rollout. */
+  readonly waitsForTurn?: boolean;
+  /** Present only if the spec could not be applied. */
+  readonly restrictions?: Restrictions | undefined;
+  /** Only for a suspended node: the digests of what its pods would get otherwise. */
+  readonly withheld?: Readonly<Record<DocumentName | "config", string>>;
+  /** The value currently stored in the status. */
+  readonly storedTrust?: ArchiveNodeStatus["trust"] | undefined;
+}
+
+type DocumentName = "trust" | "federation";
+
+const RESUME = "set spec.suspend to false to deliver them";
+
+export const TRUST_UNREADABLE = verdict(
+  "TrustSynced",
+  "Unknown",
+  "Pending",
+  "the allow lists or CA bundles cannot be read, so changes of peers are not in effect; see the operator's log",
+);
+
+export function trustCondition(input: SyncInput): Decision {
+  const { withheld, peering, documents, storedTrust, observed } = input;
+  const behind = withheld && podWhere(input, ({ trust }) => trust.digest !== withheld.trust);
+  if (behind !== undefined)
+    return verdict(
+      "TrustSynced",
+      "False",
+      "Suspended",
+      `blocks and other changes of trust are not in effect at pod ${behind}; ${RESUME}`,
+    );
+  if (peering?.trustProblem !== undefined) return peering.trustProblem;
+  const synced = documentCondition("TrustSynced", input, "trust");
+  const sequence = documents?.trust.sequence;
+  if (!("keep" in synced) || sequence === undefined) return synced;
+  // A pod without a machine has never run, and starts with the stored document.
+  const running = observed.pods.filter(({ isUnscheduled }) => isUnscheduled !== true);
+  if (running.length > 0 && running.length === podResponses(observed).length) return allSynced("TrustSynced", sequence);
+  // The stored condition may be about an earlier document.
+  return storedTrust?.sequence === sequence ? synced : synced.keep;
+}
+
+export function configCondition(input: SyncInput): Decision {
+  const { documents, withheld, restrictions } = input;
+  const warning = restrictionsWarning(input);
+  if (warning !== undefined) return verdict("ConfigSynced", "False", "RestrictionsPending", warning);
+  const behind =
+    withheld &&
+    podWhere(
+      input,
+      (status) => status.configDigest !== withheld.config || status.federation.digest !== withheld.federation,
+    );
+  if (behind !== undefined)
+    return verdict(
+      "ConfigSynced",
+      "False",
+      "Suspended",
+      `changes of the spec and of policies, including restrictions, are not in effect at pod ${behind}; ${RESUME}`,
+    );
+  const missing = missingReference(input);
+  if (missing !== undefined) return missing;
+  const synced = documentCondition("ConfigSynced", input, "federation");
+  if (documents === undefined || "keep" in synced || synced.status !== "True" || input.waitsForTurn) return synced;
+  const stale = podWhere(input, ({ configDigest }) => configDigest !== documents.configDigest);
+  if (stale === undefined) return synced;
+  if (restrictions !== undefined) {
+    const message =
+      restrictions.configDigest === undefined
+        ? `pod ${stale} runs an older configuration, so changes of the spec are not in effect; see the Stalled condition`
+        : `pod ${stale} runs the last configuration that could be applied, with the restrictions of spec.collections and spec.login; see the Stalled condition`;
+    return verdict("ConfigSynced", "False", "SpecNotApplied", message);
+  }
+  const message = `pod ${stale} runs an older configuration and is being replaced; with updateStrategy OnDelete, delete it`;
+  return verdict("ConfigSynced", "False", "Propagating", message);
+}
+
+/** Says which restrictions of a spec that could not be applied are not in effect, and why. */
+export function restrictionsWarning(input: SyncInput): string | undefined {
+  if (input.restrictions === undefined) return undefined;
+  const { configDigest, failure, invalid } = input.restrictions;
+  const pending = "new restrictions in spec.collections and spec.login are not in effect";
+  if (failure !== undefined) return `${pending}: ${failure}`;
+  const stale = configDigest && podWhere(input, (status) => status.configDigest !== configDigest);
+  if (stale) return `${pending} until pod ${stale} is replaced; with updateStrategy OnDelete, delete it`;
+  return invalid.length === 0 ? undefined : `invalid exclusions are not in effect: ${invalid.slice(0, 5).join(", ")}`;
+}
+
+function missingReference({ redis, missingClaims: [claim] = [], unresolved = [] }: SyncInput): Decision | undefined {
+  if (redis?.problem !== undefined) {
+    const { reason, message } = redis.problem;
+    return verdict("ConfigSynced", "False", reason, `${message}; until then the archive works without Redis`);
+  }
+  if (claim !== undefined) {
+    const message = `claim ${claim}, which spec.ingest names, does not exist; create it, or correct claimName; until then the archive works without that source`;
+    return verdict("ConfigSynced", "False", "ClaimNotFound", message);
+  }
+  const [first] = unresolved;
+  return first && verdict("ConfigSynced", "False", first.reason, unresolved.map(({ message }) => message).join("; "));
+}
+
+/** @returns the name of the first pod whose report meets the condition */
+function podWhere({ observed }: SyncInput, holds: (status: AdminStatus) => boolean): string | undefined {
+  return podResponses(observed).find(({ report }) => holds(report.status))?.pod;
+}
+
+function documentCondition(type: "TrustSynced" | "ConfigSynced", input: SyncInput, name: DocumentName): Decision {
+  const { node, observed } = input;
+  if (observed.pods.length === 0 && node.replicas === 0) return verdict(type, "True", "NoPods", "no pod runs");
+  const document = input.documents?.[name];
+  if (document === undefined) return storedOrPending(type, "no document has been issued");
+  const lagging = podResponses(observed).filter(({ report }) => report.status[name].sequence < document.sequence);
+  const refusing = lagging.find(({ report }) => report.refused?.includes(name));
+  if (refusing !== undefined) return verdict(type, "False", "DocumentRefused", refusedMessage(refusing.pod, name));
+  const [first] = lagging;
+  if (first !== undefined) {
+    const current = first.report.status[name].sequence;
+    const message = `pod ${first.pod} has sequence ${current} of ${document.sequence}; the update takes up to two minutes`;
+    return verdict(type, "False", "Propagating", message);
+  }
+  const [unreachable] = observed.pods.flatMap((pod) => {
+    const report = pod.ready ? reportOf(observed, pod) : undefined;
+    return report?.state === "unreachable" ? [`the admin port of pod ${pod.name} ${report.message}`] : [];
+  });
+  if (unreachable !== undefined) return verdict(type, "Unknown", "PodsUnreachable", unreachable);
+  const known = observed.pods.every((pod) => reportOf(observed, pod)?.state === "answered");
+  if (observed.pods.length === 0 || !known) return storedOrPending(type, "waiting for the pods to report");
+  return allSynced(type, document.sequence);
+}
+
+function allSynced(type: "TrustSynced" | "ConfigSynced", sequence: number): Decision {
+  return verdict(type, "True", "Synced", `all pods have sequence ${sequence}`);
+}
+
+/** The operator and the pod check documents with the same schema, so only different releases can disagree about one. */
+function refusedMessage(pod: string, name: DocumentName): string {
+  return `pod ${pod} refuses the ${name} document and keeps the previous one, probably because it runs a different release; set spec.version to the operator's release, and see kubectl logs ${pod}`;
+}
