@@ -4,10 +4,12 @@
  * @module-tag full
  */
 import { execFile } from "node:child_process";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-node-process.ts";
+import { freePort } from "../testkit/free-port.ts";
 import { releasedProgram } from "../testkit/released-program.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { NodeArchive, sampleFile } from "../testkit/uploads.ts";
@@ -109,6 +111,47 @@ describe.each(VERSIONS)("version $commit", ({ commit, isWhole }) => {
       for (const archive of [formerArchive, currentArchive]) {
         const hasBoth = async () => (await archive.hashes()).toSorted().join() === hashes.join();
         await waitUntil("both archives to have both files", hasBoth, WAIT);
+      }
+    },
+    TEST_MS,
+  );
+
+  test.runIf(isWhole).each(["former", "current"])(
+    "files are copied after the %s version was put back to an older copy of its folder",
+    async (restored) => {
+      const released = await releasedProgram(commit);
+      const [program, other] = restored === "former" ? [released, CURRENT] : [CURRENT, released];
+      await using folder = await tempDir("released-rollback");
+      const [dataDir, older] = [join(folder.path, "data"), join(folder.path, "older")];
+      const place = { program, dataDir, port: await freePort() };
+      await using puller = await startArchiveNode({ program: other });
+      await using copied = new NodeArchive(puller);
+      {
+        await using node = await startArchiveNode(place);
+        await command({ program, node }, "peer", "add", puller.url, "--node-id", puller.nodeId);
+        await copies({ program: other, node: puller }, { program, node });
+      }
+      await cp(dataDir, older, { recursive: true });
+      for (const names of [["forgotten"], ["second", "third"]]) {
+        await rm(dataDir, { recursive: true });
+        await cp(older, dataDir, { recursive: true });
+        const files = names.map((name) => sampleFile({ name, pages: 1 }));
+        // On another port, so that the peer cannot ask before the new files have their numbers.
+        {
+          await using hidden = await startArchiveNode({
+            program,
+            dataDir,
+            args: ["--advertise", `https://127.0.0.1:${place.port}`],
+          });
+          await using archive = new NodeArchive(hidden);
+          for (const { bytes } of files) expect((await archive.upload(bytes)).status).toBe(201);
+        }
+        await using _node = await startArchiveNode(place);
+        const hasAll = async () => {
+          const hashes = await copied.hashes();
+          return files.every(({ sha256 }) => hashes.includes(sha256));
+        };
+        await waitUntil("the new files to be copied", hasAll, WAIT);
       }
     },
     TEST_MS,

@@ -256,6 +256,7 @@ export function oneFileListing(
         ? []
         : [{ seq: 1, op: "have", hash, size, t: 0, media: "application/gzip" }];
       sendJson(response, { epoch: "e", items, next: "e:1", more: false });
-    } else blob(response, range);
+    } else if (path.startsWith("/sync/reconcile")) response.writeHead(404).end();
+    else blob(response, range);
   });
 }

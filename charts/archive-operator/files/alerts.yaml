@@ -133,7 +133,7 @@
   for: 5m
   labels: { severity: critical }
   annotations:
-    summary: "{{ $value }} stored files of {{ $labels.pod }} are damaged, and could not be repaired from a peer"
+    summary: "{{ $value }} stored files of {{ $labels.pod }} are missing or damaged, and could not be repaired from a peer"
     description: >-
       Upload them again, or restore them from a backup. The condition FilesDamaged of the ArchiveNode has the command that names them.
 - alert: ArchiveCopiesTooFew

@@ -16,6 +16,7 @@ import type { Tags } from "./edits/tags.ts";
 import type { FinishedFile } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
 import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
+import type { FileFault } from "./integrity/damaged-files.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { JournalService } from "./services/journal-service.ts";
 import type { MissingResourceService } from "./services/missing-resources.ts";
@@ -64,6 +65,8 @@ export interface BlobInfo extends Omit<CatalogBlob, "sequence" | "collection" | 
   readonly state: BlobState;
   /** Human-readable reason why it `failed`, or why a `captured` file does not become searchable; absent otherwise. */
   readonly reason: string | undefined;
+  /** Set while the stored bytes are missing or damaged. The state is then `failed`. */
+  readonly fault?: FileFault;
   /** Time of the first record, in epoch seconds; absent if unknown. */
   readonly createdSeconds?: number | undefined;
 }
@@ -140,7 +143,7 @@ export interface BlobQueries {
 
 /** A page of a collection's files in the order in which they were added. */
 export interface BlobChanges {
-  /** Identifies the numbering of changes. It changes when the index is rebuilt. */
+  /** Identifies the numbering of changes. See `FeedEpochs`. */
   readonly epoch: string;
   readonly blobs: readonly (BlobInfo & { readonly sequence: number })[];
   /** Files that were withdrawn. Together with the items above they are in the order of their sequence numbers. */
@@ -170,19 +173,19 @@ export interface Inventory {
   readonly withdrawn: readonly string[];
 }
 
-/** What the archive holds, for nodes that copy it. */
+/** What the archive holds, for nodes that copy it. `changes`, `inventory` and `heldOf` omit missing and damaged files. */
 export interface HoldingQueries {
   /**
-   * Oldest first. Has no `blobs` if no file ever had the sequence `after`: the index is older than the caller's cursor.
+   * Oldest first. Has no `blobs` if the list up to `after` is not the one that the caller read in `epoch`.
    */
   changes(
     collection: string,
-    page: { readonly after: number; readonly limit: number },
+    page: { readonly after: number; readonly limit: number; readonly epoch?: string | undefined },
     signal: AbortSignal,
   ): Promise<BlobChanges | { readonly epoch: string; readonly blobs: undefined }>;
   /** The highest sequence of a file that is held; 0 when there is none. */
   lastSequence(signal: AbortSignal): Promise<number>;
-  /** Resolves when the next file is committed, withdrawn, or found to be lost from the bucket. */
+  /** Resolves when the next file is committed, withdrawn, lost or repaired. */
   nextChange(): Promise<void>;
   /** The files added and withdrawn after a sequence. */
   inventory(collection: string, after: number, signal: AbortSignal): Promise<Inventory>;
@@ -211,12 +214,13 @@ export interface HoldingQueries {
 
 /** Stored files, exactly as received. */
 export interface BlobContents {
-  /** All bytes of a small file that some collection holds. Throws `StorageError`. */
-  whole(hash: string): Promise<Uint8Array>;
+  /** All bytes of a small file that some collection holds. Throws `StorageError`, also if the file is damaged. */
+  whole(file: Pick<HeldFile, "hash" | "size">): Promise<Uint8Array>;
   /**
    * Bytes of a blob that the collection holds; `undefined` when it does not. A chunk is valid until the next one is requested.
    *
    * @param range - inclusive offsets; absent: all
+   * @throws {StorageError} if the file is missing or damaged: here, or before the last chunk
    */
   read(
     collection: string,

@@ -114,7 +114,7 @@ export const AdminStatusSchema = Type.Object({
   ),
   /** Absent as for backups. */
   openSearch: Type.Optional(AdminOpenSearchSchema),
-  /** Stored files that are damaged and that neither the bucket nor a peer could repair; absent while there are none. */
+  /** Stored files that are missing or damaged, and not repaired yet; absent while there are none. */
   damaged: Type.Optional(
     Type.Object({
       files: Type.Integer({ minimum: 1 }),

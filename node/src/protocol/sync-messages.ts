@@ -64,6 +64,8 @@ export const ChangesResponseSchema = Type.Object({
   items: Type.Array(Type.Object({ op: Type.String({ maxLength: 32 }) }), { maxItems: SYNC_LIMITS.items }),
   next: Cursor,
   more: Type.Boolean(),
+  /** True if the server rejects cursors that it issued before its data was put back to an older copy. */
+  detects_rollback: Type.Optional(Type.Boolean()),
 });
 export type ChangesResponse = Omit<Static<typeof ChangesResponseSchema>, "items"> & {
   readonly items: readonly Change[];

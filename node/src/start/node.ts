@@ -5,6 +5,8 @@
 import { AccessPolicy } from "../archive/access.ts";
 import { AuditLog } from "../archive/edits/audit-log.ts";
 import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
+import { verifyAll } from "../archive/integrity/verify-all.ts";
+import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
@@ -48,7 +50,7 @@ import { adminListener, admission, probeListener, readerListeners } from "./list
 import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
 import { createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
-import { createPrimaryRecovery } from "./primary-recovery.ts";
+import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
 import {
@@ -298,6 +300,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       backups: buckets.backupsOnDemand,
       restores: buckets.restores,
       free: (...call) => sync.keeping.free(...call),
+      verify: (signal) => verifyAll(services.stored, signal),
       freed: async (signal) => freedRows(await sync.keeping.freed(signal)),
       withdraw: (...call) => sync.keeping.withdraw(...call),
       withdrawPage: async (collection, page, signal) => {
@@ -365,6 +368,12 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       ...(mtls === undefined ? [] : [mtls]),
       ...gossip.components,
       sync,
+      createMemberRepair({
+        members: replicasOf({ loaded, identity }),
+        stored: services.stored,
+        blobs: archive.blobs,
+        logger,
+      }),
       withdrawalRequests.sent,
       comparisons,
       crawls,

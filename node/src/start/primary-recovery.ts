@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../archive/archive.ts";
 import { MissingFiles } from "../archive/replica/missing-files.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
-import { PrimaryRecovery } from "../archive/replica/primary-recovery.ts";
+import { PrimaryRecovery, type ReplicaSource } from "../archive/replica/primary-recovery.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { replicaUrls } from "../archive/replica/replica-urls.ts";
 import { readToken } from "../federation/identity/access-token.ts";
@@ -24,9 +24,8 @@ interface PrimaryRecoveryParts {
 }
 
 export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecovery {
-  const { identity, services, state, logger, restart } = parts;
+  const { services, state, logger, restart } = parts;
   const { config } = parts.loaded;
-  const urls = config.primary === undefined ? [] : replicaUrls(config.primary, config.objectStore !== undefined);
   return new PrimaryRecovery({
     journal: services.journal,
     state,
@@ -40,11 +39,18 @@ export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecov
       logger,
       memory: new ReplicaProgress(dataFiles(config.dataDir).replica),
     }),
-    replicas: urls.map((url) => {
-      // A read replica serves the same member calls as the primary.
-      const connection = new MemberConnection(url, () => certificateKey(identity.keys().tls.cert));
-      const source = createPrimary(connection, () => readToken(identity.tokenFile));
-      return { ...source, url, close: () => connection.close() };
-    }),
+    replicas: replicasOf(parts),
+  });
+}
+
+/** Connections to the pods that may be read replicas of this primary. The caller closes them. */
+export function replicasOf({ loaded, identity }: Pick<PrimaryRecoveryParts, "loaded" | "identity">): ReplicaSource[] {
+  const { primary, objectStore } = loaded.config;
+  const urls = primary === undefined ? [] : replicaUrls(primary, objectStore !== undefined);
+  return urls.map((url) => {
+    // A read replica serves the same member calls as the primary.
+    const connection = new MemberConnection(url, () => certificateKey(identity.keys().tls.cert));
+    const source = createPrimary(connection, () => readToken(identity.tokenFile));
+    return { ...source, url, close: () => connection.close() };
   });
 }

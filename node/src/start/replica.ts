@@ -7,6 +7,7 @@ import { Follower } from "../archive/replica/follower.ts";
 import { createReplicaMetrics } from "../archive/replica/metrics.ts";
 import { createPrimary } from "../archive/replica/primary.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
+import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
 import { createBucketReader } from "../buckets/offload/readers/create-reader.ts";
 import { ReadCounts } from "../buckets/offload/readers/read-counts.ts";
@@ -123,6 +124,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
         ...ofMember(),
         ...shared.status(),
         ...archive.searchStatus(),
+        ...services.stored.damaged.status,
         ...(reader && { objectStore: reader.status() }),
       });
     },
@@ -155,6 +157,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
       ...(reader?.beforeFollower ?? []),
       ...rejoin.components,
       follower,
+      createMemberRepair({ members: [following.primary], stored: services.stored, blobs: archive.blobs, logger }),
       ...(reader?.beforeListeners ?? []),
       ...(openId === undefined ? [] : [openId]),
       // The listeners start once the replica has caught up with the primary.

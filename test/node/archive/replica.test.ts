@@ -6,7 +6,7 @@ import { DOCUMENT_FILES, KEY_FILES } from "../../../node/src/contract/documents.
 import { federationUrl } from "../../../node/src/contract/federation-url.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
-import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { certificateKey } from "../../../node/src/platform/outgoing/spki.ts";
 import { type ArchiveMembers, archiveMembers } from "../../testkit/archive-members.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
@@ -223,6 +223,17 @@ test("a file that the primary cannot read does not block the others, and is repl
   expect((await primary.upload(lost.bytes)).status).toBe(200);
   await held(replica, lost);
   expect(await replica.cdx(lost.urls[0] ?? "")).toHaveLength(1);
+
+  // Each member repairs a file from the other.
+  for (const [place, archive] of [
+    [members.replica, replica],
+    [members.primary, primary],
+  ] as const) {
+    await writeFile(blobPath(dataFiles(place.dataDir).blobs, other.sha256), Buffer.alloc(other.bytes.length));
+    expect((await archive.content(other.sha256)).status).toBe(503);
+    await waitUntil("the repair", async () => (await archive.content(other.sha256)).status === 200, SOON);
+    expect(await place.storedFile(other.sha256)).toEqual(other.bytes);
+  }
 });
 
 test("a primary that lost its volume and started first recovers everything once the replica runs", {

@@ -70,6 +70,8 @@ test.skipIf(S3_PROGRAM === undefined)(
     running.defer(() => reader.stop(signal));
     await reader.searchable(signal);
     expect(await reader.services.blobs.blob("default", file.sha256, signal)).toMatchObject({ state: "searchable" });
-    expect(Buffer.compare(await reader.services.contents.whole(file.sha256), file.bytes)).toBe(0);
+    expect(
+      Buffer.compare(await reader.services.contents.whole({ hash: file.sha256, size: file.bytes.length }), file.bytes),
+    ).toBe(0);
   },
 );

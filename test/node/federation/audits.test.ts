@@ -1,7 +1,8 @@
 /** Audits and promises between archives: who may request them, how often, and how false ones are handled. */
 import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
-import { afterEach, expect, test } from "vitest";
+import { Readable } from "node:stream";
+import { afterEach, expect, test, vi } from "vitest";
 import { auditDigest } from "../../../node/src/protocol/audit.ts";
 import { isPromised } from "../../../node/src/protocol/receipt.ts";
 import { CALLERS, federationApp, storeFile } from "../../testkit/archive-in-process.ts";
@@ -110,7 +111,10 @@ test("a peer with the file passes audits; one with a different copy fails and ca
   await storeFile(node.archive, "default", sample.bytes);
   const { sync, registry } = await auditor(url);
   await eventually("some audits", () => sync.keeping.findings(A).passed >= 3);
-  await writeFile(node.archive.services.stored.pathOf(sample.sha256), Buffer.alloc(sample.bytes.length, 7));
+  // Like an earlier version, which does not verify what it reads.
+  vi.spyOn(node.archive.services.contents, "read").mockImplementation(async (_collection, _hash, range) =>
+    Readable.from([Buffer.alloc(sample.bytes.length, 7).subarray(range?.start, range && range.end + 1)]),
+  );
   await eventually("the fault", () => sync.keeping.findings(A).faults.length > 0);
   expect(sync.keeping.findings(A)).toMatchObject({ passed: 0, faults: [{ hash: sample.sha256, outcome: "wrong" }] });
   expect(await registry.metrics()).toMatch(/archivestream_peer_audits_total\{outcome="wrong"\} [1-9]/);

@@ -46,7 +46,9 @@ test("a file that its holder lost does not block the others", async () => {
   for (const { bytes } of FILES.slice(0, 4)) await storeFile(a.archive, "default", bytes);
   await rm(join(a.dir, "blobs", "sha256", lost.slice(0, 2), lost.slice(2, 4), lost));
   const b = await puller({ address: () => a.url });
-  await untilPolicyLine(b, ({ held, missing }) => held === others.length && missing[0]?.hash === lost);
+  // The holder notices the loss, and stops listing the file.
+  await untilPolicyLine(b, ({ held, wanted }) => held === others.length && wanted === held);
+  expect(a.archive.services.stored.damaged.hashes).toEqual([lost]);
   expect(b.calls.made.filter((call) => call.includes(" /blob/") && !call.includes(lost))).toEqual([]);
 });
 

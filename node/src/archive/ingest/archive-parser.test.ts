@@ -7,6 +7,7 @@ import { httpResponse, pageRecord, warcRecord } from "../../../../test/testkit/w
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { catalogFiles } from "../catalog/calls.ts";
 import { CaptureIndex } from "../catalog/capture-index.ts";
+import { DamagedFiles } from "../integrity/damaged-files.ts";
 import { createFileBlobStore } from "../storage/file-blob-store.ts";
 import { ArchiveParser, parseTimeoutMs } from "./archive-parser.ts";
 import { createIngestService } from "./ingest-service.ts";
@@ -34,6 +35,14 @@ async function openArchive(
     spoolFolder: dataFiles(dataDir).incoming,
     metrics: createIngestMetrics(new Registry()),
     index,
+    integrity: {
+      damaged: new DamagedFiles(
+        "unused",
+        () => 0,
+        () => {},
+      ),
+      replaced: async () => {},
+    },
     committed: () => {},
     withdrawn: () => {},
     onCleanupFailed: () => {},

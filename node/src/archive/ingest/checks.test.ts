@@ -22,6 +22,7 @@ function archive(outcome: object) {
     index: { ...index, commit: async () => ({ sequence: steps.push("commit") }) },
     parser: { parse: async () => outcome },
     metrics: { outcome: () => {}, indexed: () => {}, stored: () => {} },
+    integrity: { replaced: async () => {} },
     spoolFolder: "none",
     committed: () => {},
     monotonicMs: () => 0,

@@ -9,6 +9,7 @@ import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import type { OffloadMark } from "../storage/offload-mark.ts";
@@ -47,6 +48,7 @@ export interface IngestDeps extends WithdrawalDeps {
   readonly blobs: BlobStore;
   readonly parser: Pick<ArchiveParser, "parse" | "parseSmall">;
   readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw">;
+  readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
   readonly spoolFolder: string;
   /** Called after each commit. */
@@ -135,9 +137,14 @@ export function createIngestService(deps: IngestDeps): IngestService {
         }),
       ),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
-    withdraw: (file, options) => withdrawFile(deps, locks, file, options),
-    repair: (file) => whileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
-    offload: (hash, mark) => whileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
+    withdraw: async (file, options) => {
+      const withdrawn = await withdrawFile(deps, locks, file, options);
+      const isListed = deps.integrity.damaged.has(file.hash);
+      if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
+      return withdrawn;
+    },
+    repair: (file) => replaceWhileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
+    offload: (hash, mark) => replaceWhileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
   };
 }
@@ -165,8 +172,8 @@ async function restore(
 }
 
 /** @returns false when no collection holds the file; nothing is done then */
-async function whileHeld(
-  { index }: IngestDeps,
+async function replaceWhileHeld(
+  { index, integrity }: IngestDeps,
   locks: KeyedLock,
   hash: string,
   work: () => Promise<void>,
@@ -174,6 +181,7 @@ async function whileHeld(
   using _held = await locks.lock(hash);
   if (!(await index.read("holds", hash))) return false;
   await work();
+  await integrity.replaced(hash);
   return true;
 }
 
@@ -217,6 +225,7 @@ async function settle(
     const receipt = isRead ? await handleDuplicate(received, held) : await store(deps, received, request, held);
     if (receipt.created) deps.metrics.indexed((deps.monotonicMs() - completeMs) / 1000);
     await received.settle();
+    await deps.integrity.replaced(received.hash);
     return receipt;
   } catch (error) {
     await rollBack(deps, received);

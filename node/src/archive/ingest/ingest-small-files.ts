@@ -5,6 +5,7 @@
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
 import type { Commit } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
+import type { FileIntegrity } from "../integrity/file-integrity.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import type { ArchiveParser, SmallParseResult } from "./archive-parser.ts";
 import { checkSound, checkWithdrawn } from "./checks.ts";
@@ -30,6 +31,7 @@ export interface TakeSmallDeps {
   readonly blobs: Pick<BlobStore, "keepAll" | "markUnsettled">;
   readonly parser: Pick<ArchiveParser, "parseSmall">;
   readonly index: Pick<CaptureIndex, "read" | "commit">;
+  readonly integrity: Pick<FileIntegrity, "damaged">;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
   readonly metrics: IngestMetrics;
@@ -54,6 +56,8 @@ export async function ingestSmallFiles(
   // Lock in hash order to avoid deadlocks.
   for (const hash of files.map((file) => file.hash).toSorted()) held.use(await locks.lock(hash));
   const outcomes = await knownFiles(deps.index, files, request.collection);
+  // Ingesting a file individually also repairs the stored one.
+  for (const { hash } of files) if (deps.integrity.damaged.has(hash)) outcomes.set(hash, "alone");
   const fresh = files.filter(({ hash }) => !outcomes.has(hash));
   const readings = await deps.parser.parseSmall(fresh.map(({ bytes }) => bytes));
   const ready: ReadyFile[] = [];

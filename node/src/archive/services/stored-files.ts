@@ -1,12 +1,20 @@
-import type { ListedBlob, LocalBlob } from "../storage/blob-store.ts";
+import type { DamageList } from "../integrity/damaged-files.ts";
+import type { CatalogFile } from "../integrity/file-integrity.ts";
+import type { LocalBlob } from "../storage/blob-store.ts";
 
 /** Gives access to stored files by hash alone, for verifying and repairing them. */
 export interface StoredFiles {
-  /** All files, in no particular order. */
-  list(): AsyncIterable<ListedBlob>;
-  /** The same without those whose bytes are in a bucket only. */
+  /** The files that are known to be missing or damaged. */
+  readonly damaged: DamageList;
+  /** All files of the catalog, oldest first, once for each collection that has them. */
+  all(signal: AbortSignal): AsyncIterable<CatalogFile>;
+  /** Whether its bytes are on the volume. */
+  isLocal(hash: string): Promise<boolean>;
+  /** See `FileIntegrity.check`. */
+  check(hash: string, signal: AbortSignal): Promise<boolean>;
+  /** The files on the volume, in no particular order. */
   listLocal(): AsyncIterable<LocalBlob>;
-  /** The stored bytes, unverified. @throws {StorageError} `BLOB_MISSING` */
+  /** The stored bytes. @throws {StorageError} if the file is missing or damaged: here, or before the last chunk */
   read(hash: string): Promise<AsyncIterable<Uint8Array>>;
   /** Its size when it was received; `undefined` if no collection holds it. */
   sizeOf(hash: string, signal: AbortSignal): Promise<number | undefined>;

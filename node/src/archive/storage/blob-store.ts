@@ -39,6 +39,16 @@ export interface LocalBlob extends ListedBlob {
   readonly lastReadMs: number;
 }
 
+/** What the volume says about a stored file, without reading it. */
+export interface StoredState {
+  /** Bytes. */
+  readonly size: number;
+  /** False if the bytes are only in a bucket. */
+  readonly isLocal: boolean;
+  /** Changes whenever the file is written or replaced. */
+  readonly version: string;
+}
+
 export interface BlobStore {
   /** Call once, before any other method. @throws {StorageError} `DISK_FULL`, `DISK_READ_ONLY` */
   prepare(): Promise<void>;
@@ -69,7 +79,7 @@ export interface BlobStore {
   /** Stops background work. */
   stop(): Promise<void>;
   /**
-   * Replaces a damaged file with a flushed file of this hash on the store's volume. Open readers keep the old file.
+   * Replaces a missing or damaged file with a flushed file of this hash on the store's volume. Open readers keep the old file.
    * Durable.
    */
   repair(file: { readonly path: string; readonly hash: string }): Promise<void>;
@@ -86,6 +96,8 @@ export interface BlobStore {
   open(hash: string): Promise<FileSource>;
   /** Whether it is there, on the volume or by a mark. */
   has(hash: string): Promise<boolean>;
+  /** @returns `undefined` if there is neither a file nor a readable mark */
+  stateOf(hash: string): Promise<StoredState | undefined>;
   /** The location of an offloaded file; `undefined` if it is on the volume. */
   markOf(hash: string): Promise<OffloadMark | undefined>;
   /**

@@ -24,6 +24,8 @@ export interface StorageErrorDetails {
   readonly BUCKET_LOST: { readonly hash: string };
   /** The file of this hash does not hold a record where the index has one: it changed after it was stored. */
   readonly BLOB_DAMAGED: { readonly hash: string; readonly offset: number; readonly reason: string };
+  /** The file of this hash has other content, or cannot be read. */
+  readonly BLOB_CORRUPT: { readonly hash: string; readonly reason: string };
   /** The index is intact but did not respond in time. */
   readonly INDEX_SLOW: { readonly afterMs: number };
 }
@@ -50,12 +52,27 @@ const MESSAGES: { readonly [C in StorageErrorCode]: (details: StorageErrorDetail
     `the bucket of the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket and prefix as before; otherwise upload the file again, or restore it from a backup`,
   BLOB_DAMAGED: ({ hash, offset, reason }) =>
     `the archived file ${hash} is damaged at byte ${offset} (${reason}): restore it from a backup`,
+  BLOB_CORRUPT: ({ hash, reason }) =>
+    `the archived file ${hash} is damaged (${reason}): upload it again, or restore it from a backup`,
   INDEX_SLOW: ({ afterMs }) =>
     `the index did not respond within ${Math.round(afterMs / 1000)} s: check the volume and what else uses it`,
 };
 
 export const StorageError = errorKind<StorageErrorDetails>("StorageError", MESSAGES);
 export type StorageError<C extends StorageErrorCode = StorageErrorCode> = CodedErrorOf<StorageErrorDetails, C>;
+
+const FILE_FAULTS: ReadonlySet<StorageErrorCode> = new Set([
+  "BLOB_MISSING",
+  "BLOB_DAMAGED",
+  "BLOB_CORRUPT",
+  "BUCKET_LOST",
+  "DISK_FAILED",
+]);
+
+/** Whether reading a stored file failed because of that file, and not because a bucket or the node is unavailable. */
+export function isFileFault(error: unknown): error is StorageError {
+  return error instanceof StorageError && FILE_FAULTS.has(error.code);
+}
 
 /** Codes of failures that a file and a reason describe. */
 type Described =

@@ -11,13 +11,13 @@
  */
 
 import { createHash, randomUUID } from "node:crypto";
-import { type FileHandle, mkdir, open, readdir, rename, rm, statfs, unlink, writeFile } from "node:fs/promises";
+import { type FileHandle, mkdir, open, readdir, rename, rm, stat, statfs, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
-import { type FileSource, openFileSource } from "../warc/byte-source.ts";
+import { type FileSource, fileVersion, openFileSource } from "../warc/byte-source.ts";
 import { listBlobs, listLocalBlobs, sizeOf } from "./blob-listing.ts";
-import type { BlobStore, ReceivedBlob } from "./blob-store.ts";
+import type { BlobStore, ReceivedBlob, StoredState } from "./blob-store.ts";
 import { StorageError, storageErrorOf } from "./errors.ts";
 import { type OffloadMark, readMark, removeMark, replaceByMark } from "./offload-mark.ts";
 import { PACK, Packs } from "./packs.ts";
@@ -55,8 +55,12 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     claim: (file) => claimed(file, places),
     repair: async ({ path, hash }) => {
       try {
+        const folder = dirname(pathOf(hash));
+        const made = await mkdir(folder, { recursive: true });
         await rename(path, pathOf(hash));
-        await syncFolder(dirname(pathOf(hash)));
+        await syncFolder(folder);
+        if (made === undefined) return;
+        for (const parent of [dirname(folder), blobTree(blobs), blobs, options.dataDir]) await syncFolder(parent);
       } catch (error) {
         throw storageErrorOf(error, path) ?? error;
       }
@@ -65,6 +69,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     markUnsettled: (hash) => markUnsettled(hash, places),
     open: (hash) => openBlob(hash, pathOf(hash), options.openFile ?? openFileSource),
     has: async (hash) => ((await sizeOf(pathOf(hash))) ?? (await readMark(pathOf(hash)))) !== undefined,
+    stateOf: (hash) => stateOf(pathOf(hash)),
     markOf: async (hash) => ((await sizeOf(pathOf(hash))) === undefined ? readMark(pathOf(hash)) : undefined),
     offload: async (hash, mark) => {
       try {
@@ -312,6 +317,20 @@ async function keep({ path, size }: ReceivedFile, place: string, listed: Set<str
   }
 }
 
+/** Codes for a file that is not there, or cannot be reached through its folders. */
+const UNREACHABLE: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "EACCES", "EIO"]);
+
+async function stateOf(place: string): Promise<StoredState | undefined> {
+  const unlessGone = (error: unknown): undefined => {
+    if (error instanceof SyntaxError || UNREACHABLE.has((error as NodeJS.ErrnoException).code)) return undefined;
+    throw storageErrorOf(error, place) ?? error;
+  };
+  const stats = await stat(place).catch(unlessGone);
+  if (stats !== undefined) return { size: stats.size, isLocal: true, version: fileVersion(stats) };
+  const mark = await readMark(place).catch(unlessGone);
+  return mark && { size: mark.size, isLocal: false, version: `${mark.key} ${mark.etag}` };
+}
+
 /** Opens a blob for reading. Every error names the blob. */
 async function openBlob(
   hash: string,
@@ -321,8 +340,14 @@ async function openBlob(
   try {
     return withErrorContext(await openFile(path), hash);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") {
-      throw new StorageError("BLOB_MISSING", { hash }, { cause: error });
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ENOTDIR") throw new StorageError("BLOB_MISSING", { hash }, { cause: error });
+    if (code === "EACCES") {
+      throw new StorageError(
+        "BLOB_CORRUPT",
+        { hash, reason: "the node has no permission to read it" },
+        { cause: error },
+      );
     }
     throw storageErrorOf(error, path) ?? error;
   }

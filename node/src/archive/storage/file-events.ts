@@ -1,5 +1,5 @@
 /**
- * Notifies waiters when a file is committed, withdrawn or lost from the bucket, and when the journal gets new lines.
+ * Notifies waiters when a file is committed, withdrawn, lost or repaired, and when the journal gets new lines.
  */
 export class FileEvents {
   #next = Promise.withResolvers<void>();

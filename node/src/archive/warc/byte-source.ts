@@ -1,4 +1,5 @@
 /** Reads stored bytes by position: from an open file, or through a sliding window over any source. */
+import type { Stats } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import type { ByteSource } from "./record.ts";
 
@@ -10,14 +11,21 @@ const SENT_BYTES = 1 << 18;
 
 export interface FileSource extends ByteSource, AsyncDisposable {
   readonly path: string;
+  /** Of a file on the volume: its `fileVersion` when it was opened. */
+  readonly version?: string;
+}
+
+/** Changes whenever a file is written or replaced. */
+export function fileVersion({ ino, size, mtimeMs, ctimeMs }: Stats): string {
+  return `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
 }
 
 /** @throws the system's error (`ENOENT`, `EACCES`, `EISDIR`, …) when the file cannot be opened */
 export async function openFileSource(path: string): Promise<FileSource> {
   const handle = await open(path, "r");
   try {
-    const { size } = await handle.stat();
-    return fileSource(path, handle, size);
+    const stats = await handle.stat();
+    return { ...fileSource(path, handle, stats.size), version: fileVersion(stats) };
   } catch (error) {
     await handle.close();
     throw error;

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -35,7 +36,14 @@ test.each([
   const backups = createBackups({
     config: { dataDir: folder.path, backup: { destination: folder.path } } as NodeConfig,
     stored: {
-      list: async function* () {},
+      damaged: new DamagedFiles(
+        "unused",
+        () => 0,
+        () => {},
+      ),
+      all: async function* () {},
+      isLocal: unexpected,
+      check: unexpected,
       listLocal: async function* () {},
       read: unexpected,
       sizeOf: unexpected,

@@ -75,7 +75,8 @@ export async function restoreWithdrawals(
   const unknown = restored.filter((withdrawal) => !known.has(withdrawalFact(keyOf(withdrawal))));
   await copyConcurrently(unknown, async ({ collection, hash }) => {
     signal.throwIfAborted();
-    if (!isOwn && (await holdings.heldOf(collection, [hash], signal)).has(hash)) return;
+    // Also a file that is damaged here, which may still be repaired.
+    if (!isOwn && (await holdings.filesOf([hash], signal)).some((file) => file.collection === collection)) return;
     await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true });
   });
 }

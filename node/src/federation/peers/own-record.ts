@@ -1,7 +1,8 @@
 /**
  * The node's own peer record. It is created on first use and persisted with its sequence number. It is reissued when
  * its content changes or a third of its lifetime has passed. Other nodes accept a record only if its sequence number is
- * higher than that of the one they have.
+ * higher than that of the one they have. So it is also reissued after each start: the data folder may be an older copy,
+ * and peers may have a later record with another address.
  */
 import { readFile } from "node:fs/promises";
 import Value from "typebox/value";
@@ -74,17 +75,25 @@ export class OwnRecord {
 
   async #currentOrNew(): Promise<SignedPeerRecord> {
     const { file, keys, nowMs } = this.#source;
-    if (!this.#isLoaded) {
+    const isFirst = !this.#isLoaded;
+    if (isFirst) {
       this.#kept = await readOwnRecord(file);
       this.#isLoaded = true;
     }
     const content = this.#content();
-    if (this.#kept !== undefined && isCurrent(this.#kept.record, content, nowMs())) return this.#kept;
+    const valid = this.#kept !== undefined && isCurrent(this.#kept.record, content, nowMs()) ? this.#kept : undefined;
+    if (valid !== undefined && !isFirst) return valid;
     const issuedAt = nowMs();
     const seq = Math.max((this.#kept?.record.seq ?? 0) + 1, issuedAt);
     const times = { issued_at: issuedAt, expires_at: issuedAt + ASFP_LIMITS.recordLifetimeMs };
     const signed = signPeerRecord({ ...content, seq, ...times }, keys().serviceKey);
-    await writeDurably(file, `${JSON.stringify(signed)}\n`);
+    try {
+      await writeDurably(file, `${JSON.stringify(signed)}\n`);
+    } catch (error) {
+      // On a full volume, the stored record still serves.
+      if (valid === undefined) throw error;
+      return valid;
+    }
     this.#kept = signed;
     return signed;
   }

@@ -58,7 +58,7 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
   );
   const damaged = count(
     "stored_files_damaged_total",
-    "Stored files found corrupt on the volume: repaired (mended), or still damaged",
+    "Stored files found missing or damaged: repaired (mended), or still damaged",
     "outcome",
     ["mended", "damaged"],
   );
@@ -103,7 +103,7 @@ function gauges(registry: Registry): Pick<SyncMetrics, "watchBans" | "watchDamag
     watchDamaged: collectedGauge(
       registry,
       "archivestream_damaged_files",
-      "Stored files that are damaged and that neither the bucket nor a peer could repair",
+      "Stored files that are missing or damaged, and not repaired yet",
     ),
     watchMissing: missingFiles(registry),
     watchLate: collectedGauge(

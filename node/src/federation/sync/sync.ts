@@ -8,10 +8,12 @@ import type {
   BlobContents,
   HoldingQueries,
   IntakeService,
+  OffloadService,
   StoredFiles,
   WithdrawalService,
 } from "../../archive/archive.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
+import { repairFiles } from "../../archive/integrity/repair-files.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { AdminPolicies, MissingReason } from "../../contract/federation-reports.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -30,11 +32,12 @@ import type { PeerPiecesDeps } from "./pieces/peer-pieces.ts";
 import type { Blamed } from "./pieces/verdict.ts";
 import { Announcements } from "./policies/announcements.ts";
 import { DryRuns } from "./policies/dry-runs.ts";
+import { LocalChanges } from "./policies/local-changes.ts";
 import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
 import { Puller } from "./policies/puller.ts";
 import { type FeedPosition, Inventories } from "./reconcile/inventories.ts";
-import { DamagedFiles } from "./repair/damaged-files.ts";
-import { SCRUB_PACE, type ScrubDeps, type ScrubPace, scrub } from "./repair/scrub.ts";
+import { type RepairSources, repairPass } from "./repair/repair-sources.ts";
+import { SCRUB_PACE, type ScrubPace, scrub } from "./repair/scrub.ts";
 import { AUDIT_PACE, type AuditPace } from "./replication/audits.ts";
 import type { CopyKeeping } from "./replication/copy-keeping.ts";
 import type { CopySites } from "./replication/copy-placement.ts";
@@ -49,6 +52,7 @@ export interface SyncParts extends FederationSource {
     readonly holdings: HoldingQueries;
     readonly intake: IntakeService;
     readonly stored: StoredFiles;
+    readonly offloads: Pick<OffloadService, "filesAfter">;
     readonly contents: BlobContents;
     readonly withdrawals: WithdrawalService;
     readonly edits: EditService;
@@ -62,7 +66,7 @@ export interface SyncParts extends FederationSource {
   readonly bans: Pick<Bans, "note" | "of" | "peers">;
   readonly sites: CopySites;
   readonly metrics: SyncMetrics;
-  readonly fromBucket: ScrubDeps["fromBucket"];
+  readonly fromBucket: RepairSources["fromBucket"];
   /** Replaces `SCRUB_PACE`. */
   readonly scrubPace?: ScrubPace;
   /** Replaces `AUDIT_PACE`. */
@@ -97,7 +101,7 @@ export interface Sync extends Component {
   /** Applies the `serve` bandwidth limit, shared by all peers, to a stream of bytes. */
   readonly slowed: NodeThrottles["serve"]["slowed"];
   readonly keeping: CopyKeeping;
-  readonly damaged: Pick<DamagedFiles, "status" | "hashes">;
+  readonly damaged: StoredFiles["damaged"];
 }
 
 /** Very low, because a peer may serve many readers under a low bandwidth limit, one kibibyte at a time. */
@@ -115,11 +119,26 @@ export function createSync(parts: SyncParts): Sync {
   const throttles = nodeThrottles(federation, CLOCKS);
   const copies = createCopies({ ...parts, lists: peerLists, lifetime: lifetime.signal }, () => puller);
   const dryRuns = createDryRuns(parts, peerLists, copies.placement);
-  const puller: Puller = createPuller({ ...parts, ...copies, ...throttles, inventories, partial, peerLists });
+  const changes: LocalChanges = new LocalChanges({
+    ...archive,
+    store: copies.store,
+    isAnyMissing: () => puller.targets.some(({ counts }) => counts.total > 0),
+    wake: () => puller.wake(),
+    logger: parts.logger,
+  });
+  const { puller, items } = createPuller({
+    ...parts,
+    ...copies,
+    ...throttles,
+    inventories,
+    partial,
+    peerLists,
+    changes,
+  });
   const follower = new PolicyFollower(parts, { policies: puller, announcements, dryRuns });
   metrics.watchBans(() => parts.bans.peers.length);
-  const damaged = new DamagedFiles(dataFiles(config.dataDir).damaged);
-  metrics.watchDamaged(() => damaged.hashes.length);
+  const { damaged } = archive.stored;
+  metrics.watchDamaged(() => damaged.size);
   let checking: Promise<unknown> | undefined;
   metrics.watchMissing((reason) => missingOf(puller, reason));
   metrics.watchLate(() => lateCopies(puller, copies.store));
@@ -127,9 +146,8 @@ export function createSync(parts: SyncParts): Sync {
     name: "sync",
     start: async () => {
       if (!config.capabilities.includes("store")) return;
-      await damaged.load();
       follower.start();
-      checking = runBackgroundTasks({ ...parts, ...throttles, damaged }, copies, lifetime.signal);
+      checking = runBackgroundTasks({ ...parts, ...throttles, items, changes }, copies, lifetime.signal);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
@@ -150,15 +168,24 @@ export function createSync(parts: SyncParts): Sync {
   };
 }
 
-/** Runs the background tasks: scrubbing, audits and monitoring of peer availability. */
+/** Runs the background tasks: scrubbing, repairs, audits and monitoring of peer availability. */
 function runBackgroundTasks(
-  parts: ScrubParts,
+  parts: BackgroundParts,
   { keeping, placement }: Copies,
   lifetime: AbortSignal,
 ): Promise<unknown> {
   const { scrubPace = SCRUB_PACE, auditPace = AUDIT_PACE } = parts;
-  const scrubbing = scrub(scrubDeps(parts), scrubPace, lifetime);
-  return Promise.all([scrubbing, keeping.run(auditPace, lifetime), placement.run(lifetime)]);
+  const { archive, metrics, logger } = parts;
+  const { stored } = archive;
+  const sources = repairSources(parts);
+  const repairs = { stored, logger, ...CLOCKS, found: metrics.scrubbed, againMs: scrubPace.againMs };
+  return Promise.all([
+    scrub({ stored, logger }, scrubPace, lifetime),
+    repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
+    parts.changes.run(lifetime),
+    keeping.run(auditPace, lifetime),
+    placement.run(lifetime),
+  ]);
 }
 
 /** Compares a collection of this archive with a peer's. */
@@ -205,9 +232,10 @@ interface PullerParts extends SyncParts, Pick<Copies, "store" | "placement">, Pi
   readonly inventories: Inventories;
   readonly partial: PartialFiles;
   readonly peerLists: PeerLists;
+  readonly changes: LocalChanges;
 }
 
-function createPuller(parts: PullerParts): Puller {
+function createPuller(parts: PullerParts): { readonly puller: Puller; readonly items: ItemFetch } {
   const { config, archive, calls, metrics, logger, inventories, partial, store } = parts;
   const folder = dataFiles(config.dataDir).transfers;
   const clocks = { nowMs: CLOCKS.nowMs, random: () => Math.random() };
@@ -262,6 +290,8 @@ function createPuller(parts: PullerParts): Puller {
     store,
     own: () => ({ nodeId: parts.signer().nodeId, collections: [...access.keys()] }),
     placed: parts.placement.placed,
+    review: parts.placement.review,
+    damagedIn: parts.changes.damagedIn,
     lists: parts.peerLists,
     replication: parts.replication,
     items,
@@ -277,7 +307,7 @@ function createPuller(parts: PullerParts): Puller {
     accessOf: (name) => access.get(name) ?? "Public",
     isBanned: (peer) => parts.bans.of(peer) !== undefined,
   });
-  return puller;
+  return { puller, items };
 }
 
 function blame({ metrics, bans, logger }: SyncParts, hash: string, { peer, fault }: Blamed): void {
@@ -289,17 +319,19 @@ function blame({ metrics, bans, logger }: SyncParts, hash: string, { peer, fault
   logger.warn({ peer, until, faults: ban.faults }, "banned a peer for a day because it sent bad data");
 }
 
-interface ScrubParts extends SyncParts, Pick<NodeThrottles, "repair">, Pick<ScrubDeps, "damaged"> {}
+interface BackgroundParts extends SyncParts, Pick<NodeThrottles, "repair"> {
+  readonly items: ItemFetch;
+  readonly changes: LocalChanges;
+}
 
-function scrubDeps(parts: ScrubParts): ScrubDeps {
-  const { config, archive, calls, fromBucket, federation, metrics, logger, repair, damaged } = parts;
+function repairSources(parts: BackgroundParts): RepairSources {
+  const { config, archive, calls, fromBucket, federation, logger, repair, items } = parts;
   return {
     fromBucket,
-    damaged,
+    claim: (hash) => items.claim(hash),
     calls,
     logger,
     stored: archive.stored,
-    found: metrics.scrubbed,
     throttle: repair,
     pace: PACE,
     monotonicMs: CLOCKS.monotonicMs,

@@ -18,6 +18,8 @@ export function dataFiles(dataDir: string) {
     /** Changes made by commands while the node was stopped; the next start moves them into the journal. */
     changes: at("changes.ndjson"),
     catalog: at("catalog.db"),
+    /** Where earlier runs of the node ended, by which it recognises cursors from before a rollback. */
+    feedEpochs: at("feed-epochs.json"),
     fullText: at("fulltext.db"),
     /** Which pages and captures OpenSearch has, and texts that wait to be sent to it. */
     openSearch: at("opensearch.db"),
@@ -60,7 +62,7 @@ export function dataFiles(dataDir: string) {
     diverged: at("diverged"),
     /** Hashes of files that a restored backup listed but did not contain; deleted once all are present. */
     lacking: at("lacking-files.txt"),
-    /** Hashes of damaged files that could not be repaired; deleted when there are none. */
+    /** Hashes of missing and damaged files that are not repaired yet; deleted when there are none. */
     damaged: at("damaged-files.txt"),
     /**
      * On a read replica: when it first caught up, and the files that the primary could not serve. On a primary that

@@ -118,7 +118,7 @@ async function* contentOf(hash: string, stored: PackageParts["stored"]): AsyncGe
 /**
  * Errors that affect a single file. An unavailable bucket is not included, because the package would lack most files.
  */
-const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BUCKET_LOST", "DISK_FAILED"]);
+const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BLOB_CORRUPT", "BUCKET_LOST", "DISK_FAILED"]);
 
 /** The content of a file as far as it can be read. */
 async function* untilLost(

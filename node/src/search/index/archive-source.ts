@@ -13,10 +13,11 @@ import { surt } from "../../archive/captures/surt.ts";
 import type { CatalogReads } from "../../archive/catalog/calls.ts";
 import { catalogQueries } from "../../archive/catalog/queries.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { verifiedChunks } from "../../archive/integrity/verified-chunks.ts";
 import { StoredFileOpener } from "../../archive/s3/stored-file-opener.ts";
 import { openForReading } from "../../archive/storage/database.ts";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import type { FileSource } from "../../archive/warc/byte-source.ts";
+import { chunksFrom, type FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { fieldOf } from "../../archive/warc/headers.ts";
@@ -88,6 +89,9 @@ async function* capturesOf(
     row = rows.next();
     if (row.done === true) return;
   }
+  // A capture was not found at its place. This throws if the file has changed, so that it is indexed after its repair.
+  for await (const _chunk of verifiedChunks(chunksFrom(source, 0), { hash, size: source.size }))
+    signal.throwIfAborted();
 }
 
 async function* capturesAt(

@@ -3,7 +3,7 @@
  * resumes in the middle of a blob. A blob that cannot be read, or that repeatedly crashed the thread, is set aside, so
  * that it does not stop the others.
  */
-import { StorageError } from "../../archive/storage/errors.ts";
+import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { BLOBS_PER_LISTING, CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
 import { type BlobDeps, indexBlob, reasonOf, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
@@ -79,7 +79,10 @@ const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs
 
 /** The marker stored with a blob that is set aside. It decides when the blob is retried. */
 const retryMarker = (deps: FollowDeps, error: unknown): string =>
-  isBucketError(error) ? bucketTurn(deps) : deps.program;
+  // A missing or damaged file may be repaired, so it is retried like one in an unavailable bucket.
+  isBucketError(error) || isFileFault(error) || (error as NodeJS.ErrnoException | undefined)?.code === "ENOENT"
+    ? bucketTurn(deps)
+    : deps.program;
 
 function isBucketError(error: unknown): error is StorageError {
   return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "BUCKET_LOST");

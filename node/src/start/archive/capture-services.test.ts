@@ -13,7 +13,10 @@ test.each([
   ["excluded", { cutoff: undefined, exclude: ["com,example)/"] }, []],
 ])("captures that are %s are in no list, of their collection or of all", async (_why, rules, shown) => {
   const { captureLists } = captureServices(
-    { index: memoryCaptures(CAPTURES) as CaptureIndex, blobs: { open: () => Promise.reject(new Error("not read")) } },
+    {
+      index: memoryCaptures(CAPTURES) as CaptureIndex,
+      integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {} },
+    },
     (name) => ({ name, ...rules }),
   );
   for (const name of ["web", "memento"]) {

@@ -6,6 +6,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type {
   CaptureListService,
@@ -13,8 +14,7 @@ import type {
   RawCaptureService,
 } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import type { BlobStore } from "../../archive/storage/blob-store.ts";
-import { StorageError } from "../../archive/storage/errors.ts";
+import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { CdxError } from "../../replay/cdx/errors.ts";
@@ -27,7 +27,7 @@ import { findResource } from "../../web/responses/find-requested-capture.ts";
 
 interface Parts {
   readonly index: CaptureIndex;
-  readonly blobs: Pick<BlobStore, "open">;
+  readonly integrity: Pick<FileIntegrity, "open" | "suspect">;
 }
 
 type ScopeOf = (collection: string) => AccessScope | undefined;
@@ -145,31 +145,39 @@ function listed({ collection = "", timestamp, url, mime, status, digest, hash }:
   return { collection, timestamp, url, mime, status, digest, file: hash };
 }
 
-function captureService({ blobs }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
+function captureService({ integrity }: Parts, reading: (where: string | View) => Reading): RawCaptureService {
   return {
     nearest: async (where, timestamp, url, signal, use) => {
       const { captures, scope } = reading(where);
       let opened = "";
       const open = (hash: string) => {
         opened = hash;
-        return blobs.open(hash);
+        return integrity.open(hash);
+      };
+      const reported = (error: unknown): unknown => {
+        const named = inFile(error, opened);
+        if (isFileFault(named)) integrity.suspect(opened);
+        return named;
       };
       try {
         const deps = { captures, scopeOf: () => scope, open };
         const capture = await nearestCapture(deps, scope.name, { url, timestamp, use }, signal);
-        return capture && { ...capture, body: namingFile(capture.body, opened) };
+        return capture && { ...capture, body: withErrors(capture.body, reported) };
       } catch (error) {
-        throw inFile(error, opened);
+        throw reported(error);
       }
     },
   };
 }
 
-async function* namingFile(body: AsyncIterable<Uint8Array>, hash: string): AsyncGenerator<Uint8Array, void> {
+async function* withErrors(
+  body: AsyncIterable<Uint8Array>,
+  errorOf: (error: unknown) => unknown,
+): AsyncGenerator<Uint8Array, void> {
   try {
     yield* body;
   } catch (error) {
-    throw inFile(error, hash);
+    throw errorOf(error);
   }
 }
 

@@ -12,6 +12,8 @@ import { Indexer, type IndexerEvent, type IndexerOptions } from "../../search/in
 import type { FullTextMetrics } from "../../search/index/metrics.ts";
 
 export interface IndexingParts {
+  /** Called for a file that could not be indexed, which may be missing or damaged. */
+  readonly suspect: (hash: string) => void;
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly state: NodeState;
@@ -34,7 +36,7 @@ const POLL_MS = 5_000;
 const INDEXER = { stallMs: 120_000, heapMb: 1_024 };
 
 export function createIndexing(
-  { config, logger, state, onFailure }: IndexingParts,
+  { config, logger, state, onFailure, suspect }: IndexingParts,
   { metrics, isReported, onEvent, ...target }: IndexingOptions,
 ): Indexing & Pick<Indexer, "rebuild"> {
   const files = dataFiles(config.dataDir);
@@ -59,7 +61,9 @@ export function createIndexing(
   const report = (event: IndexerEvent): void => {
     metrics.observe(event);
     if (event.kind === "unread" || event.kind === "renewing") logDocumentEvent(logger, event);
-    if (event.kind === "failed") logger.warn({ hash: event.hash, reason: event.reason }, "file is not searchable");
+    if (event.kind !== "failed") return;
+    logger.warn({ hash: event.hash, reason: event.reason }, "file is not searchable");
+    suspect(event.hash);
   };
   const indexer = new Indexer(
     {

@@ -5,6 +5,7 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import { scopeOf } from "../../archive/catalog/access.ts";
 import { catalogFiles } from "../../archive/catalog/calls.ts";
 import { CaptureIndex } from "../../archive/catalog/capture-index.ts";
+import { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
 import type { JournalEntry } from "../../archive/catalog/journal.ts";
 import { ChecksumThread } from "../../archive/checksums/checksums.ts";
 import { CollectionList } from "../../archive/collections/collection-list.ts";
@@ -37,6 +38,7 @@ import { PageRewriter } from "../../replay/page-rewriter.ts";
 import { ENDED_LOGIN_KIND } from "../../web/login/ended-logins.ts";
 import { TOKEN_KIND } from "../../web/login/personal-tokens.ts";
 import { createFullText, type FullText } from "./full-text.ts";
+import { createIntegrity } from "./integrity.ts";
 import { createServices, type Engines } from "./services.ts";
 
 export interface ArchiveParts {
@@ -55,8 +57,8 @@ export interface ArchiveParts {
 /** The archive as one component: started before the listeners, stopped after them. */
 export interface Archive extends Component {
   readonly services: ArchiveServices;
-  /** For a member that applies journal lines whose files stay in the bucket. */
-  readonly blobs: Pick<BlobStore, "has" | "link">;
+  /** For a member that applies journal lines whose files stay in the bucket, or repairs a file from another member. */
+  readonly blobs: Pick<BlobStore, "has" | "link" | "checkRoom" | "receive">;
   readonly searchStatus: FullText["status"];
   /** Imports files that are not in the journal. Call it after the start. */
   readonly adopt: (rules: AdoptionRules, signal: AbortSignal) => Promise<Adoption>;
@@ -113,6 +115,8 @@ export function openArchive(parts: ArchiveParts): Archive {
     readers: THREADS.readers,
     onDamage: (error) => reportIndex(error.message),
   });
+  const { integrity, watch } = createIntegrity({ dataDir, blobs, index, fileEvents, logger });
+  const epochs = new FeedEpochs(dataFiles(dataDir).feedEpochs);
   const parser = new ArchiveParser(THREADS.parsers, parseTimeoutMs, { objectStore });
   const { checksums: file, blobs: folder } = dataFiles(dataDir);
   const checksums = new ChecksumThread({ file, blobs: folder, objectStore });
@@ -122,11 +126,11 @@ export function openArchive(parts: ArchiveParts): Archive {
     (collection) => withdrawnPages.hiddenIn(collection),
   );
   const fullText = createFullText(
-    { ...parts, catalog: index, onFailure: (error) => volume.failed(error) },
+    { ...parts, catalog: index, suspect: integrity.suspect, onFailure: (error) => volume.failed(error) },
     scopes,
     (...requested) => tags.keysOf(...requested),
   );
-  const ingest = createIngest(parts, { blobs, index, parser, fullText, fileEvents });
+  const ingest = createIngest(parts, { blobs, index, integrity, parser, fullText, fileEvents });
   const edits = new Edits({
     store: async (edited) => {
       await guardWrite({ index, volume }, () => index.edit({ edits: edited, journalEnd: undefined }));
@@ -146,6 +150,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const report = (event: RecoveryEvent) => reportRecovery(parts, missing, event);
   const stop = async (): Promise<void> => {
     volume.stop();
+    await watch.stop();
     await fullText.stop();
     await parser.close();
     await pages.close();
@@ -162,6 +167,8 @@ export function openArchive(parts: ArchiveParts): Archive {
         await index.open(signal);
         // Also flushes the entry of the journal, which the index has just created.
         await syncFolder(dataDir);
+        await beginEpoch(epochs, index, logger, signal);
+        await watch.load();
         await recover(recoveryDeps({ blobs, index, ingest, edited, report }, signal), signal);
         await edits.start(signal);
         const undeclared = undeclaredMessage(
@@ -172,6 +179,7 @@ export function openArchive(parts: ArchiveParts): Archive {
         if (undeclared !== undefined) logger.warn({ undeclared }, "files in undeclared collections are not served");
         await fullText.start(signal);
         volume.start();
+        watch.start();
       } catch (error) {
         // `stop` is not called for a component that failed to start, so its threads are stopped here. They would keep
         // the process running.
@@ -195,6 +203,8 @@ export function openArchive(parts: ArchiveParts): Archive {
       volume,
       fileEvents,
       lost,
+      integrity,
+      epochs,
       checksums,
       edits,
       withdrawnPages,
@@ -205,6 +215,14 @@ export function openArchive(parts: ArchiveParts): Archive {
       logger,
     }),
   };
+}
+
+/** A full volume must not keep the archive from serving. */
+async function beginEpoch(epochs: FeedEpochs, index: CaptureIndex, logger: Logger, signal: AbortSignal): Promise<void> {
+  const position = await index.read("changes", { collection: "", after: 0, limit: 1 }, signal);
+  await epochs.begin(position).catch((error: unknown) => {
+    logger.warn({ err: error }, "cannot record this start; peers will compare their collections after the next one");
+  });
 }
 
 function scopesOf(
@@ -223,15 +241,17 @@ function createIngest(
   {
     blobs,
     index,
+    integrity,
     parser,
     fullText,
     fileEvents,
-  }: Pick<Engines, "blobs" | "index" | "fullText" | "fileEvents"> & { readonly parser: ArchiveParser },
+  }: Pick<Engines, "blobs" | "index" | "integrity" | "fullText" | "fileEvents"> & { readonly parser: ArchiveParser },
 ): IngestService {
   return createIngestService({
     blobs,
     parser,
     index,
+    integrity,
     spoolFolder: dataFiles(config.dataDir).incoming,
     committed: (sequence) => {
       fullText.committed(sequence);

@@ -1,26 +1,20 @@
 /** Creates the services of the archive from its parts. */
 
-import type { ArchiveServices, BlobContents, BlobInfo, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
+import type { ArchiveServices, BlobQueries, HoldingQueries } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import type { AccessScope } from "../../archive/catalog/access.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
-import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { ChecksumService } from "../../archive/checksums/checksums.ts";
 import type { CollectionList } from "../../archive/collections/collection-list.ts";
 import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
-import type { IngestService } from "../../archive/ingest/ingest-service.ts";
 import { createUploads, guardWrite } from "../../archive/ingest/uploads.ts";
-import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
 import type { OffloadService } from "../../archive/services/offload-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
-import type { StoredFiles } from "../../archive/services/stored-files.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
-import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
-import { chunksBetween, reusedChunks } from "../../archive/warc/byte-source.ts";
 import { excludedCaptures, hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
@@ -29,15 +23,11 @@ import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
+import { blobContents, type FileEngines, heldFileQueries, infoOf, storedFiles } from "./file-services.ts";
 import type { FullText } from "./full-text.ts";
 import { sharedJournal } from "./shared-journal.ts";
 
-export interface Engines {
-  readonly blobs: BlobStore;
-  readonly index: CaptureIndex;
-  readonly ingest: IngestService;
-  readonly fullText: FullText;
-  readonly volume: VolumeWatch;
+export interface Engines extends FileEngines {
   readonly fileEvents: FileEvents;
   readonly lost: LostObjects;
   readonly checksums: ChecksumService;
@@ -81,7 +71,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     edits: engines.edits,
     holdings: holdingQueries(engines),
     ...captureServices(engines, scopeOf),
-    captureRecords: createCaptureRecords({ captures: index, blobs: engines.blobs }),
+    captureRecords: createCaptureRecords({ captures: index, blobs: { open: engines.integrity.openToCopy } }),
     pages: engines.pages,
     search: fullText.search,
     leaf: fullText.leaf,
@@ -153,34 +143,6 @@ async function isTextOut(fullText: FullText, sequence: number, signal: AbortSign
   }
 }
 
-function blobContents({ index, blobs }: Engines): BlobContents {
-  return {
-    whole: async (hash) => {
-      await using source = await blobs.open(hash);
-      return await source.read(0, source.size);
-    },
-    read: async (collection, hash, range, signal) => {
-      const blob = await index.read("blob", { collection, hash }, signal);
-      if (blob === undefined) return undefined;
-      return reusedChunks(await blobs.open(hash), range?.start ?? 0, range?.end ?? blob.size - 1);
-    },
-  };
-}
-
-function storedFiles({ index, blobs, ingest, volume }: Engines): StoredFiles {
-  return {
-    list: () => blobs.list(),
-    listLocal: () => blobs.listLocal(),
-    read: async (hash) => {
-      const source = await blobs.open(hash);
-      return chunksBetween(source, 0, source.size - 1);
-    },
-    sizeOf: async (hash, signal) => (await index.read("holders", hash, signal))[0]?.size,
-    pathOf: (hash) => blobs.pathOf(hash),
-    repair: (file) => volume.watch(() => ingest.repair(file)),
-  };
-}
-
 function offloadService({ index, blobs, ingest, volume, lost, fullText }: Engines): OffloadService {
   return {
     lost,
@@ -194,51 +156,23 @@ function offloadService({ index, blobs, ingest, volume, lost, fullText }: Engine
   };
 }
 
-function infoOf(fullText: FullText, blob: CatalogBlob): BlobInfo {
-  const { sequence, collection: _collection, ...info } = blob;
-  if (blob.reason !== undefined) return { ...info, state: "failed" };
-  const setAside = fullText.setAside(sequence);
-  if (setAside !== undefined)
-    return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };
-  return { ...info, state: sequence <= fullText.searchableUpTo() ? "searchable" : "captured" };
-}
-
-/** Each entry takes about 2 µs, during which lookups wait for the thread. */
-const INVENTORY_PER_CALL = 20_000;
-
-function holdingQueries({ index, fullText, fileEvents }: Engines): HoldingQueries {
+function holdingQueries(engines: Engines): HoldingQueries {
+  const { index, fileEvents } = engines;
   return {
     lastSequence: (signal) => index.read("lastSequence", undefined as never, signal),
     nextChange: () => fileEvents.next,
-    changes: async (collection, { after, limit }, signal) => {
-      // One more than the page, to know whether there are more.
-      const found = await index.read("changes", { collection, after, limit: limit + 1 }, signal);
-      if (after > found.lastSequence) return { epoch: found.epoch, blobs: undefined };
-      const sequences = [...found.items, ...found.withdrawn].map(({ sequence }) => sequence).sort((a, b) => a - b);
-      const next = sequences.slice(0, limit).at(-1) ?? after;
-      const isOnPage = ({ sequence }: { readonly sequence: number }): boolean => sequence <= next;
-      return {
-        epoch: found.epoch,
-        next,
-        more: sequences.length > limit,
-        blobs: found.items.filter(isOnPage).map((blob) => ({ ...infoOf(fullText, blob), sequence: blob.sequence })),
-        withdrawn: found.withdrawn.filter(isOnPage).map(({ sequence, hash }) => ({ sequence, hash })),
-      };
-    },
-    inventory: (collection, after, signal) =>
-      index.read("inventory", { collection, after, limit: INVENTORY_PER_CALL }, signal),
+    ...heldFileQueries(engines),
     filesOf: (hashes, signal) => index.read("filesOf", hashes, signal),
     holders: async (hash, signal) =>
       (await index.read("holders", hash, signal)).map((blob) => ({
         collection: blob.collection,
-        blob: infoOf(fullText, blob),
+        blob: infoOf(engines, blob),
       })),
     sample: (collection, from, signal) => index.read("sample", { collection, from }, signal),
     heldAmong: (captures, signal) => index.read("heldAmong", captures, signal),
     withdrawnAmong: (captures, signal) => index.read("withdrawnAmong", captures, signal),
     withdrawnOf: async (collection, hashes, signal) =>
       new Set(await index.read("withdrawnOf", { collection, hashes }, signal)),
-    heldOf: async (collection, hashes, signal) => new Set(await index.read("heldOf", { collection, hashes }, signal)),
   };
 }
 
@@ -249,7 +183,8 @@ function createdAt({ createdSeconds, receivedAt }: CatalogBlob): string {
 /** The pagination cursor format that earlier versions returned. */
 const SEQUENCE = /^\d{1,15}$/;
 
-function blobQueries({ index, fullText }: Engines): BlobQueries {
+function blobQueries(engines: Engines): BlobQueries {
+  const { index } = engines;
   return {
     files: async (requested, signal) => {
       const { count, files } = await index.read("filesOfTime", requested, signal);
@@ -257,7 +192,7 @@ function blobQueries({ index, fullText }: Engines): BlobQueries {
     },
     blob: async (collection, hash, signal) => {
       const blob = await index.read("blob", { collection, hash }, signal);
-      return blob === undefined ? undefined : infoOf(fullText, blob);
+      return blob === undefined ? undefined : infoOf(engines, blob);
     },
     blobs: async (collection, { limit, after }, signal) => {
       const sequenceOf = async (place: string) =>
@@ -267,7 +202,7 @@ function blobQueries({ index, fullText }: Engines): BlobQueries {
       const found = await index.read("blobs", { collection, before, limit: limit + 1 }, signal);
       const page = found.slice(0, limit);
       return {
-        blobs: page.map((blob) => infoOf(fullText, blob)),
+        blobs: page.map((blob) => infoOf(engines, blob)),
         next: found.length > limit ? page.at(-1)?.hash : undefined,
       };
     },

@@ -17,6 +17,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   "withdraw-page": async () => (await import("./withdraw.ts")).withdrawPage,
   free: async () => (await import("./free.ts")).free,
   freed: async () => (await import("./free.ts")).freed,
+  verify: async () => (await import("./verify.ts")).verify,
   rebuild: async () => (await import("./rebuild.ts")).rebuild,
   "peer add": async () => (await import("./peer.ts")).peerAdd,
   "peer list": async () => (await import("./peer.ts")).peerList,

@@ -241,6 +241,13 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
     description: "Lists the copies that `free` deleted, and the peers that keep the files. Needs a running node.",
     options: { ...DATA, ...JSON_OUTPUT },
   },
+  verify: {
+    synopsis: "[--json] --data DIR",
+    description:
+      "Reads all stored files, and lists those that are missing or damaged. The node repairs them from its peers. " +
+      "Needs a running node. Exits with 1 if some are not repaired yet.",
+    options: { ...DATA, ...JSON_OUTPUT },
+  },
   rebuild: {
     synopsis: "--data DIR [--config FILE] [--adopt COLLECTION]",
     description: "Rebuilds all indexes from the stored files, on a stopped node.",

@@ -83,6 +83,7 @@ async function stoppedNode(dataDir: string): Promise<CommandContext> {
     freed: async () => {
       throw new Error("only a running node lists the copies that it freed, and none runs on this folder");
     },
+    verify: needsNode,
     identify: async () => {
       throw new Error("only a running node can identify the peer at this address, and none runs on this folder");
     },

@@ -9,12 +9,15 @@ const DEFAULT_MS = 20_000;
 const FREE_MS = 10 * 60_000;
 /** Backups of earlier versions are counted by reading their journals. */
 const BACKUP_LIST_MS = 10 * 60_000;
+/** `verify` reads the whole archive. */
+const VERIFY_MS = 14 * 24 * 3_600_000;
 /** Extra time for the node to report its own timeout. */
 const REFUSAL_MS = 10_000;
 
 /** How long the node works on a command before it gives up. */
 export function workingMs(name: CommandName): number {
   if (name === "backup-list") return BACKUP_LIST_MS;
+  if (name === "verify") return VERIFY_MS;
   return name === "free" ? FREE_MS : DEFAULT_MS;
 }
 

@@ -4,6 +4,7 @@
  */
 import Type, { type Static, type TSchema } from "typebox";
 import { grantsOf, ROLES } from "../../archive/caller.ts";
+import type { Verification } from "../../archive/integrity/verify-all.ts";
 import type { HiddenPreview, PageWithdrawal, WithdrawnBlob } from "../../archive/services/withdrawal-service.ts";
 import type { CrawlService, CrawlStatus } from "../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../collect/crawl/errors.ts";
@@ -52,6 +53,8 @@ export interface CommandContext extends BackupContext {
   readonly free: (collection: string, hash: string, signal: AbortSignal) => Promise<readonly string[] | undefined>;
   /** Copies that `free` deleted. */
   readonly freed: (signal: AbortSignal) => Promise<readonly FreedRow[]>;
+  /** Reads all stored files. */
+  readonly verify: (signal: AbortSignal) => Promise<Verification>;
   /** One row for each peer and collection that a policy applies to now. */
   readonly progress: () => Promise<readonly PolicyRow[]>;
   /** Names of this node's collections; absent when no node runs, because only its configuration has them. */
@@ -126,6 +129,7 @@ export const COMMAND_SCHEMAS = {
   "withdraw-page": PageParams,
   free: FileParams,
   freed: Empty,
+  verify: Empty,
   "crawl-start": NewCrawl,
   "crawl-status": CrawlParams,
   "crawl-stop": CrawlParams,
@@ -154,6 +158,7 @@ export interface CommandResults extends BackupResults {
   readonly "withdraw-page": Pick<HiddenPreview, "captures" | "isCut"> | null;
   readonly free: readonly string[];
   readonly freed: readonly FreedRow[];
+  readonly verify: Verification;
   /** Its id. */
   readonly "crawl-start": string;
   readonly "crawl-status": CrawlStatus & { readonly webUrl: string };
@@ -215,6 +220,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
     return holders;
   },
   freed: ({ freed }, _params, signal) => freed(signal),
+  verify: ({ verify }, _params, signal) => verify(signal),
   "crawl-start": ({ crawls }, request) => crawls.start(request),
   "crawl-status": async ({ crawls, webUrl }, { id }) => {
     const status = await crawls.status(id);
@@ -249,6 +255,7 @@ const READING: ReadonlySet<CommandName> = new Set([
   "peer-list",
   "policy-list",
   "freed",
+  "verify",
   "crawl-status",
   "session-list",
   "token-list",

@@ -92,12 +92,11 @@ export class ControlServer implements Component {
         send(response, 400, { code: "BAD_PARAMETERS", message });
         return;
       }
-      const result = await runControlCommand(
-        name,
-        this.#context,
-        params as never,
-        AbortSignal.timeout(workingMs(name)),
-      );
+      const left = new AbortController();
+      // Other commands are short, and are completed even if their caller has gone.
+      if (name === "verify") response.once("close", () => left.abort(new DOMException("interrupted", "AbortError")));
+      const signal = AbortSignal.any([left.signal, AbortSignal.timeout(workingMs(name))]);
+      const result = await runControlCommand(name, this.#context, params as never, signal);
       send(response, 200, { result });
     } catch (error) {
       send(response, 409, this.#refusalOf(error));

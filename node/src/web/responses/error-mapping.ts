@@ -98,6 +98,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     BUCKET_FAILED: "bucket-unavailable",
     BUCKET_LOST: "storage-unavailable",
     BLOB_DAMAGED: "storage-unavailable",
+    BLOB_CORRUPT: "storage-unavailable",
     INDEX_DAMAGED: "storage-unavailable",
     INDEX_NEWER: "storage-unavailable",
     INDEX_LOCKED: "storage-unavailable",

@@ -45,6 +45,11 @@ export const UploadReceiptSchema = Type.Object({
   digests: Type.Optional(DigestCountsSchema),
 });
 
+export const FileFaultSchema = Type.Union([Type.Literal("missing"), Type.Literal("damaged")], {
+  description:
+    "Present while the stored file is missing or damaged. It does not count as held, and cannot be downloaded",
+});
+
 export const BlobInfoSchema = Type.Object({
   hash: Hash,
   filename: Type.Optional(Type.String({ description: "File name given by the uploader" })),
@@ -66,7 +71,8 @@ export const BlobInfoSchema = Type.Object({
   damagedRanges: count("Number of these ranges"),
   damagedBytes: count("Bytes in these ranges"),
   digests: Type.Optional(DigestCountsSchema),
-  reason: Type.Optional(Type.String({ description: "Why the text could not be indexed completely" })),
+  fault: Type.Optional(FileFaultSchema),
+  reason: Type.Optional(Type.String({ description: "The fault, or why the text could not be indexed completely" })),
   receivedAt: Type.String({ description: "When the file was received" }),
 });
 

@@ -21,6 +21,8 @@ export async function sendBlob(
   reply: FastifyReply,
   { blob, etag, cacheControl, read }: SentBlob,
 ): Promise<FastifyReply> {
+  if (blob.fault !== undefined)
+    throw new HttpProblem("storage-unavailable", blob.reason ?? `the file is ${blob.fault}`);
   reply.headers({
     etag,
     "accept-ranges": "bytes",

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { AccessPolicy } from "../../archive/access.ts";
 import type { UploadReceipt } from "../../archive/archive.ts";
+import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
 import { RunningWork } from "../../platform/lifecycle/running-work.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createApp } from "../app.ts";
@@ -27,6 +28,13 @@ function optionsOf(upload: WarcRoutesOptions["uploads"]["upload"]): WarcRoutesOp
     withdrawals: { withdraw: unasked, withdrawnAt: unasked, urlWithdrawnAt: unasked, textRemovedUpTo: () => 0 },
     withdrawnPages: { of: () => [], restrictedOf: async () => new Set() },
     blobs: { blob: unasked, blobs: async () => ({ blobs: [], next: undefined }) },
+    stored: {
+      damaged: new DamagedFiles(
+        "unused",
+        () => 0,
+        () => {},
+      ),
+    },
     contents: { read: unasked },
     packages: { wacz: async function* () {} },
     access: new AccessPolicy([{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]),

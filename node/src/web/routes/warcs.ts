@@ -16,9 +16,10 @@ import { HttpProblem } from "../responses/problem.ts";
 import { BlobInfoSchema, CollectionName, Hash, ListCursor, ProblemReplies, textReply } from "../responses/schemas.ts";
 import { sendBlob } from "../responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../responses/stream-reply.ts";
+import { type DamagedFileRoutesOptions, damagedFileRoutes } from "./damaged-files.ts";
 import { type UploadRoutesOptions, uploadRoutes } from "./uploads.ts";
 
-export interface WarcRoutesOptions extends UploadRoutesOptions {
+export interface WarcRoutesOptions extends UploadRoutesOptions, Pick<DamagedFileRoutesOptions, "stored"> {
   readonly withdrawals: WithdrawalService;
   readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "restrictedOf">;
   readonly blobs: Pick<BlobQueries, "blob" | "blobs">;
@@ -49,6 +50,7 @@ export const warcRoutes: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (a
   await app.register(uploadRoutes, options);
   await app.register(withdrawRoute, options);
   await app.register(packageRoute, options);
+  await app.register(damagedFileRoutes, options);
 
   app.get(
     "/api/v1/collections/:name/warcs",

@@ -2,8 +2,9 @@
  * Creates signed piece lists for this node's files. Each list requires reading the whole file, so lists are computed
  * one at a time and cached. No list is signed for a file that is damaged on disk.
  */
-import { createHash, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import type { StoredFiles } from "../../../archive/archive.ts";
+import { isFileFault } from "../../../archive/storage/errors.ts";
 import { type PieceDigests, type SignedPieceList, signPieceList } from "../../../protocol/piece-list.ts";
 import { pieceBytesOf, pieceDigests } from "../../../protocol/pieces.ts";
 
@@ -63,19 +64,18 @@ export class OwnLists {
   }
 
   async #read({ hash, size }: { readonly hash: string; readonly size: number }): Promise<PieceDigests | undefined> {
-    const whole = createHash("sha256");
     const { stored, lifetime } = this.#deps;
-    const bytes = await stored.read(hash);
-    const hashed = (async function* () {
-      for await (const chunk of bytes) {
-        lifetime.throwIfAborted();
-        whole.update(chunk);
-        yield chunk;
-      }
-    })();
     const digests: Uint8Array[] = [];
-    for await (const digest of pieceDigests(hashed, pieceBytesOf(size))) digests.push(digest);
-    return whole.digest("hex") === hash ? { hash, size, digests: Buffer.concat(digests) } : undefined;
+    try {
+      for await (const digest of pieceDigests(await stored.read(hash), pieceBytesOf(size))) {
+        lifetime.throwIfAborted();
+        digests.push(digest);
+      }
+    } catch (error) {
+      if (isFileFault(error)) return undefined;
+      throw error;
+    }
+    return { hash, size, digests: Buffer.concat(digests) };
   }
 }
 

@@ -11,12 +11,13 @@ import { policySpeedAt, speedOf } from "../limits/windows.ts";
 import type { Holder } from "../pieces/list-source.ts";
 import { TRANSFER_FILE } from "../pieces/piece-paths.ts";
 import { notStarted, type ReportedTarget } from "../report.ts";
+import { ComparisonPlan } from "../target/comparison-plan.ts";
 import { Target, type TargetDeps } from "../target/target.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { type PlanInput, type PlannedTarget, planTargets, suspendedTargets, targetKey } from "./plan.ts";
 import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
-export interface PullerDeps extends Omit<TargetDeps, "store" | "throttle" | "quota"> {
+export interface PullerDeps extends Omit<TargetDeps, "store" | "throttle" | "quota" | "comparisons" | "listChanged"> {
   readonly monotonicMs: () => number;
   /** Rate limit shared by all policies. */
   readonly replication: Pick<Throttle, "pass">;
@@ -42,6 +43,8 @@ export class Puller implements PolicyRunner {
   /** Reported while no targets run. A policy without any report would appear to select nothing. */
   #notStarted: readonly ReportedTarget[] = [];
   #usesStore = false;
+  /** By `targetKey`. */
+  #comparisons: ReadonlyMap<string, ComparisonPlan> = new Map();
 
   constructor(deps: PullerDeps) {
     this.#deps = deps;
@@ -60,9 +63,11 @@ export class Puller implements PolicyRunner {
     return this.#policies;
   }
 
-  /** Makes all targets check for due files. */
-  wake(): void {
-    for (const target of this.#current?.targets.values() ?? []) target.wake();
+  /** Makes the targets of a collection, or all targets, check for due files. */
+  wake(collection?: string): void {
+    for (const target of this.#current?.targets.values() ?? []) {
+      if (collection === undefined || target.planned.collection === collection) target.wake();
+    }
   }
 
   /** Schedules a reconciliation of the collection with all peers, because a file was removed from this archive. */
@@ -131,19 +136,27 @@ export class Puller implements PolicyRunner {
     const limits = new Map(this.#policies.map((policy) => [policy.name, this.#limitsOf(policy)]));
     const quotas = [...limits.values()].flatMap(({ quota }) => quota ?? []);
     for (const quota of quotas) await quota.load();
+    const comparisons = new Map<string, ComparisonPlan>();
+    const depsOf = (key: string) => {
+      const plan = this.#comparisons.get(key) ?? new ComparisonPlan();
+      comparisons.set(key, plan);
+      return { ...this.#deps, comparisons: plan, listChanged: (collection: string) => this.wake(collection) };
+    };
     for (const plan of planned) {
       const key = targetKey(plan.peer, plan.collection);
       const pair = known.get(key);
       if (pair === undefined) continue;
       const { throttle, quota } = limits.get(plan.policy.name) ?? {};
-      targets.set(key, new Target(plan, pair, { ...this.#deps, throttle, quota }));
+      targets.set(key, new Target(plan, pair, { ...depsOf(key), throttle, quota }));
     }
     const idle = suspended.flatMap((plan) => {
-      const pair = known.get(targetKey(plan.peer, plan.collection));
-      const target = pair && new Target(plan, pair, { ...this.#deps, throttle: undefined, quota: undefined });
+      const key = targetKey(plan.peer, plan.collection);
+      const pair = known.get(key);
+      const target = pair && new Target(plan, pair, { ...depsOf(key), throttle: undefined, quota: undefined });
       target?.halt("refused");
       return target === undefined || target.counts.total === 0 ? [] : [target];
     });
+    this.#comparisons = comparisons;
     return { targets, quotas, suspended: idle };
   }
 

@@ -52,9 +52,10 @@ export async function repairFromPeer(
   const abort = new AbortController();
   const signal = AbortSignal.any([lifetime, abort.signal]);
   try {
-    const digests = await digestsOfPeer(deps, repair, signal);
+    await using own = await openIfReadable(deps.stored.pathOf(hash));
+    const local = own && { file: own, digests: await digestsOfPeer(deps, repair, signal) };
     await mkdir(dirname(copy), { recursive: true });
-    const fetched = await assemble(deps, repair, digests, signal);
+    const fetched = await assemble(deps, repair, local, signal);
     return (await deps.stored.repair({ path: copy, hash })) ? fetched : undefined;
   } finally {
     // Also closes the request if its response was not fully read.
@@ -84,22 +85,34 @@ async function digestsOfPeer(
   return Buffer.concat(chunks);
 }
 
+/** The damaged file, and the digests that its pieces should have. */
+interface LocalPieces {
+  readonly file: FileHandle;
+  readonly digests: Buffer;
+}
+
 /** Writes and flushes the new file. @returns the number of bytes fetched from the peer */
-async function assemble(deps: RepairDeps, repair: Repair, digests: Buffer, signal: AbortSignal): Promise<number> {
+async function assemble(
+  deps: RepairDeps,
+  repair: Repair,
+  local: LocalPieces | undefined,
+  signal: AbortSignal,
+): Promise<number> {
   const { hash, size, copy } = repair;
-  const piece = Buffer.allocUnsafeSlow(Math.min(size, pieceBytesOf(size)));
+  // Without local pieces, one request fetches the whole file.
+  const pieceBytes = local === undefined ? size : Math.min(size, pieceBytesOf(size));
+  const piece = Buffer.allocUnsafeSlow(local === undefined ? 0 : pieceBytes);
   const fileHash = createHash("sha256");
   let fetched = 0;
-  await using own = await openIfExists(deps.stored.pathOf(hash));
   await using file = await open(copy, "w");
-  for (let start = 0; start < size; start += piece.length) {
+  for (let start = 0; start < size; start += pieceBytes) {
     signal.throwIfAborted();
-    const here = own && (await readPiece(own, piece.subarray(0, size - start), start));
-    const digest = digests.subarray((start / piece.length) * DIGEST_BYTES).subarray(0, DIGEST_BYTES);
-    if (here !== undefined && digest.equals(digestOf("sha256", here, "buffer"))) {
+    const here = local && (await readPiece(local.file, piece.subarray(0, size - start), start));
+    const digest = local?.digests.subarray((start / pieceBytes) * DIGEST_BYTES).subarray(0, DIGEST_BYTES);
+    if (here !== undefined && digest?.equals(digestOf("sha256", here, "buffer")) === true) {
       await append(file, here, fileHash);
     } else {
-      const end = Math.min(size, start + piece.length) - 1;
+      const end = Math.min(size, start + pieceBytes) - 1;
       for await (const chunk of rangeOfPeer(deps, repair, { start, end }, signal)) await append(file, chunk, fileHash);
       fetched += end + 1 - start;
     }
@@ -111,16 +124,9 @@ async function assemble(deps: RepairDeps, repair: Repair, digests: Buffer, signa
   return fetched;
 }
 
-/**
- * @returns `undefined` if the file is not on the volume: it was only in a bucket, so all pieces must come from the peer
- */
-async function openIfExists(path: string): Promise<FileHandle | undefined> {
-  try {
-    return await open(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+/** @returns `undefined` if the file is not on the volume or cannot be opened */
+function openIfReadable(path: string): Promise<FileHandle | undefined> {
+  return open(path).catch(() => undefined);
 }
 
 /** Reads into `piece` from offset `start`. @returns `undefined` on an I/O error */

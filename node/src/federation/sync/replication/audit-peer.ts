@@ -1,7 +1,8 @@
 /** Asks a peer to prove that it has a file which this node has too. */
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import Value from "typebox/value";
 import type { BlobContents, StoredFiles } from "../../../archive/archive.ts";
+import { isFileFault } from "../../../archive/storage/errors.ts";
 import { AUDIT, type AuditChallenge, AuditResponseSchema, auditDigest } from "../../../protocol/audit.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import { isPeerFault } from "../errors.ts";
@@ -15,7 +16,7 @@ export type AuditOutcome = "passed" | "wrong" | "late" | "offline" | "absent" | 
 export interface AuditParts {
   readonly calls: Pick<PeerCalls, "json">;
   readonly contents: BlobContents;
-  readonly stored: Pick<StoredFiles, "read">;
+  readonly stored: Pick<StoredFiles, "check">;
   /** 0 to 1. */
   readonly random: () => number;
 }
@@ -55,19 +56,13 @@ export async function auditPeer(
   if (typeof response === "string") return response;
   if (response.status === 404 || response.status === 410) return "absent";
   if (response.status !== 200 || !Value.Check(AuditResponseSchema, response.body)) return "unclear";
-  const own = await auditDigest(challenge, (range) => contents.read(file.collection, file.hash, range, signal));
+  const read = auditDigest(challenge, (range) => contents.read(file.collection, file.hash, range, signal));
+  const own = await read.catch((error: unknown) => {
+    if (isFileFault(error)) return undefined;
+    throw error;
+  });
   if (own === undefined) return "unclear";
   if (own === response.body.digest) return "passed";
-  return (await isIntact(parts, file.hash, signal)) ? "wrong" : "unclear";
-}
-
-/** Verifies the local copy before a peer is blamed. */
-async function isIntact({ stored }: Pick<AuditParts, "stored">, hash: string, signal: AbortSignal): Promise<boolean> {
-  const whole = createHash("sha256");
-  for await (const chunk of await stored.read(hash)) {
-    // A large file takes minutes, and shutdown waits for this.
-    signal.throwIfAborted();
-    whole.update(chunk);
-  }
-  return whole.digest("hex") === hash;
+  // The local copy is verified before a peer is blamed.
+  return (await parts.stored.check(file.hash, signal)) ? "wrong" : "unclear";
 }

@@ -31,7 +31,7 @@ function auditing(file: string, change: Partial<AuditsParts> = {}) {
   const audits = new Audits({
     calls: { json },
     contents: { whole: async () => Buffer.alloc(8), read: async () => someBytes() },
-    stored: { read: async () => someBytes() },
+    stored: { check: async () => true },
     holdings: { sample: async () => ({ hash: OTHER, size: 8 }) },
     collections: ["default"],
     peers: () => [PEER],
@@ -87,9 +87,9 @@ test("a peer that fails every audit makes this node read at most one whole file 
       return [PEER];
     },
     stored: {
-      read: async () => {
+      check: async () => {
         readWhole += 1;
-        return someBytes();
+        return true;
       },
     },
   });

@@ -27,9 +27,9 @@ import { Promises } from "./promises.ts";
 
 export interface CopyKeepingParts {
   readonly archive: {
-    readonly holdings: Pick<HoldingQueries, "sample" | "holders" | "withdrawnOf">;
+    readonly holdings: Pick<HoldingQueries, "sample" | "heldOf" | "holders" | "withdrawnOf">;
     readonly contents: BlobContents;
-    readonly stored: Pick<StoredFiles, "read">;
+    readonly stored: Pick<StoredFiles, "check">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "write">;
   };
@@ -67,7 +67,7 @@ export class CopyKeeping {
     this.#parts = parts;
     const { archive, store, nowMs } = parts;
     const holds = async (hash: string) =>
-      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).length > 0;
+      (await archive.holdings.holders(hash, AbortSignal.timeout(CALL_MS))).some(({ blob }) => blob.fault === undefined);
     this.#promises = new Promises({ store, nowMs, holds });
     // Picked individually: at run time `archive` has more properties than this type, including a different
     // `collections`.

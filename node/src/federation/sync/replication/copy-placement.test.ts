@@ -34,6 +34,7 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
   const site = (nodeId: string) => ({ nodeId, freeBytes: 1, group: nodeId, answers: true, isTrusted: true });
   const placement = new CopyPlacement({
     store,
+    heldOf: async () => new Set(),
     nowMs: () => Date.now(),
     monotonicMs: () => performance.now(),
     sites: { own: async () => site("c".repeat(64)), of: site },
@@ -51,4 +52,39 @@ test.each<[how: string, ends: (peer: TargetFiles) => Promise<void>]>([
   expect(await toCopy()).toEqual([]);
   await ends(atB);
   expect(await toCopy()).toMatchObject([{ hash: HASH }]);
+});
+
+test("a file stops standing by once it has enough copies, and its wait is not restarted before", async () => {
+  await using dir = await tempDir("copy-placement");
+  await using closing = new AsyncDisposableStack();
+  const store = closing.adopt(new WantedStore(join(dir.path, "sync.db"), () => expect.unreachable()), (one) =>
+    one.close(),
+  );
+  const planned = [A, B].map((peer) => ({ policy: POLICY, peer, collection: "web", isNamed: false }));
+  const pairs = await store.load(planned, AbortSignal.timeout(30_000));
+  const [atA, atB] = pairs.map((pair) => new TargetFiles(store, pair)) as [TargetFiles, TargetFiles];
+  const targets = planned.map((one) => ({ planned: one, isKnown: true, report: () => ({ state: "Synced" }) }));
+  const site = (nodeId: string, freeBytes = 1e15) => ({ nodeId, freeBytes, group: nodeId, isTrusted: true });
+  const placement = new CopyPlacement({
+    store,
+    heldOf: async () => new Set(),
+    nowMs: () => Date.now(),
+    monotonicMs: () => performance.now(),
+    sites: { own: async () => site("c".repeat(64), 1), of: site },
+    targets: () => targets,
+  } as unknown as CopyPlacementParts);
+  const counts = { minCopies: 2, targetCopies: 2, maxCopies: 2 };
+  const listed = [{ hash: HASH, size: 5, filename: undefined, reason: "queued" } as const];
+  await atA.takePage("e:1", 0, listed);
+  expect(await placement.placed("web", counts, atA).next(false)).toEqual([]);
+  const waiting = await atA.standingBy("", 9);
+  expect(waiting).toHaveLength(1);
+  await placement.review("web", counts, atA);
+  expect(await atA.standingBy("", 9)).toEqual(waiting);
+
+  // The other peer's list is read while the decision to stand by is being stored.
+  await atB.takePage("e:1", 0, listed);
+  await atA.place(waiting.map((item) => ({ item, ...item })));
+  await placement.review("web", counts, atA);
+  expect([...atA.counts]).toEqual([["placed-elsewhere", 1]]);
 });

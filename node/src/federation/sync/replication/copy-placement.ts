@@ -5,7 +5,7 @@ import type { PlacedFilesOf } from "../policies/dry-runs.ts";
 import type { ReportedTarget } from "../report.ts";
 import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
-import { PlacedFiles, type Placing } from "./placed-files.ts";
+import { PlacedFiles, type Placing, reviewStandingBy } from "./placed-files.ts";
 import { type CopyCounts, type OtherSite, type Placement, placementOf } from "./placement.ts";
 import { Presences } from "./presences.ts";
 import type { Site } from "./rendezvous.ts";
@@ -26,6 +26,8 @@ export interface CopyPlacementParts {
   /** Audits have shown that a peer keeps its files. */
   readonly isVetted: (nodeId: string) => boolean;
   readonly store: Pick<WantedStore, "call">;
+  /** Filters the hashes to the files that this node holds. */
+  readonly heldOf: (collection: string, hashes: readonly string[]) => Promise<ReadonlySet<string>>;
   readonly targets: () => readonly ReportedTarget[];
   /** Makes targets check for due files. */
   readonly wake: () => void;
@@ -60,6 +62,9 @@ export class CopyPlacement implements Placing {
     const decide = (items: readonly DueItem[]) => this.#decide(collection, items, counts);
     return new PlacedFiles({ files, decide, nowMs: this.#parts.nowMs });
   };
+
+  readonly review: Placing["review"] = (collection, counts, files) =>
+    reviewStandingBy(files, { decide: (items) => this.#decide(collection, items, counts), nowMs: this.#parts.nowMs });
 
   /** Filters the files to those that this node would copy now. */
   readonly wouldCopy: PlacedFilesOf = async (counts, files, peers) => {
@@ -133,7 +138,10 @@ export class CopyPlacement implements Placing {
       (await store.call("freedOf", { collection, hashes })).map((copy) => [copy.hash, copy.holders]),
     );
     const holders = Map.groupBy(copies, ({ hash }) => hash);
-    return items.map(({ hash, reason, dueMs }) => {
+    const held = await this.#parts.heldOf(collection, hashes);
+    return items.map(({ hash, reason, dueMs }): Placement => {
+      // It came by another way. The attempt to fetch it counts it as held.
+      if (held.has(hash)) return { kind: "copy", copies: 0, isSpare: false };
       // Peers that promised to keep a file count as holders even before their lists are read again.
       const having = new Set([...(holders.get(hash) ?? []).map(({ peer }) => peer), ...(freed.get(hash) ?? [])]);
       // The due time is reset to 0 when another peer gets the file, which restarts the wait.

@@ -58,7 +58,7 @@ async function node({
     contents: {
       read: async (_collection: string, _hash: string, range: { start: number; end: number }) => bytesBetween(range),
     },
-    stored: { read: async () => bytesBetween() },
+    stored: { check: async () => true },
     withdrawals: { withdraw },
     edits: {
       get: async (_kind: string, key: string) => journal.get(key),

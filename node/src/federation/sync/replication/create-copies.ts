@@ -90,6 +90,7 @@ export function createCopies(parts: CopiesParts, copying: () => Copying): Copies
     store,
     logger,
     targets,
+    heldOf: (collection, hashes) => parts.archive.holdings.heldOf(collection, hashes, parts.lifetime),
     isVetted: (peer) => auditResults.isVetted(peer),
     wake: () => copying().wake(),
     changed: () => spare.check(),

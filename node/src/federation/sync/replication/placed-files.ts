@@ -15,6 +15,12 @@ export interface Placing {
     counts: CopyCounts,
     files: Pick<TargetFiles, "due" | "place">,
   ) => Pick<DueFiles, "next">;
+  /** See `reviewStandingBy`. */
+  readonly review: (
+    collection: string,
+    counts: CopyCounts,
+    files: Pick<TargetFiles, "standingBy" | "place">,
+  ) => Promise<void>;
 }
 
 export interface PlacedFilesParts {
@@ -76,6 +82,30 @@ export class PlacedFiles {
       )
       .sort((one, other) => one.copies - other.copies)
       .map(({ item }) => item);
+  }
+}
+
+/**
+ * Counts the copies of the files that stand by again, and ends the wait of those that have enough by now, or that are
+ * now assigned to this node. The wait of the others is neither ended nor restarted.
+ *
+ * @throws {StorageError}
+ */
+export async function reviewStandingBy(
+  files: Pick<TargetFiles, "standingBy" | "place">,
+  { decide, nowMs }: Omit<PlacedFilesParts, "files">,
+): Promise<void> {
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const items: readonly DueItem[] = await files.standingBy(after, READ_AHEAD);
+    const waiting = items.map((item) => ({ ...item, dueMs: 0 }));
+    const placements = (await decide(waiting)) ?? [];
+    const moved = waiting.flatMap((item, at) => {
+      const placement = placements[at];
+      if (placement === undefined || placement.kind === "stand-by") return [];
+      return [{ item, ...storedStateOf(item, placement, nowMs()) }];
+    });
+    if (moved.length > 0) await files.place(moved);
+    after = items.length < READ_AHEAD ? undefined : items.at(-1)?.hash;
   }
 }
 

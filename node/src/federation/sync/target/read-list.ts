@@ -37,29 +37,48 @@ export interface ListReading extends LocalCollection {
   readonly discovered: (method: DiscoveryMethod) => void;
 }
 
+export interface ListResult {
+  /** True if the collections were compared, or the whole list was read. */
+  readonly isComplete: boolean;
+  /** See `ChangesResponse`; `undefined` if no page was read. */
+  readonly detectsRollback: boolean | undefined;
+}
+
 /** @throws {SyncError} those of `PeerLists`; {@link StorageError}; what the calls throw; the signal's reason */
-export async function readList(reading: ListReading, signal: AbortSignal): Promise<void> {
+export async function readList(reading: ListReading, signal: AbortSignal): Promise<ListResult> {
   const { files, needsComparison } = reading;
-  const isKnown = files.cursor !== undefined;
-  if (isKnown && needsComparison) await compare(reading, signal);
-  if (isKnown && (await readPages(reading, "changes", signal))) return;
-  // The peer no longer accepts the cursor.
-  if (isKnown && (await compare(reading, signal)) && (await readPages(reading, "changes", signal))) return;
+  if (files.cursor !== undefined) {
+    // The changes come first, because a comparison yields neither sizes nor names.
+    const last = await readPages(reading, "changes", signal);
+    const detectsRollback = last?.detects_rollback;
+    if (last !== undefined && !needsComparison) return { isComplete: false, detectsRollback };
+    if (await compare(reading, signal)) {
+      const after = last ?? (await readPages(reading, "changes", signal));
+      return { isComplete: true, detectsRollback: after?.detects_rollback };
+    }
+    // The peer cannot compare. Its cursor is kept, because reading the list again would forget all failures.
+    if (last !== undefined) return { isComplete: true, detectsRollback };
+  }
   await files.startOver();
-  if (await readPages(reading, "whole-list", signal)) return;
+  const last = await readPages(reading, "whole-list", signal);
+  if (last !== undefined) return { isComplete: true, detectsRollback: last.detects_rollback };
   throw new SyncError("BAD_LIST", { reason: "the peer returned 410 when the list was read from the start" });
 }
 
-/** @returns false if the peer no longer accepts the cursor */
-async function readPages(reading: ListReading, method: DiscoveryMethod, signal: AbortSignal): Promise<boolean> {
+/** @returns the last page; `undefined` if the peer no longer accepts the cursor */
+async function readPages(
+  reading: ListReading,
+  method: DiscoveryMethod,
+  signal: AbortSignal,
+): Promise<ChangesResponse | undefined> {
   const { lists, files, peer, collection, discovered } = reading;
   for (;;) {
     const page = await lists.changes(peer, collection, files.cursor, signal);
-    if (page === undefined) return false;
+    if (page === undefined) return undefined;
     const isUnchanged = page.next === files.cursor;
     if (!isUnchanged) discovered(method);
     await applyPage(reading, page, signal);
-    if (!page.more || isUnchanged) return true;
+    if (!page.more || isUnchanged) return page;
     if (files.missing >= MAX_WANTED) throw new SyncError("BAD_LIST", { reason: `more than ${MAX_WANTED} files` });
   }
 }

@@ -4,7 +4,7 @@
  */
 import { MISSING_REASONS, type MissingReason } from "../../../contract/federation-reports.ts";
 import { BLOB_BATCH } from "../../../protocol/blob-batch.ts";
-import type { DueItem, NewItem, ReasonCounts, StoredPair, WantedCalls } from "../wanted/calls.ts";
+import type { DueItem, NewItem, ReasonCounts, StoredPair, WantedCalls, WantedItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 
 export interface ItemFailure {
@@ -132,6 +132,13 @@ export class TargetFiles {
     this.#held = held;
   }
 
+  /** Moves files from held to missing (`lost`), and back (`regained`). */
+  async recount(lost: readonly WantedItem[], regained: readonly string[]): Promise<void> {
+    const { held, missing } = await this.#store.call("recount", { pair: this.#pair, lost, regained });
+    this.#tally.replace(missing);
+    this.#held = held;
+  }
+
   /** Adds files that the peer announced. */
   async add(items: readonly NewItem[]): Promise<void> {
     this.#tally.add(await this.#store.call("page", { pair: this.#pair, cursor: undefined, held: 0, items }));
@@ -175,6 +182,11 @@ export class TargetFiles {
 
   due(which: Omit<Parameters<WantedCalls["due"]>[0], "pair">): Promise<readonly DueItem[]> {
     return this.#store.call("due", { pair: this.#pair, ...which });
+  }
+
+  /** The files that stand by, in hash order. */
+  standingBy(after: string, limit: number): Promise<readonly DueItem[]> {
+    return this.#store.call("standingBy", { pair: this.#pair, after, limit });
   }
 
   /** When the next file is due, epoch milliseconds; `undefined` when there is none. */

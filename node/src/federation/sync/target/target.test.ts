@@ -1,6 +1,7 @@
 /** What a target does before its first run when an earlier run left files to fetch. */
 import { expect, test } from "vitest";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
+import { NO_FILES } from "../policies/local-changes.ts";
 import { Target, type TargetDeps } from "./target.ts";
 
 const PEER = "a".repeat(64);
@@ -19,6 +20,7 @@ test.each([
     items: { fetch: async () => ({ kind: "held", fetched: ++fetched }) },
     small: { supportsBatches: () => false },
     accessOf: () => "Public",
+    damagedIn: () => NO_FILES,
     isBanned: () => false,
     nowMs: () => Date.parse("2026-01-02T03:04:05Z"),
     random: () => 0,

@@ -2,7 +2,7 @@
  * Copies one collection from one peer. Every step is persisted before it is executed, so the process may exit at any
  * time.
  */
-import type { HoldingQueries } from "../../../archive/archive.ts";
+import type { HeldFile, HoldingQueries } from "../../../archive/archive.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import type { MissingReason, SyncTarget } from "../../../contract/federation-reports.ts";
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
@@ -15,12 +15,14 @@ import { peerRetryMs } from "../limits/backoff.ts";
 import type { DailyQuota } from "../limits/daily-quota.ts";
 import type { Throttle } from "../limits/throttle.ts";
 import type { RunResult } from "../metrics.ts";
+import { NO_FILES } from "../policies/local-changes.ts";
 import { isWider, type PlannedTarget } from "../policies/plan.ts";
 import type { Inventories } from "../reconcile/inventories.ts";
 import type { Placing } from "../replication/placed-files.ts";
 import type { ReportedTarget } from "../report.ts";
 import { type DueItem, MAX_WANTED, type NewItem, type StoredPair } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
+import type { ComparisonPlan } from "./comparison-plan.ts";
 import type { PeerLists } from "./peer-lists.ts";
 import { classifyHashes, type DiscoveryMethod, type LocalCollection, readList } from "./read-list.ts";
 import { RunClock } from "./run-clock.ts";
@@ -40,6 +42,11 @@ export interface TargetDeps extends Placing {
   readonly logger: Logger;
   readonly ran: (result: RunResult) => void;
   readonly inventories: Pick<Inventories, "ask">;
+  readonly comparisons: ComparisonPlan;
+  /** The collection's missing and damaged files; the same array until they change. */
+  readonly damagedIn: (collection: string) => readonly HeldFile[];
+  /** Called when the peer's list has changed, which affects where other targets place files. */
+  readonly listChanged: (collection: string) => void;
   readonly discovered: (layer: DiscoveryMethod) => void;
   /** Rate limit of the policy's transfers; absent while the peer is suspended. */
   readonly throttle: Pick<Throttle, "pass"> | undefined;
@@ -52,8 +59,8 @@ export interface TargetDeps extends Placing {
 
 /** Retry delay for a file that another target is fetching, or whose row could not be written. */
 const RETRY_MS = 1_000;
-/** Interval for reconciling the collections, in case a change was missed. */
-const COMPARE_MS = 6 * 3_600_000;
+/** The copies of files that stand by are counted again after this time, plus a share for each such file. */
+const REVIEW = { minMs: 5_000, msPerFile: 10 };
 
 /** A file that is being fetched. */
 interface ActiveFile {
@@ -81,13 +88,12 @@ export class Target implements ReportedTarget {
   #isOffered = true;
   /** `undefined` until the peer was asked. */
   #hasFeed: boolean | undefined;
-  /** Set if the peer's change feed may not cover a missing file, so that the collections are reconciled. */
-  #needsComparison = false;
-  /** Time of the last reconciliation. Initialised to the start time. */
-  #comparedMs: number;
+  /** The damaged files that the counts reflect. */
+  #damaged = NO_FILES;
+  #reviewedMs: number;
   #failures = 0;
-  /** Makes the target check for due files. */
-  wake: () => void = () => {};
+  /** Resolved by `wake`, also while the target is not sleeping. */
+  #woken = Promise.withResolvers<void>();
 
   constructor(planned: PlannedTarget, stored: StoredPair, deps: TargetDeps) {
     this.planned = planned;
@@ -100,7 +106,7 @@ export class Target implements ReportedTarget {
       restorable: (hashes) => deps.store.restorable(policy, collection, hashes),
     };
     this.#files = new TargetFiles(deps.store, stored);
-    this.#comparedMs = deps.nowMs();
+    this.#reviewedMs = deps.nowMs();
     this.#clock = new RunClock(policy, deps);
     // Permanent until the document changes.
     if (!this.#clock.everRuns) {
@@ -149,16 +155,24 @@ export class Target implements ReportedTarget {
     await this.#files.begin({ maxBytes: this.maxBytes, onlySound: this.planned.policy.onlySound === true });
     this.#halted = undefined;
     while (!signal.aborted) {
+      this.#woken = Promise.withResolvers();
+      await this.#countDamage(signal);
       if (this.#clock.isDue) await this.#checkPeer(signal);
       else if (this.#hasFeed === undefined && this.#files.missing > 0) await this.#recheckAccess(signal);
+      await this.#reviewStandingBy();
       if (this.#blocked === undefined && !this.#isBanned) await this.#fetchWithin(signal);
       await this.#sleep(signal);
     }
   }
 
+  /** Makes the target check for due files. */
+  wake(): void {
+    this.#woken.resolve();
+  }
+
   /** Makes the next run reconcile the collections. */
   compareSoon(): void {
-    this.#needsComparison = true;
+    this.#deps.comparisons.request();
   }
 
   /** Sets the reason that is reported while the target does not run. */
@@ -224,6 +238,44 @@ export class Target implements ReportedTarget {
     };
   }
 
+  get #isDamageCounted(): boolean {
+    return this.#deps.damagedIn(this.planned.collection) === this.#damaged;
+  }
+
+  /**
+   * Counts damaged files as missing and repaired ones as held, even while the peer is offline. Whether the peer has a
+   * held file is not recorded, so it is assumed until the next comparison.
+   */
+  async #countDamage(signal: AbortSignal): Promise<void> {
+    if (this.#isDamageCounted) return;
+    const damaged = this.#deps.damagedIn(this.planned.collection);
+    const before = new Set(this.#damaged.map(({ hash }) => hash));
+    const lost = damaged.filter(({ hash }) => !before.delete(hash));
+    if (lost.length + before.size > 0 && this.#isOffered && this.isKnown) {
+      const { held } = await classifyHashes(this.#local, [...before], signal);
+      await this.#files.recount(lost, [...held]);
+      this.compareSoon();
+      if (this.#blocked === undefined) this.#clock.runEarly();
+    }
+    this.#damaged = damaged;
+  }
+
+  /** When the copies of the files that stand by are counted again; `undefined` if there are none. */
+  get #reviewMs(): number | undefined {
+    const count = this.#files.counts.get("standing-by") ?? 0;
+    if (count === 0 || this.planned.policy.replication === undefined) return undefined;
+    return this.#reviewedMs + REVIEW.minMs + count * REVIEW.msPerFile;
+  }
+
+  /** Needs no response from this target's peer: the copies may be anywhere. */
+  async #reviewStandingBy(): Promise<void> {
+    const { collection, policy } = this.planned;
+    const { nowMs, review } = this.#deps;
+    if (policy.replication === undefined || (this.#reviewMs ?? Number.POSITIVE_INFINITY) > nowMs()) return;
+    await review(collection, policy.replication, this.#files);
+    this.#reviewedMs = nowMs();
+  }
+
   /** Reads the peer's changes. If the peer fails, the run ends and a retry is scheduled. */
   async #checkPeer(signal: AbortSignal): Promise<void> {
     const { policy, peer, collection } = this.planned;
@@ -267,25 +319,15 @@ export class Target implements ReportedTarget {
   }
 
   async #readList(signal: AbortSignal): Promise<void> {
-    const { lists, inventories, discovered, nowMs } = this.#deps;
-    const { peer } = this.planned;
-    const needsComparison = this.#needsComparison || nowMs() - this.#comparedMs >= COMPARE_MS;
-    await readList(
-      {
-        ...this.#local,
-        lists,
-        inventories,
-        discovered,
-        files: this.#files,
-        peer,
-        needsComparison,
-        maxBytes: this.maxBytes,
-      },
-      signal,
+    const { lists, inventories, discovered, comparisons, listChanged, nowMs } = this.#deps;
+    const { peer, collection, policy } = this.planned;
+    const files = this.#files;
+    const { cursor } = files;
+    const reading = { ...this.#local, lists, inventories, discovered, files, peer, maxBytes: this.maxBytes };
+    await comparisons.run({ files: files.held + files.missing, nowMs }, (needsComparison) =>
+      readList({ ...reading, needsComparison }, signal),
     );
-    if (!needsComparison) return;
-    this.#needsComparison = false;
-    this.#comparedMs = nowMs();
+    if (policy.replication !== undefined && files.cursor !== cursor) listChanged(collection);
   }
 
   /** Fetches files until the deadline of the run. Unfinished transfers resume in the next run. */
@@ -313,7 +355,7 @@ export class Target implements ReportedTarget {
       replication === undefined
         ? new DueFiles(this.#files, nowMs(), random)
         : placed(collection, replication, this.#files);
-    while (!signal.aborted && this.#mayFetch && failures.length === 0) {
+    while (!signal.aborted && this.#mayFetch && this.#isDamageCounted && failures.length === 0) {
       const group = this.#clock.mayBegin(running.size) ? await due.next(this.#isGrouped) : [];
       if (group.length === 0 && running.size === 0) break;
       if (group.length === 0) {
@@ -388,6 +430,7 @@ export class Target implements ReportedTarget {
   #peerFailed(error: unknown): void {
     const reason = missingReasonOf(error);
     this.#failures += 1;
+    this.#deps.comparisons.peerFailed();
     // A busy peer is treated as offline.
     this.#blocked = reason === "queued" ? "holder-offline" : reason;
     const { backoff } = this.planned.policy;
@@ -399,9 +442,10 @@ export class Target implements ReportedTarget {
     if (signal.aborted) return;
     const dueMs = this.#blocked === undefined && !this.#isBanned ? await this.#files.nextDue() : undefined;
     const renewedMs = this.#isQuotaExhausted ? this.#deps.quota?.renewedMs : undefined;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.wake = resolve;
-    const timer = setTimeout(resolve, this.#clock.idleMs(dueMs && Math.max(dueMs, renewedMs ?? 0), RETRY_MS));
+    const { promise, resolve } = this.#woken;
+    const idleMs = this.#clock.idleMs(dueMs && Math.max(dueMs, renewedMs ?? 0), RETRY_MS);
+    const reviewInMs = (this.#reviewMs ?? Number.POSITIVE_INFINITY) - this.#deps.nowMs();
+    const timer = setTimeout(resolve, Math.max(0, Math.min(idleMs, reviewInMs)));
     await untilAborted(promise, signal);
     clearTimeout(timer);
   }

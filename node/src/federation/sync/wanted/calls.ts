@@ -91,6 +91,20 @@ export type WantedCalls = {
     readonly held: number;
     readonly items: readonly NewItem[];
   }) => ReasonCounts;
+  /** Moves files from held to missing (`lost`), and back (`regained`). @returns the new counts */
+  readonly recount: (input: {
+    readonly pair: number;
+    readonly lost: readonly WantedItem[];
+    readonly regained: readonly string[];
+  }) => Pick<StoredPair, "held" | "missing">;
+  /** Makes files due for all pairs, because the archive has received them. @returns how many were waiting */
+  readonly arrived: (hashes: readonly string[]) => number;
+  /** The `standing-by` files after a hash, in hash order. */
+  readonly standingBy: (input: {
+    readonly pair: number;
+    readonly after: string;
+    readonly limit: number;
+  }) => readonly DueItem[];
   /** The due files, oldest due time first. */
   readonly due: (input: {
     readonly pair: number;

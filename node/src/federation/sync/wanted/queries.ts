@@ -73,7 +73,8 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
     },
     reset: (pair) =>
       inTransaction(database, () => {
-        run("DELETE FROM wanted WHERE pair = ?", pair);
+        const gone = all("DELETE FROM wanted WHERE pair = ? RETURNING hash", pair).map(({ hash }) => String(hash));
+        scheduleRecount(database, pair, gone);
         run("UPDATE pairs SET cursor = NULL, held = 0 WHERE id = ?", pair);
       }),
     page: (input) => inTransaction(database, () => takePage(database, input)),
@@ -81,6 +82,10 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
       inTransaction(database, () => replaceAll(database, input));
       return counts(input.pair);
     },
+    recount: (input) => ({
+      held: inTransaction(database, () => recount(database, input)),
+      missing: counts(input.pair),
+    }),
     due: ({ pair, nowMs, limit, after = { dueMs: -1, hash: "" } }) =>
       database
         .prepare(`SELECT hash, size, filename, reason, failures, due,
@@ -117,8 +122,22 @@ export function wantedQueries(database: DatabaseSync): WantedCalls {
 }
 
 /** Queries for replication policies. */
-function placements(database: DatabaseSync): Pick<WantedCalls, "copies" | "place" | "standingByUntil" | "reconsider"> {
+function placements(
+  database: DatabaseSync,
+): Pick<WantedCalls, "copies" | "place" | "arrived" | "standingBy" | "standingByUntil" | "reconsider"> {
   return {
+    arrived: (hashes) => {
+      const update = "UPDATE wanted SET due = 0 WHERE due > 0 AND hash IN (SELECT value FROM json_each(?))";
+      return Number(database.prepare(update).run(JSON.stringify(hashes)).changes);
+    },
+    standingBy: (input) =>
+      database
+        .prepare(
+          `SELECT hash, size, filename, reason, failures, due, 0 AS listed FROM wanted
+           WHERE pair = :pair AND hash > :after AND reason = 'standing-by' ORDER BY hash LIMIT :limit`,
+        )
+        .all(input)
+        .map(toDue),
     copies: ({ collection, hashes }) =>
       database
         .prepare(
@@ -214,6 +233,19 @@ function done(database: DatabaseSync, { pair, hashes, copied, spare }: Parameter
     .prepare(`DELETE FROM freed WHERE collection = :collection AND ${named}`)
     .run({ collection, hashes: JSON.stringify(hashes) });
   recordCopied(database, { collection, copied, spare });
+}
+
+/** @returns the number of held files */
+function recount(database: DatabaseSync, { pair, lost, regained }: Parameters<WantedCalls["recount"]>[0]): number {
+  const items = lost.map((item) => ({ ...item, reason: "queued" as const }));
+  const { queued = 0 } = takePage(database, { pair, cursor: undefined, held: 0, items });
+  const { changes } = database
+    .prepare("DELETE FROM wanted WHERE pair = :pair AND hash IN (SELECT value FROM json_each(:hashes))")
+    .run({ pair, hashes: JSON.stringify(regained) });
+  const row = database
+    .prepare("UPDATE pairs SET held = max(0, held + :change) WHERE id = :pair RETURNING held")
+    .get({ change: Number(changes) - queued, pair });
+  return Number(row?.["held"] ?? 0);
 }
 
 function drop(database: DatabaseSync, { pair, hashes, areGone }: Parameters<WantedCalls["drop"]>[0]): ReasonCounts {

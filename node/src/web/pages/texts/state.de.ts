@@ -128,8 +128,8 @@ export const de: typeof en = {
     empty: "Es wurden keine beschädigten Dateien gefunden. Gespeicherte Dateien werden im Hintergrund geprüft.",
     state: "Beschädigt",
     reason:
-      "Die gespeicherte Datei passt nicht zu ihrem Hash, und weder ein Partnerarchiv noch ein Bucket hat eine intakte Kopie geliefert.",
-    step: "Laden Sie eine intakte Kopie hoch oder stellen Sie die Datei aus einer Sicherung wieder her. Die Reparatur wird stündlich erneut versucht.",
+      "Die gespeicherte Datei fehlt oder passt nicht zu ihrem Hash, und weder ein Partnerarchiv noch ein Bucket hat bisher eine intakte Kopie geliefert.",
+    step: "Laden Sie eine intakte Kopie hoch oder stellen Sie die Datei aus einer Sicherung wieder her. Die Reparatur wird mindestens stündlich erneut versucht.",
     moreStep: html`Die Datei <code>damaged-files.txt</code> im Datenordner nennt alle.`,
   },
   backup: {

@@ -120,8 +120,9 @@ export const en = {
     heading: "Damaged files",
     empty: "No damaged files were found. Stored files are verified in the background.",
     state: "Damaged",
-    reason: "The stored file does not match its hash, and no peer or bucket has supplied an intact copy.",
-    step: "Upload an intact copy, or restore the file from a backup. Repair is retried every hour.",
+    reason:
+      "The stored file is missing or does not match its hash, and no peer or bucket has supplied an intact copy yet.",
+    step: "Upload an intact copy, or restore the file from a backup. Repair is retried at least every hour.",
     moreStep: html`The file <code>damaged-files.txt</code> in the data folder lists all of them.`,
   },
   backup: {

@@ -56,7 +56,7 @@ export const blobBatchRoute: FastifyPluginAsyncTypebox<BlobBatchOptions> = async
       const read = async (hash: string): Promise<BatchedFile> => {
         const file = files.get(hash);
         // An unreadable file must not block the others. Requesting it on its own returns the error.
-        const bytes = file && (await options.contents.whole(hash).catch(() => undefined));
+        const bytes = file && (await options.contents.whole(file).catch(() => undefined));
         return { hash, filename: file?.filename, bytes: bytes?.length === file?.size ? bytes : undefined };
       };
       reply.type(BLOB_BATCH.type);

@@ -162,7 +162,7 @@ export async function heldBlob(...args: Parameters<typeof heldBlobs>): Promise<H
   return first;
 }
 
-/** The file in each collection from which the caller may download whole files. */
+/** The file in each collection from which the caller may download whole files; none while it is damaged. */
 async function heldBlobs(
   request: FastifyRequest,
   hash: string,
@@ -171,7 +171,7 @@ async function heldBlobs(
 ): Promise<readonly HeldFile[]> {
   const readable = new Set(access.allDownloadable(caller).map(({ name }) => name));
   const holders = await holdings.holders(hash, requestSignal(request));
-  return holders.filter(({ collection }) => readable.has(collection));
+  return holders.filter(({ collection, blob }) => readable.has(collection) && blob.fault === undefined);
 }
 
 function unknownBlob(): never {

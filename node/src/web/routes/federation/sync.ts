@@ -56,6 +56,7 @@ const ChangesReply = Type.Object({
   items: Type.Array(Type.Union([HaveReply, WithdrawnReply])),
   next: Type.String(),
   more: Type.Boolean(),
+  detects_rollback: Type.Boolean({ description: "Cursors from before a rollback of this node are rejected" }),
 });
 const OfferBody = Type.Object({
   collection: Type.Optional(CollectionName),
@@ -147,10 +148,11 @@ async function changes(
   { options, signal }: { readonly options: SyncRoutesOptions; readonly signal: AbortSignal },
 ) {
   const since = query.since === undefined ? undefined : parseCursor(query.since);
-  const page = await options.holdings.changes(name, { after: since?.seq ?? 0, limit: query.limit }, signal);
+  const requested = { after: since?.seq ?? 0, epoch: since?.epoch, limit: query.limit };
+  const page = await options.holdings.changes(name, requested, signal);
   const { epoch } = page;
-  if (page.blobs === undefined || (since !== undefined && since.epoch !== epoch)) {
-    throw new HttpProblem("cursor-expired", "the list has been rebuilt: read it without since", {
+  if (page.blobs === undefined) {
+    throw new HttpProblem("cursor-expired", "the list has changed before this position: read it without since", {
       members: { epoch },
     });
   }
@@ -169,7 +171,7 @@ async function changes(
     }),
   );
   const items = [...have, ...withdrawn].sort((one, other) => one.seq - other.seq);
-  return { epoch, items, next: formatCursor({ epoch, seq: page.next }), more: page.more };
+  return { epoch, items, next: formatCursor({ epoch, seq: page.next }), more: page.more, detects_rollback: true };
 }
 
 async function wanted(

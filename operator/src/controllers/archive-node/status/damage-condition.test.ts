@@ -8,7 +8,9 @@ test("damaged files are a condition until they are repaired, and do not make the
   expect(condition(status, "FilesDamaged")).toMatchObject({
     status: "True",
     reason: "NotRepaired",
-    message: expect.stringContaining(`3 stored files of pod alpha-0 are damaged, such as ${damaged.example}`) as string,
+    message: expect.stringContaining(
+      `3 stored files of pod alpha-0 are missing or damaged, such as ${damaged.example}`,
+    ) as string,
   });
   expect(condition(status, "Ready")?.status).toBe("True");
   // An operator that was restarted has no reports from the pods yet.

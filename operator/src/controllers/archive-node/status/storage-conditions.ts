@@ -155,6 +155,6 @@ export function damageCondition(
   if (damaged === undefined) return undefined;
   const pod = primaryPod(node);
   const list = `kubectl exec ${pod} -- cat ${MOUNTS.data}/damaged-files.txt`;
-  const message = `${damaged.files} stored files of pod ${pod} are damaged, such as ${damaged.example}, and no peer has an intact copy; upload them again, or restore them from a backup; ${list} lists them all`;
+  const message = `${damaged.files} stored files of pod ${pod} are missing or damaged, such as ${damaged.example}, and no peer has supplied an intact copy yet; upload them again, or restore them from a backup; ${list} lists them all`;
   return verdict("FilesDamaged", "True", "NotRepaired", message);
 }

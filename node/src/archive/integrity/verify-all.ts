@@ -1,0 +1,42 @@
+/** Reports the missing and damaged files, and verifies all files on request. */
+import type { StoredFiles } from "../services/stored-files.ts";
+import type { DamagedFile, DamageList } from "./damaged-files.ts";
+
+export interface DamageReport {
+  /** Number of missing and damaged files. */
+  readonly count: number;
+  /** The first thousand. */
+  readonly files: readonly DamagedFile[];
+}
+
+export interface Verification {
+  /** Number of files that were checked; one that is in two collections counts twice. */
+  readonly checked: number;
+  /** The files that were found missing or damaged, including those that have been repaired since. */
+  readonly found: number;
+  /** The files that are not repaired yet; at most a thousand. */
+  readonly damaged: readonly DamagedFile[];
+}
+
+const MAX_LISTED = 1_000;
+
+export function damageReport(damaged: DamageList): DamageReport {
+  return {
+    count: damaged.size,
+    files: damaged.hashes.slice(0, MAX_LISTED).flatMap((hash) => damaged.find(hash) ?? []),
+  };
+}
+
+/** Reads every file at full speed. @throws {StorageError} if a file cannot be checked; the signal's reason */
+export async function verifyAll(
+  stored: Pick<StoredFiles, "all" | "check" | "damaged">,
+  signal: AbortSignal,
+): Promise<Verification> {
+  let checked = 0;
+  const found = new Set<string>();
+  for await (const { hash } of stored.all(signal)) {
+    if (!(await stored.check(hash, signal))) found.add(hash);
+    checked += 1;
+  }
+  return { checked, found: found.size, damaged: damageReport(stored.damaged).files };
+}

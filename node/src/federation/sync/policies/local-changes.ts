@@ -1,0 +1,87 @@
+/**
+ * Tells the targets what happens to files in this archive without them: files that are found missing or damaged, and
+ * files that arrive by another way, such as an upload, a repair or another peer.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import type { HeldFile, HoldingQueries, OffloadService, StoredFiles } from "../../../archive/archive.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
+import type { WantedStore } from "../wanted/store.ts";
+
+export interface LocalChangesParts {
+  readonly holdings: Pick<HoldingQueries, "filesOf" | "lastSequence" | "nextChange">;
+  readonly offloads: Pick<OffloadService, "filesAfter">;
+  readonly stored: Pick<StoredFiles, "damaged">;
+  readonly store: Pick<WantedStore, "call">;
+  /** Whether any target lacks files. */
+  readonly isAnyMissing: () => boolean;
+  /** Makes the targets check for work. */
+  readonly wake: () => void;
+  readonly logger: Pick<Logger, "error">;
+}
+
+const FILES_PER_CALL = 1_000;
+/** Batches the changes that come together. */
+const PAUSE_MS = 250;
+const RETRY_MS = 5_000;
+export const NO_FILES: readonly HeldFile[] = [];
+
+export class LocalChanges {
+  readonly #parts: LocalChangesParts;
+  #snapshot: ReadonlySet<string> | undefined;
+  #damaged: ReadonlyMap<string, readonly HeldFile[]> = new Map();
+  #sequence: number | undefined;
+
+  constructor(parts: LocalChangesParts) {
+    this.#parts = parts;
+  }
+
+  /** The same array until the list of damaged files changes. */
+  readonly damagedIn = (collection: string): readonly HeldFile[] => this.#damaged.get(collection) ?? NO_FILES;
+
+  /** Runs until the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { holdings, stored, logger } = this.#parts;
+    while (!signal.aborted) {
+      const changed = holdings.nextChange();
+      let isSettled = false;
+      try {
+        await this.#followDamage(signal);
+        await this.#followArrivals(signal);
+        // The snapshot of a long list lags behind.
+        isSettled = this.#snapshot?.size === 0 && stored.damaged.size === 0;
+      } catch (error) {
+        if (!signal.aborted) logger.error({ err: error }, "could not update the files that policies want; will retry");
+      }
+      await untilAborted(changed, isSettled ? signal : AbortSignal.any([signal, AbortSignal.timeout(RETRY_MS)]));
+      await delay(PAUSE_MS, undefined, { signal, ref: false }).catch(() => undefined);
+    }
+  }
+
+  async #followDamage(signal: AbortSignal): Promise<void> {
+    const { holdings, stored, wake } = this.#parts;
+    const { snapshot } = stored.damaged;
+    if (snapshot === this.#snapshot) return;
+    const hashes = [...snapshot];
+    const files: HeldFile[] = [];
+    for (let at = 0; at < hashes.length; at += FILES_PER_CALL) {
+      files.push(...(await holdings.filesOf(hashes.slice(at, at + FILES_PER_CALL), signal)));
+    }
+    this.#damaged = Map.groupBy(files, ({ collection }) => collection);
+    this.#snapshot = snapshot;
+    wake();
+  }
+
+  /** A wanted file that waits for other nodes or for a retry becomes due, so that its target counts it as held. */
+  async #followArrivals(signal: AbortSignal): Promise<void> {
+    const { holdings, offloads, store, isAnyMissing, wake } = this.#parts;
+    const last = await holdings.lastSequence(signal);
+    while (isAnyMissing() && this.#sequence !== undefined && this.#sequence < last) {
+      const files = await offloads.filesAfter(this.#sequence, FILES_PER_CALL, signal);
+      const hashes = files.map(({ hash }) => hash);
+      if ((await store.call("arrived", hashes)) > 0) wake();
+      this.#sequence = files.at(-1)?.sequence ?? last;
+    }
+    this.#sequence = last;
+  }
+}

@@ -1,0 +1,63 @@
+/** Creates the parts that find and list missing and damaged files. */
+import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
+import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
+import { type CatalogFile, FileIntegrity } from "../../archive/integrity/file-integrity.ts";
+import { watchFiles } from "../../archive/integrity/watch-files.ts";
+import type { BlobStore } from "../../archive/storage/blob-store.ts";
+import type { FileEvents } from "../../archive/storage/file-events.ts";
+import { dataFiles } from "../../platform/config/data-files.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+
+interface Parts {
+  readonly dataDir: string;
+  readonly blobs: BlobStore;
+  readonly index: CaptureIndex;
+  readonly fileEvents: FileEvents;
+  readonly logger: Logger;
+}
+
+interface Watch {
+  /** Reads the list of the last run. */
+  readonly load: () => Promise<void>;
+  /** Call when the catalog and the volume are consistent. */
+  readonly start: () => void;
+  readonly stop: () => Promise<void>;
+}
+
+const FILES_PER_CALL = 1_000;
+
+export function createIntegrity({ dataDir, blobs, index, fileEvents, logger }: Parts): {
+  readonly integrity: FileIntegrity;
+  readonly watch: Watch;
+} {
+  const monotonicMs = () => performance.now();
+  const damaged = new DamagedFiles(dataFiles(dataDir).damaged, monotonicMs, () => fileEvents.notify());
+  const sizeOf = async (hash: string) => (await index.read("filesOf", [hash]))[0]?.size;
+  const integrity = new FileIntegrity({ blobs, damaged, sizeOf, monotonicMs, logger });
+  const lifetime = new AbortController();
+  let watching: Promise<void> | undefined;
+  const watch: Watch = {
+    load: () => damaged.load(),
+    start: () => {
+      watching = watchFiles({ integrity, files: (signal) => catalogFilesOf(index, signal), logger }, lifetime.signal);
+    },
+    stop: async () => {
+      lifetime.abort(new DOMException("the node is stopping", "AbortError"));
+      await Promise.all([integrity.stop(), watching]);
+    },
+  };
+  return { integrity, watch };
+}
+
+/** Oldest first, once for each collection that has the file. */
+export async function* catalogFilesOf(index: CaptureIndex, signal: AbortSignal): AsyncGenerator<CatalogFile, void> {
+  for (let sequence: number | undefined = 0; sequence !== undefined; ) {
+    const files: readonly (CatalogFile & { readonly sequence: number })[] = await index.read(
+      "blobsAfter",
+      { sequence, limit: FILES_PER_CALL },
+      signal,
+    );
+    for (const { hash, size } of files) yield { hash, size };
+    sequence = files.length < FILES_PER_CALL ? undefined : files.at(-1)?.sequence;
+  }
+}
