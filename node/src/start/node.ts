@@ -46,6 +46,7 @@ import { openArchive } from "./archive/open-archive.ts";
 import { ControlServer } from "./control/control-server.ts";
 import { ControlError } from "./control/errors.ts";
 import { freedRows } from "./control/reports.ts";
+import { crawlStatus } from "./crawl-status.ts";
 import { adminListener, admission, probeListener, readerListeners } from "./listeners.ts";
 import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
@@ -277,6 +278,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
     { loaded, logger, metrics, identity, state, work },
     {
       status,
+      storedStatus: () => crawlStatus(crawls.service, state),
       depart: () => gossip.gossip.departureNotices.depart(),
       reports: { peers: gossip.reports.peers, discoveries: gossip.reports.discoveries, policies: sync.policies },
     },

@@ -1,0 +1,13 @@
+/** Adds failed crawls to the status of the admin port. */
+import type { CrawlService } from "../collect/crawl/crawl-service.ts";
+import { failedCrawlsReport } from "../collect/crawl/failed-crawls.ts";
+import type { AdminStatus } from "../contract/admin-api.ts";
+import type { NodeState } from "../platform/lifecycle/node-state.ts";
+
+/** Never rejects, because the operator delivers documents only to a pod that reports its status. */
+export async function crawlStatus(crawls: CrawlService, state: NodeState): Promise<Pick<AdminStatus, "failedCrawls">> {
+  // The crawls are loaded once, which must not happen before lost ones are recovered.
+  if (state.phase === "Starting") return {};
+  const all = await crawls.all().catch(() => undefined);
+  return all === undefined ? {} : { failedCrawls: failedCrawlsReport(all) };
+}
