@@ -1,0 +1,81 @@
+/**
+ * Real archives go through a seeded random sequence of changes and faults. Every claim of their API must agree with an
+ * independent model and with their disks: what is held is readable and correct, what is restricted is served nowhere, and
+ * what is missing is reported.
+ */
+import { expect, test } from "vitest";
+import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { Consortium } from "./consortium.ts";
+import { holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
+import { COLLECTIONS } from "./model.ts";
+import { leaks, unsettledResults } from "./readers.ts";
+import { randomRounds, type Step } from "./steps.ts";
+
+const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
+/** One search returns at most 100 pages, which limits the number of rounds. */
+const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives: 4, rounds: 1 };
+const SETTLE = { deadlineMs: 180_000, everyMs: 1_000 };
+const RESTRICTIONS: ReadonlySet<Step["kind"]> = new Set(["withdraw-file", "withdraw-page", "set-access"]);
+
+/** What must be true of an archive at any time. */
+async function violationsAt(consortium: Consortium, at: number): Promise<readonly string[]> {
+  const holdings = await holdingsOf(consortium, at);
+  const wrong = await wrongHoldings(consortium, at, holdings);
+  // A file that was listed once must stay listed.
+  for (const name of COLLECTIONS)
+    for (const file of holdings[name].keys()) consortium.model.of(at)[name].mustHold.add(file);
+  return [...wrong, ...(await leaks(consortium, at, "own"))];
+}
+
+async function violations(consortium: Consortium): Promise<readonly string[]> {
+  const running = [...consortium.members.keys()].filter((at) => consortium.member(at).isRunning);
+  return (await Promise.all(running.map((at) => violationsAt(consortium, at)))).flat();
+}
+
+/** What must become true. Holdings come first, because they cost less to check. */
+async function unsettled(consortium: Consortium): Promise<readonly string[]> {
+  const each = async <T>(check: (at: number) => Promise<T>) => Promise.all([...consortium.members.keys()].map(check));
+  const all = await each((at) => holdingsOf(consortium, at));
+  const ofHoldings = (await each((at) => unsettledHoldings(consortium, at, all))).flat();
+  if (ofHoldings.length > 0) return ofHoldings;
+  const ofReaders = await each(async (at) => [
+    ...(await leaks(consortium, at, "all")),
+    ...(await unsettledResults(consortium, at, all)),
+  ]);
+  return ofReaders.flat();
+}
+
+async function differencesAfterSettling(consortium: Consortium): Promise<readonly string[]> {
+  let differences: readonly string[] = ["no check was completed"];
+  const hasSettled = async () => {
+    differences = await unsettled(consortium).catch((error: unknown) => [String(error)]);
+    return differences.length === 0;
+  };
+  await waitUntil("the archives to settle", hasSettled, SETTLE).catch(() => undefined);
+  return differences;
+}
+
+test("every claim of a consortium agrees with the model and the disks", {
+  timeout: (rounds + 1) * 300_000,
+}, async () => {
+  await using consortium = new Consortium(archives);
+  await consortium.start();
+  const history: string[] = [];
+  const expectNone = (differences: readonly string[]) =>
+    expect(differences, `after\n${history.join("\n")}\n`).toEqual([]);
+  for (const round of randomRounds(randomFrom(testSeed()), archives, rounds)) {
+    for (const step of round) {
+      history.push(JSON.stringify(step));
+      await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
+      if (RESTRICTIONS.has(step.kind) && "at" in step) expectNone(await violationsAt(consortium, step.at));
+    }
+    expectNone(await violations(consortium));
+    history.push("all archives run and are connected");
+    await consortium.reconnect();
+    // These reads also show an archive the changed bytes in its files.
+    expectNone(await violations(consortium));
+    expectNone(await differencesAfterSettling(consortium));
+    expectNone(await violations(consortium));
+  }
+});

@@ -1,0 +1,174 @@
+/** Real archives that trust and copy each other over links that can be cut, and the model of what they must do. */
+import { existsSync } from "node:fs";
+import { mkdir, open, rm, truncate } from "node:fs/promises";
+import { join } from "node:path";
+import { freePort } from "../../testkit/free-port.ts";
+import { addPeer, sendNodeCommand } from "../../testkit/running-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { type ThrottlingProxy, throttlingProxy } from "../../testkit/throttling-proxy.ts";
+import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/warc-builder.ts";
+import { Member } from "./member.ts";
+import { Model, PAGES, type Page } from "./model.ts";
+import type { Place, Step } from "./steps.ts";
+
+/** Every page has this word. */
+export const COMMON_WORD = "consortium";
+export const SITE = "pages.example.org";
+const POLICY = { name: "copies", include: ["news"], intervalSeconds: 2, backoff: { minSeconds: 1, maxSeconds: 2 } };
+
+export const urlOf = ({ file, page }: Page): string => `https://${SITE}/${file}/${page}`;
+export const bodyOf = ({ file, page }: Page): string =>
+  `<html><title>Page ${file}x${page}</title><p>${COMMON_WORD} text${file}x${page}</p></html>`;
+
+function fileOf(file: number): SampleFile {
+  const pages = PAGES.map((page) => ({ file, page }));
+  const bytes = gzipEach(
+    pages.map((page) => warcRecord({ uri: urlOf(page), block: httpResponse({ body: bodyOf(page) }) })),
+  );
+  return { bytes, sha256: sha256Of(bytes), urls: pages.map(urlOf), word: COMMON_WORD };
+}
+
+export class Consortium implements AsyncDisposable {
+  readonly members: Member[] = [];
+  /** All that were uploaded so far. */
+  readonly files: SampleFile[] = [];
+  readonly model: Model;
+  readonly #size: number;
+  readonly #cleanUp = new AsyncDisposableStack();
+  readonly #links: { readonly from: number; readonly to: number; readonly proxy: ThrottlingProxy }[] = [];
+  #cutOff: readonly number[] = [];
+
+  constructor(size: number) {
+    this.#size = size;
+    this.model = new Model(size);
+  }
+
+  member(at: number): Member {
+    return this.members[at] as Member;
+  }
+
+  file(file: number): SampleFile {
+    this.files[file] ??= fileOf(file);
+    return this.files[file];
+  }
+
+  async start(): Promise<void> {
+    const { path } = this.#cleanUp.use(await tempDir("consortium"));
+    for (let at = 0; at < this.#size; at += 1) {
+      await mkdir(join(path, String(at)));
+      this.members.push(this.#cleanUp.adopt(new Member(join(path, String(at)), await freePort()), (one) => one.kill()));
+    }
+    await Promise.all(this.members.map((member) => member.setAccess("own", "Public")));
+    for (const [from, member] of this.members.entries()) {
+      for (const to of this.members.keys()) if (to !== from) await this.#connect(from, to);
+      await sendNodeCommand(member.dataDir, "policy-add", POLICY);
+    }
+  }
+
+  /** Runs the step, and records it in the model if it took effect. */
+  async run(step: Step): Promise<void> {
+    if (await this.#perform(step)) this.model.apply(step);
+  }
+
+  /** Ends the partition, and starts the archives that were killed. */
+  async reconnect(): Promise<void> {
+    await this.run({ kind: "partition", side: [] });
+    await Promise.all(this.members.map((member) => member.start()));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#cleanUp.disposeAsync();
+  }
+
+  async #connect(from: number, to: number): Promise<void> {
+    const { port, nodeId } = this.member(to);
+    const closedPort = await freePort();
+    const target = () => (this.#isCut(from, to) ? closedPort : port);
+    const proxy = this.#cleanUp.use(await throttlingProxy(target, Number.POSITIVE_INFINITY));
+    this.#links.push({ from, to, proxy });
+    await addPeer(this.member(from), { url: `https://127.0.0.1:${proxy.port}`, nodeId });
+  }
+
+  #isCut(from: number, to: number): boolean {
+    return this.#cutOff.includes(from) !== this.#cutOff.includes(to);
+  }
+
+  async #perform(step: Step): Promise<boolean> {
+    if (step.kind === "partition") {
+      this.#cutOff = step.side;
+      for (const { from, to, proxy } of this.#links) if (this.#isCut(from, to)) proxy.cut();
+      return true;
+    }
+    const member = this.member(step.at);
+    switch (step.kind) {
+      case "upload":
+      case "withdraw-file":
+      case "withdraw-page":
+        return this.#request(step.kind, step);
+      case "delete":
+      case "truncate":
+      case "flip":
+        await harm(member.pathOf(this.file(step.file)), step);
+        break;
+      case "set-access":
+        await member.setAccess(step.collection, step.access);
+        break;
+      case "block":
+      case "approve":
+        await member.start();
+        await sendNodeCommand(member.dataDir, `peer-${step.kind}`, { nodeId: this.member(step.peer).nodeId });
+        break;
+      case "kill":
+        await member.kill();
+        break;
+      case "snapshot":
+        await member.snapshot();
+        break;
+      case "roll-back":
+        await member.rollBack();
+    }
+    return true;
+  }
+
+  /** @returns false if the archive refused, and the model allows that */
+  async #request(kind: "upload" | "withdraw-file" | "withdraw-page", place: Place): Promise<boolean> {
+    const { at, collection, file } = place;
+    const { bytes, sha256, urls } = this.file(file);
+    const { withdrawn, mustHold, mayHold } = this.model.of(at)[collection];
+    const json = { "content-type": "application/json" };
+    const requests = {
+      upload: {
+        path: `warcs?filename=${file}.warc.gz`,
+        options: { method: "POST", body: bytes, headers: { "content-type": "application/warc" } },
+        allowed: withdrawn.has(file) ? [409] : [...(mayHold.has(file) ? [200] : []), 201],
+      },
+      "withdraw-file": {
+        path: `warcs/${sha256}`,
+        options: { method: "DELETE" },
+        allowed: [202, 204, ...(mustHold.has(file) ? [] : [404])],
+      },
+      "withdraw-page": {
+        path: "withdrawn-pages",
+        options: { method: "POST", body: JSON.stringify({ address: urls[0], reason: "asked for" }), headers: json },
+        allowed: [200, 201],
+      },
+    };
+    const { path, options, allowed } = requests[kind];
+    const { status, body } = await this.member(at).call("staff", `/api/v1/collections/${collection}/${path}`, options);
+    if (!allowed.includes(status)) throw new Error(`${kind} returned ${status}, not one of ${allowed}: ${body}`);
+    return status < 300;
+  }
+}
+
+/** Does nothing if the archive has no copy. */
+async function harm(path: string, step: Step): Promise<void> {
+  if (!existsSync(path)) return;
+  if (step.kind === "delete") return rm(path);
+  await using file = await open(path, "r+");
+  const { size } = await file.stat();
+  if (step.kind !== "flip") return await truncate(path, Math.floor(size / 2));
+  const position = Math.floor(step.position * size);
+  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, position);
+  await file.write(Uint8Array.of((buffer[0] ?? 0) ^ 0xff), 0, 1, position);
+}

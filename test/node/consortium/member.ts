@@ -1,0 +1,133 @@
+/** One real archive of the consortium, with its folder, and what its operator or its hardware can do to it. */
+import { existsSync } from "node:fs";
+import { cp, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
+import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
+import type { Access, Audience, Collection } from "./model.ts";
+
+export interface Reply {
+  readonly status: number;
+  /** Absent: the response was cut off. */
+  readonly body?: Buffer;
+}
+
+export type OnDisk = "intact" | "damaged" | "absent";
+
+export class Member {
+  readonly dataDir: string;
+  readonly port: number;
+  readonly #folder: string;
+  #node: ArchiveNodeProcess | undefined;
+  #person: LoggedIn | undefined;
+  #newsAccess: Access = "Public";
+  nodeId = "";
+  /** Of all its processes that have ended. */
+  #formerLog = "";
+
+  constructor(folder: string, port: number) {
+    this.#folder = folder;
+    this.dataDir = join(folder, "data");
+    this.port = port;
+  }
+
+  get isRunning(): boolean {
+    return this.#node !== undefined;
+  }
+
+  get log(): string {
+    return this.#formerLog + (this.#node?.log() ?? "");
+  }
+
+  /** Starts the node unless it runs. */
+  async start(): Promise<ArchiveNodeProcess> {
+    if (this.#node !== undefined) return this.#node;
+    const config = {
+      schemaVersion: 1,
+      name: "member",
+      dataDir: this.dataDir,
+      capabilities: ["store", "search", "index"],
+      collections: [{ name: "news", access: this.#newsAccess, embargoSeconds: 0, exclude: [] }],
+      listen: { federation: `127.0.0.1:${this.port}` },
+      limits: { uploadBytes: 2 ** 30, concurrentUploads: 4, reserveBytes: 2 ** 20 },
+      logLevel: "info",
+    };
+    const file = join(this.#folder, "config.json");
+    await writeFile(file, JSON.stringify(config));
+    const args = ["--config", file];
+    this.#node = await startArchiveNode({ dataDir: this.dataDir, port: this.port, web: true, args });
+    this.nodeId = this.#node.nodeId;
+    return this.#node;
+  }
+
+  async kill(): Promise<void> {
+    await this.#node?.kill();
+    this.#formerLog = this.log;
+    this.#node = undefined;
+    this.#person = undefined;
+  }
+
+  async call(audience: Audience, path: string, options: RequestInit = {}): Promise<Reply> {
+    const { webUrl, token } = await this.start();
+    const headers = { ...options.headers, ...(audience === "staff" && { authorization: `Bearer ${token}` }) };
+    const response = await fetch(`${webUrl}${path}`, { ...options, headers }).catch(() => undefined);
+    const body = await response?.arrayBuffer().catch(() => undefined);
+    return { status: response?.status ?? 0, ...(body && { body: Buffer.from(body) }) };
+  }
+
+  async json<T>(audience: Audience, path: string): Promise<T> {
+    const { status, body } = await this.call(audience, path);
+    if (status !== 200) throw new Error(`GET ${path} returned ${status}: ${body}`);
+    return JSON.parse(String(body)) as T;
+  }
+
+  /** A logged-in administrator. */
+  async person(): Promise<LoggedIn> {
+    this.#person ??= await logIn(await this.start());
+    return this.#person;
+  }
+
+  /** `own` is created or changed in the browser, `news` in the configuration file. */
+  async setAccess(collection: Collection, access: Access): Promise<void> {
+    if (collection === "news") {
+      this.#newsAccess = access;
+      await this.kill();
+      await this.start();
+      return;
+    }
+    const status = await (await this.person()).send("/collection", "/collection", { name: "own", access, do: "save" });
+    if (status !== 303) throw new Error(`the settings form returned ${status}`);
+  }
+
+  /** Copies the folder while the process is suspended, as a snapshot of its volume would. */
+  async snapshot(): Promise<void> {
+    const pid = this.#node?.pid;
+    await rm(this.#snapshot, { recursive: true, force: true });
+    if (pid !== undefined) process.kill(pid, "SIGSTOP");
+    try {
+      await cp(this.dataDir, this.#snapshot, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    } finally {
+      if (pid !== undefined) process.kill(pid, "SIGCONT");
+    }
+  }
+
+  async rollBack(): Promise<void> {
+    await this.kill();
+    await rm(this.dataDir, { recursive: true });
+    await cp(this.#snapshot, this.dataDir, { recursive: true });
+  }
+
+  pathOf({ sha256 }: SampleFile): string {
+    return join(this.dataDir, "blobs", "sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256);
+  }
+
+  async onDisk(file: SampleFile): Promise<OnDisk> {
+    if (!existsSync(this.pathOf(file))) return "absent";
+    return sha256Of(await readFile(this.pathOf(file))) === file.sha256 ? "intact" : "damaged";
+  }
+
+  get #snapshot(): string {
+    return join(this.#folder, "snapshot");
+  }
+}

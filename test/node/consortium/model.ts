@@ -1,0 +1,138 @@
+/**
+ * What the manual promises about the archives of a consortium, written without any code of the node. Pure.
+ *
+ * Each archive has two collections. Policies copy `news` between all archives. Each `own` is created in the browser and
+ * is not copied, but may hold the same file as another collection.
+ */
+import type { Place, Step } from "./steps.ts";
+
+export const COLLECTIONS = ["news", "own"] as const;
+export type Collection = (typeof COLLECTIONS)[number];
+/** From the most open to the most restricted. */
+const LEVELS = ["Public", "Federation", "Private"] as const;
+export type Access = (typeof LEVELS)[number];
+export type Audience = "public" | "staff";
+/** Each file has two pages. Only the first one is ever withdrawn. */
+export const PAGES = [0, 1] as const;
+
+export interface Page {
+  readonly file: number;
+  readonly page: number;
+}
+
+/** Sets of file numbers. */
+interface CollectionState {
+  access: Access;
+  /** Acknowledged, or seen to be held. */
+  readonly mustHold: Set<number>;
+  /** The files that could have arrived by now without breaking a rule. */
+  readonly mayHold: Set<number>;
+  readonly withdrawn: Set<number>;
+  readonly withWithdrawnPage: Set<number>;
+}
+
+interface ArchiveState extends Readonly<Record<Collection, CollectionState>> {
+  readonly blocked: Set<number>;
+}
+
+const newCollection = (): CollectionState => ({
+  access: "Public",
+  mustHold: new Set(),
+  mayHold: new Set(),
+  withdrawn: new Set(),
+  withWithdrawnPage: new Set(),
+});
+
+export class Model {
+  readonly #archives: ArchiveState[];
+  readonly #snapshots = new Map<number, ArchiveState>();
+  #cutOff: readonly number[] = [];
+
+  constructor(archives: number) {
+    this.#archives = Array.from({ length: archives }, () => ({
+      news: newCollection(),
+      own: newCollection(),
+      blocked: new Set(),
+    }));
+  }
+
+  of(at: number): ArchiveState {
+    return this.#archives[at] as ArchiveState;
+  }
+
+  /** Records a step that the archive has acknowledged. */
+  apply(step: Step): void {
+    if (step.kind === "partition") this.#cutOff = step.side;
+    else if ("file" in step) this.#changeFile(step.kind, step);
+    else if (step.kind === "set-access") this.of(step.at)[step.collection].access = step.access;
+    else if (step.kind === "block") this.of(step.at).blocked.add(step.peer);
+    else if (step.kind === "approve") this.of(step.at).blocked.delete(step.peer);
+    else if (step.kind === "snapshot") this.#snapshots.set(step.at, structuredClone(this.of(step.at)));
+    else if (step.kind === "roll-back") this.#rollBack(step.at);
+    this.#spread();
+  }
+
+  arePeers(one: number, other: number): boolean {
+    return one !== other && !this.of(one).blocked.has(other) && !this.of(other).blocked.has(one);
+  }
+
+  /** Whether the rules of both archives let the file be copied from the `news` of one to that of the other. */
+  allowsCopy(from: number, to: number, file: number): boolean {
+    const [source, target] = [this.of(from).news, this.of(to).news];
+    const isOffered = source.access !== "Private" && !source.withWithdrawnPage.has(file);
+    const { own } = this.of(to);
+    const isWiderThan = ({ access }: CollectionState) => LEVELS.indexOf(target.access) < LEVELS.indexOf(access);
+    const wouldOpen = isWiderThan(source) || (own.mustHold.has(file) && isWiderThan(own)) || own.withdrawn.has(file);
+    return this.arePeers(from, to) && isOffered && !wouldOpen && !target.withdrawn.has(file);
+  }
+
+  /** Whether the rules of a collection let this audience of its archive read the page. */
+  shows({ at, collection }: Omit<Place, "file">, audience: Audience, { file, page }: Page): boolean {
+    const { access, withWithdrawnPage, mayHold } = this.of(at)[collection];
+    const isWithdrawn = page === 0 && withWithdrawnPage.has(file);
+    return mayHold.has(file) && !isWithdrawn && (audience === "staff" || access === "Public");
+  }
+
+  /** Whether a collection of a peer shows the page to this audience of the archive `to`. */
+  showsToPeer(source: Omit<Place, "file">, to: number, audience: Audience, page: Page): boolean {
+    const isShared = this.of(source.at)[source.collection].access !== "Private";
+    return isShared && this.arePeers(source.at, to) && this.shows(source, audience, page);
+  }
+
+  /** Whether the archive has decided against showing the page, which also applies to the copies of its peers. */
+  restricts(at: number, audience: Audience, { file, page }: Page): boolean {
+    return COLLECTIONS.some((collection) => {
+      const { access, mustHold, withdrawn, withWithdrawnPage } = this.of(at)[collection];
+      const isClosed = audience === "public" && access !== "Public" && mustHold.has(file);
+      return isClosed || withdrawn.has(file) || (page === 0 && withWithdrawnPage.has(file));
+    });
+  }
+
+  #changeFile(kind: Step["kind"], { at, collection, file }: Place): void {
+    const state = this.of(at)[collection];
+    if (kind === "upload") for (const set of [state.mustHold, state.mayHold]) set.add(file);
+    if (kind === "withdraw-page") state.withWithdrawnPage.add(file);
+    if (kind !== "withdraw-file") return;
+    state.withdrawn.add(file);
+    for (const set of [state.mustHold, state.mayHold]) set.delete(file);
+  }
+
+  /** The access level of `news` is in the configuration file, which is not part of a snapshot. */
+  #rollBack(at: number): void {
+    const earlier = structuredClone(this.#snapshots.get(at) as ArchiveState);
+    earlier.news.access = this.of(at).news.access;
+    this.#archives[at] = earlier;
+  }
+
+  #spread(): void {
+    const all = [...this.#archives.keys()];
+    const isReachable = (from: number, to: number) => this.#cutOff.includes(from) === this.#cutOff.includes(to);
+    const links = all.flatMap((from) => all.filter((to) => isReachable(from, to)).map((to) => ({ from, to })));
+    // No path is longer than the number of archives.
+    for (const { from, to } of all.flatMap(() => links)) {
+      for (const file of this.of(from).news.mayHold) {
+        if (this.allowsCopy(from, to, file)) this.of(to).news.mayHold.add(file);
+      }
+    }
+  }
+}
