@@ -57,6 +57,8 @@ export interface PolicyLine {
   readonly missing: readonly { readonly hash: string; readonly reason: MissingReason }[];
   /** Bytes still to download; absent if zero or unknown. */
   readonly missing_bytes?: number;
+  /** Present while the peer's list cannot be read, so that the counts are those of an earlier run. */
+  readonly problem?: string;
 }
 
 const LISTED_MISSING = 100;
@@ -110,7 +112,13 @@ export async function policyLines(targets: readonly ReportedTarget[]): Promise<r
       const missing = total === 0 ? [] : await target.missing(LISTED_MISSING);
       const missingBytes = total === 0 ? 0 : await target.missingBytes();
       const bytes = missingBytes === 0 ? {} : { missing_bytes: missingBytes };
-      return { name: policy.name, peer, collection, wanted: held + total, held, missing, ...bytes };
+      const counts = { wanted: held + total, held, missing, ...bytes };
+      return { name: policy.name, peer, collection, ...counts, ...problemOf(target.report()) };
     }),
   );
+}
+
+function problemOf(report: SyncTarget | undefined): Pick<PolicyLine, "problem"> {
+  if (report?.state !== "Failed") return {};
+  return { problem: `the peer's list cannot be read (${report.reason ?? "failed"}), so its new files are not counted` };
 }

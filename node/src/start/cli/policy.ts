@@ -80,12 +80,15 @@ export async function policyRemove(args: readonly string[]): Promise<number> {
 }
 
 /** `3 (2 queued, 1 too-large)`. */
-function missingOf({ wanted, missing, problem }: PolicyRow): string {
-  if (problem !== undefined) return problem;
-  if (missing.length === 0) return wanted === null ? "not compared yet: see `peer list`" : "0";
+function missingOf({ wanted, held, missing, problem }: PolicyRow): string {
+  if (missing.length === 0) return problem ?? (wanted === null ? "not compared yet: see `peer list`" : "0");
   const counts = new Map<string, number>();
   for (const { reason } of missing) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-  return `${missing.length} (${[...counts].map(([reason, count]) => `${count} ${reason}`).join(", ")})`;
+  // The row lists only the first files.
+  const total = Math.max(missing.length, (wanted ?? 0) - (held ?? 0));
+  const reasons = [...counts].map(([reason, count]) => `${count} ${reason}`);
+  const text = `${total} (${[...reasons, ...(total > missing.length ? ["..."] : [])].join(", ")})`;
+  return problem === undefined ? text : `${text}; ${problem}`;
 }
 
 function secondsOf(text: string): number {
