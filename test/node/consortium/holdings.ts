@@ -151,6 +151,10 @@ function policyProblem(
   const missing = offered.filter((file) => !isIntact(all, { at, collection: "news", file }));
   const held = offered.length - missing.length;
   const hashes = missing.map((file) => files[file]?.sha256).toSorted();
-  const isRight = row?.held === held && String(row.missing.map(({ hash }) => hash).toSorted()) === String(hashes);
+  // A copy of a file that the peer has withdrawn since may still be counted.
+  const onDisk = [...files.keys()].filter((file) => isIntact(all, { at, collection: "news", file })).length;
+  const isHeldRight = (row?.held ?? -1) >= held && (row?.held ?? 0) <= onDisk;
+  const isMissingRight = String(row?.missing.map(({ hash }) => hash).toSorted()) === String(hashes);
+  const isRight = isHeldRight && isMissingRight && row?.problem === undefined;
   return isRight ? undefined : `${held} are held, and [${missing}] are missing`;
 }
