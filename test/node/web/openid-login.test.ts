@@ -84,21 +84,25 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await provider.open(String(node.webUrl));
   });
 
-  test("groups determine the role, and a logout also ends the provider's session", async () => {
-    const page = await logIn("ada");
-    await page.getByText("You are logged in as ada").waitFor();
-    expect((await page.goto(`${node.webUrl}/changes`))?.status()).toBe(200);
-    await page.goto(`${node.webUrl}/manage`);
-    await page.getByRole("button", { name: "Log out", exact: true }).click();
-    await page.getByRole("link", { name: "Log out there, too" }).click();
-    await page.waitForURL(/id_token_hint=ey/);
-    await page.getByRole("button", { name: "Yes, sign me out" }).click();
-    await page.waitForURL(`${node.webUrl}/`);
-    expect((await page.goto(`${node.webUrl}/hidden/`))?.status()).toBe(401);
-    await page.goto(`${node.webUrl}/login`);
-    await page.getByRole("link", { name: "Log in with the library" }).click();
-    await page.locator("[name=password]").waitFor();
-  });
+  test.each(["kept", "missing"])(
+    "groups give the role, and a logout ends the provider's session (ID token %s)",
+    async (token) => {
+      const page = await logIn("ada");
+      await page.getByText("You are logged in as ada").waitFor();
+      expect((await page.goto(`${node.webUrl}/changes`))?.status()).toBe(200);
+      await page.goto(`${node.webUrl}/manage`);
+      await page.getByRole("button", { name: "Log out", exact: true }).click();
+      if (token === "missing") await page.context().clearCookies({ name: /archive-logout/ });
+      await page.getByRole("link", { name: "Log out there, too" }).click();
+      await page.waitForURL(/id_token_hint=ey/);
+      await page.getByRole("button", { name: "Yes, sign me out" }).click();
+      await page.waitForURL(`${node.webUrl}/`);
+      expect((await page.goto(`${node.webUrl}/hidden/`))?.status()).toBe(401);
+      await page.goto(`${node.webUrl}/login`);
+      await page.getByRole("link", { name: "Log in with the library" }).click();
+      await page.locator("[name=password]").waitFor();
+    },
+  );
 
   test("a role in one collection grants no access to another", async () => {
     const page = await logIn("bob");

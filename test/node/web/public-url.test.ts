@@ -122,12 +122,40 @@ test("a login sets secure cookies, and the logout sends its ID token to the prov
   });
 });
 
-test("a login with 200 groups in its ID token stays within the header limit of nginx", async () => {
+/** Asks for the logout at the provider without an ID token. @returns the response after the provider has answered */
+async function logOutThere(answer: (nonce: string) => string): Promise<NodeResponse> {
+  const begun = await client.call("/logout/account", { headers: BROWSER });
+  const { state, nonce = "", ...others } = targetOf(begun);
+  expect(others).toMatchObject({ prompt: "none", scope: "openid", redirect_uri: `${PUBLIC}/login/callback` });
+  const returned = await client.call(`/login/callback?state=${state}&${answer(nonce)}`, withCookiesOf(begun));
+  expect(setCookies(returned).join()).not.toContain("archive-session");
+  return returned;
+}
+
+test("with 200 groups in the ID token, login and logout stay within the header limit of nginx", async () => {
   provider.claims = { groups: ["archivists", ...Array.from({ length: 199 }, () => crypto.randomUUID())] };
   const login = await logIn();
   expect(login.headers["location"]).toBe("/manage");
   expect(JSON.stringify(login.headers).length).toBeLessThan(4_096);
-  await logged("an ID token is too large");
+  expect(targetOf(await client.call("/logout/account", withCookiesOf(login)))).toMatchObject({ prompt: "none" });
+  const logout = await logOutThere((nonce) => `code=${nonce}`);
+  expect(JSON.stringify(logout.headers).length).toBeLessThan(4_096);
+  expect(logout.text).toContain(`id_token_hint=${provider.idToken}`);
+});
+
+test("if the provider gives no new ID token, the page says that the login there may continue", async () => {
+  const { text } = await logOutThere(() => "error=login_required");
+  expect(text).toContain("This archive could not end your login there");
+  expect(text).toContain(`href="${issuer}/logout?`);
+});
+
+test("a link of another website gets no new ID token", async () => {
+  const response = await client.call("/logout/account", { headers: { "sec-fetch-site": "cross-site" } });
+  expect(targetOf(response)).toEqual({ client_id: CLIENT_ID, post_logout_redirect_uri: `${PUBLIC}/` });
+});
+
+test("the logout page does not tell a user with a session that it has ended", async () => {
+  expect((await client.call("/logout", withCookiesOf(await logIn()))).headers["location"]).toBe("/manage");
 });
 
 test("a client that is registered for client_secret_post logs in", async () => {

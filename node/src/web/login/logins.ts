@@ -30,6 +30,9 @@ interface StoredSession extends Session {
   readonly endsAtMs: number;
 }
 
+/** Each has its own key, so that a visit to the provider for a logout can never begin a session. */
+type PendingKind = "logins" | "logouts";
+
 const SESSION_MS = 24 * 3_600_000;
 /** Long enough to copy the link out of a terminal. */
 const CODE_MS = 10 * 60_000;
@@ -133,8 +136,8 @@ export class Logins {
   /**
    * @returns a cookie for a login that continues at another site; `undefined` while the archive accepts no access token
    */
-  savePending(connection: Connection, pending: PendingLogin): string | undefined {
-    const key = this.#key("begun logins");
+  savePending(connection: Connection, pending: PendingLogin, kind: PendingKind = "logins"): string | undefined {
+    const key = this.#key(`begun ${kind}`);
     const text = JSON.stringify({ ...pending, endsAtMs: this.#parts.now() + CODE_MS });
     return key && sealedCookie(connection, "login", seal(key, text), CODE_MS / 1000);
   }
@@ -143,8 +146,8 @@ export class Logins {
    * @param state - as returned by the other site. @returns `undefined` if this browser began no such login, or it
    * expired
    */
-  pendingLogin(connection: Connection, state: string): PendingLogin | undefined {
-    const key = this.#key("begun logins");
+  pendingLogin(connection: Connection, state: string, kind: PendingKind = "logins"): PendingLogin | undefined {
+    const key = this.#key(`begun ${kind}`);
     if (key === undefined) return undefined;
     for (const cookie of sealedCookiesOf(connection, "login")) {
       const text = unseal(key, cookie);

@@ -10,7 +10,7 @@ import { type Connection, deletionCookies, sealedCookie, sealedCookiesOf } from 
  * Browsers drop a cookie above 4 KiB, and nginx by default fails a response whose whole header is larger. This leaves
  * room for the other fields, both of the login's response and of the redirect that carries the token.
  */
-const HEADER_BYTES = 3_400;
+export const HEADER_BYTES = 3_400;
 
 export class LogoutHints {
   readonly #key: () => Uint8Array | undefined;
@@ -32,11 +32,9 @@ export class LogoutHints {
     return cookie.length + takenBytes <= HEADER_BYTES ? cookie : undefined;
   }
 
-  /** Providers ask for no confirmation if they get the token, so links of other websites do not get it. */
   idTokenOf(connection: Connection): string | undefined {
     const key = this.#key();
-    const site = connection.headers["sec-fetch-site"];
-    if (key === undefined || site === "cross-site" || site === "same-site") return undefined;
+    if (key === undefined || isFromOtherWebsite(connection)) return undefined;
     const [packed] = sealedCookiesOf(connection, "logout").flatMap((cookie) => unsealBytes(key, cookie) ?? []);
     return packed && inflateRawSync(packed).toString("utf8");
   }
@@ -45,4 +43,9 @@ export class LogoutHints {
   clear(connection: Connection): string[] {
     return deletionCookies(connection, "logout");
   }
+}
+
+/** Providers ask for no confirmation if they get an ID token, so links of other websites do not get one. */
+export function isFromOtherWebsite({ headers }: Connection): boolean {
+  return headers["sec-fetch-site"] === "cross-site" || headers["sec-fetch-site"] === "same-site";
 }

@@ -21,6 +21,12 @@ export interface Account extends RoleDecision {
   readonly idToken: string;
 }
 
+/** Where the browser goes, and what is needed when it returns. */
+interface Authorization {
+  readonly url: string;
+  readonly pending: PendingLogin;
+}
+
 /** Responses of a provider are only a few kilobytes. */
 const MAX_RESPONSE_BYTES = 1024 ** 2;
 const DEFAULT_SCOPE = "openid profile email";
@@ -53,7 +59,25 @@ export class OpenIdLogin implements Component {
    * @returns the URL to redirect the browser to
    * @throws {Error} the provider is unreachable, or is not an OpenID provider
    */
-  async begin(callbackUrl: string, next: string): Promise<{ readonly url: string; readonly pending: PendingLogin }> {
+  begin(callbackUrl: string, next: string): Promise<Authorization> {
+    return this.#authorize(next, { redirect_uri: callbackUrl, scope: this.#config.scope ?? DEFAULT_SCOPE });
+  }
+
+  /**
+   * Asks for a new ID token of whoever is logged in at the provider, without showing a page there. Most providers put
+   * no groups in a token of this scope.
+   */
+  beginRenewal(callbackUrl: string): Promise<Authorization> {
+    return this.#authorize("", { redirect_uri: callbackUrl, scope: "openid", prompt: "none" });
+  }
+
+  /** @throws {Error} as {@link finish}; also if nobody is logged in at the provider */
+  async renewedIdToken(url: URL, pending: PendingLogin): Promise<string | undefined> {
+    const provider = await this.#configuration();
+    return (await this.#redeemCode(provider.serverMetadata(), url, pending)).id_token;
+  }
+
+  async #authorize(next: string, parameters: Readonly<Record<string, string>>): Promise<Authorization> {
     const provider = await this.#configuration();
     const pending = {
       state: client.randomState(),
@@ -62,8 +86,7 @@ export class OpenIdLogin implements Component {
       next,
     };
     const url = client.buildAuthorizationUrl(provider, {
-      redirect_uri: callbackUrl,
-      scope: this.#config.scope ?? DEFAULT_SCOPE,
+      ...parameters,
       state: pending.state,
       nonce: pending.nonce,
       code_challenge: await client.calculatePKCECodeChallenge(pending.verifier),

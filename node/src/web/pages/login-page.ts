@@ -69,10 +69,23 @@ ${provider === undefined ? undefined : html`<p>${t.stillLoggedIn(provider)} <a h
   return pageOf({ language, title: t.loggedOut, main, query: "" });
 }
 
-/** The provider has no logout for applications, like Google, or is unreachable. */
-export function stillLoggedInPage(provider: string, language: Language): string {
+/**
+ * The provider has no logout for applications, like Google, is unreachable, or gave no ID token.
+ *
+ * @param logoutUrl - at the provider; some refuse it, because it has no ID token
+ */
+export function stillLoggedInPage(provider: string, logoutUrl: string | undefined, language: Language): string {
   const t = TEXTS[language];
   const main = html`<h1>${t.logOutYourself(provider)}</h1>
-<p>${t.cannotLogOutThere} ${t.stillLoggedIn(provider)}</p>`;
+<p>${t.cannotLogOutThere} ${t.stillLoggedIn(provider)}</p>
+${logoutUrl === undefined ? undefined : html`<p><a href="${logoutUrl}">${t.tryLogoutPage}</a></p>`}`;
   return pageOf({ language, title: t.logOutYourself(provider), main, query: "" });
+}
+
+/** @param logoutUrl - at the provider; too long for a redirect */
+export function continueLogoutPage(provider: string, logoutUrl: string, language: Language): string {
+  const t = TEXTS[language];
+  const main = html`<h1>${t.oneMoreStep}</h1>
+<p>${t.stillLoggedIn(provider)} <a href="${logoutUrl}">${t.continueLogout}</a></p>`;
+  return pageOf({ language, title: t.oneMoreStep, main, query: "" });
 }

@@ -17,6 +17,9 @@ export const de: typeof en = {
   logOutThere: "Auch dort abmelden",
   logOutYourself: (provider) => `Melden Sie sich auf der Website von ${provider} ab`,
   cannotLogOutThere: "Dieses Archiv konnte Ihre Anmeldung dort nicht beenden.",
+  tryLogoutPage: "Abmeldeseite des Anbieters versuchen",
+  oneMoreStep: "Noch ein Schritt",
+  continueLogout: "Abmeldung dort fortsetzen",
   insecure:
     "Diese Seite wurde über unverschlüsseltes HTTP geladen, sodass andere im Netz Ihr Zugriffstoken mitlesen könnten. Verwenden Sie HTTPS oder leiten Sie einen Port auf Ihren Rechner weiter.",
   errors: {

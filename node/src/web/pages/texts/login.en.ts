@@ -16,6 +16,9 @@ export const en = {
   logOutThere: "Log out there, too",
   logOutYourself: (provider: string) => `Log out on the website of ${provider}`,
   cannotLogOutThere: "This archive could not end your login there.",
+  tryLogoutPage: "Try its logout page",
+  oneMoreStep: "One more step",
+  continueLogout: "Continue the logout there",
   insecure:
     "This page was loaded over plain HTTP, so others on the network could read your access token. Use HTTPS, or forward a port to your own machine.",
   errors: {

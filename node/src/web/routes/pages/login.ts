@@ -12,23 +12,16 @@ import type { Account, OpenIdLogin } from "../../login/openid-login.ts";
 import type { Person } from "../../login/person.ts";
 import { describeFailure } from "../../login/provider-failure.ts";
 import { deletionCookies, isConfidential } from "../../login/session-cookie.ts";
-import {
-  ACCOUNT_LOGOUT_PATH,
-  type LoginError,
-  loggedOutPage,
-  loginPage,
-  stillLoggedInPage,
-} from "../../pages/login-page.ts";
+import { ACCOUNT_LOGOUT_PATH, type LoginError, loggedOutPage, loginPage } from "../../pages/login-page.ts";
 import { SHARED_PATH } from "../../pages/tokens-page.ts";
 import { checkFormOrigin } from "../../requests/forms.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
+import { AccountLogout } from "./account-logout.ts";
 
 const CALLBACK_PATH = "/login/callback";
 /** Attempts from one address. */
 const ATTEMPTS_PER_MINUTE = 20;
-const LARGE_ID_TOKEN =
-  "an ID token is too large to keep for the logout at the provider, which may then fail: send fewer groups in it";
 const Query = Type.Object({ code: Type.Optional(Type.String()), next: Type.String({ default: "" }) });
 const Form = Type.Object({
   token: Type.String(),
@@ -61,7 +54,6 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     if (idToken !== undefined) {
       const hint = logins.logoutHints.save(request, idToken, cookie.length);
       reply.header("set-cookie", hint ?? logins.logoutHints.clear(request));
-      if (hint === undefined) logger.warn({ user: person.name, idTokenBytes: idToken.length }, LARGE_ID_TOKEN);
     }
     return reply.header("set-cookie", cookie).header("cache-control", "no-store").redirect(ownPath(next), 303);
   };
@@ -152,19 +144,13 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     }
   };
 
-  app.get("/logout", PAGE_ROUTE, async (_request, reply) =>
-    sendPage(reply, (language) => loggedOutPage({ isRevoked: true, provider }, language)),
-  );
-  app.get(ACCOUNT_LOGOUT_PATH, PAGE_ROUTE, async (request, reply) => {
-    const idToken = logins.logoutHints.idTokenOf(request);
-    const url = await openId.logoutUrl(originOf(request), idToken).catch((error: unknown) => {
-      logger.warn({ reason: describeFailure(error) }, "a logout at the OpenID provider failed");
-      return undefined;
-    });
-    if (url === undefined) return sendPage(reply, (language) => stillLoggedInPage(openId.label, language));
-    if (idToken !== undefined) reply.header("set-cookie", logins.logoutHints.clear(request));
-    return reply.header("cache-control", "no-store").redirect(url, 303);
+  app.get("/logout", PAGE_ROUTE, async (request, reply) => {
+    // Opening this page ends no session. The button for that is on the other one.
+    if (logins.sessionOf(request) !== undefined) return reply.redirect("/manage", 303);
+    return sendPage(reply, (language) => loggedOutPage({ isRevoked: true, provider }, language));
   });
+  const logout = new AccountLogout(logins, openId, logger);
+  app.get(ACCOUNT_LOGOUT_PATH, PAGE_ROUTE, (request, reply) => logout.begin(request, reply, callbackUrlOf(request)));
 
   const StartQuery = Type.Object({ next: Type.String({ default: "" }) });
   app.get(
@@ -188,6 +174,8 @@ export const loginRoutes: FastifyPluginAsyncTypebox<LoginRoutesOptions> = async 
     CALLBACK_PATH,
     { ...PAGE_ROUTE, schema: { ...PAGE_ROUTE.schema, querystring: CallbackQuery } },
     async (request, reply) => {
+      const pendingLogout = logins.pendingLogin(request, request.query.state, "logouts");
+      if (pendingLogout !== undefined) return logout.finish(request, reply, pendingLogout);
       const pending = logins.pendingLogin(request, request.query.state);
       if (pending === undefined) return refuse(request, reply, "", "login-expired");
       reply.header("set-cookie", logins.clearPending(request));
