@@ -38,8 +38,7 @@ const publicURL = string(
   {
     description:
       "Address at which readers open the archive, such as `https://archive.example.org`. It is used for OpenID logins, absolute links and notifications, and its host is added to the HTTPRoute. A change restarts the pods.",
-    absent:
-      "`archivedSites.archive`; or else the host of `advertised`, if `gateway.parentRefs` has port 443 and `advertised` another one; or else the address of each request.",
+    absent: "The address of each request.",
     cel: [
       cel({
         id: "endpoint-public-url-form",

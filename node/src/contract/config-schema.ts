@@ -526,7 +526,7 @@ export const NodeConfigSchema = Type.Object({
       description:
         "Address at which readers open the archive, such as `https://archive.example.org`, without a path. It is " +
         "used for OpenID logins, absolute links and notifications.",
-      "x-absent": "`archivedSites.archive`, or else the address of each request",
+      "x-absent": "the address of each request",
     }),
   ),
   archivedSites: Type.Optional(

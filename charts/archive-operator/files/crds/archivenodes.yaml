@@ -1264,7 +1264,7 @@ spec:
                     publicURL:
                       type: string
                       maxLength: 260
-                      description: "Address at which readers open the archive, such as `https://archive.example.org`. It is used for OpenID logins, absolute links and notifications, and its host is added to the HTTPRoute. A change restarts the pods. Absent: `archivedSites.archive`; or else the host of `advertised`, if `gateway.parentRefs` has port 443 and `advertised` another one; or else the address of each request."
+                      description: "Address at which readers open the archive, such as `https://archive.example.org`. It is used for OpenID logins, absolute links and notifications, and its host is added to the HTTPRoute. A change restarts the pods. Absent: The address of each request."
                       x-kubernetes-validations:
                         - rule: self.matches('^https?://[^/?#@* ]+/?$')
                           message: "endpoint.publicURL must consist of https:// or http://, a host and optionally a port. A path prefix is not supported: give the archive a host name of its own"

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { publicOriginOf } from "./public-origin.ts";
 
-test("the option wins over the file, and the file over the address for archived sites", () => {
+test("the option wins over the file, and the address for archived sites is no public address", () => {
   const archivedSites = { url: "https://*.pages.example", archive: "https://sites.example" };
   const file = { publicUrl: "https://file.example/", archivedSites };
   expect(publicOriginOf(file, "HTTPS://Option.example:443/")).toEqual({ publicUrl: "https://option.example" });
   expect(publicOriginOf(file, undefined)).toEqual({ publicUrl: "https://file.example" });
-  expect(publicOriginOf({ archivedSites }, undefined)).toEqual({ publicUrl: "https://sites.example" });
-  expect(publicOriginOf({}, undefined)).toEqual({});
+  const withoutAddress: Partial<typeof file> = { archivedSites };
+  expect(publicOriginOf(withoutAddress, undefined)).toEqual({});
 });
 
 test.each([

@@ -4,18 +4,19 @@ import { publicUrlProblem } from "../../contract/public-url.ts";
 import { StartError } from "./errors.ts";
 
 /**
+ * It is never derived from other settings, such as `archivedSites.archive`: an archive may have several addresses, and
+ * its OpenID provider may know another one.
+ *
  * @param option - the value of `--public-url`
  * @returns an origin, without a final slash
  * @throws {StartError} `BAD_USAGE`
  */
 export function publicOriginOf(
-  { publicUrl, archivedSites }: Pick<NodeConfig, "publicUrl" | "archivedSites">,
+  { publicUrl }: Pick<NodeConfig, "publicUrl">,
   option: string | undefined,
 ): Pick<NodeConfig, "publicUrl"> {
   const problem = option === undefined ? undefined : publicUrlProblem({ publicUrl: option })?.problem;
   if (problem !== undefined) throw new StartError("BAD_USAGE", { reason: `--public-url ${option}: ${problem}` });
-  const address = option ?? publicUrl ?? archivedSites?.archive;
-  // An invalid `archivedSites` has no effect, and is reported with the listeners.
-  if (address === undefined || publicUrlProblem({ publicUrl: address }) !== undefined) return {};
-  return { publicUrl: new URL(address).origin };
+  const address = option ?? publicUrl;
+  return address === undefined ? {} : { publicUrl: new URL(address).origin };
 }

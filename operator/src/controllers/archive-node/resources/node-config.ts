@@ -7,14 +7,13 @@ import type { EffectiveNode } from "../effective.ts";
 import { crawlsOf } from "./crawls.ts";
 import { MOUNTS, NOTIFICATION_FILE, OPENSEARCH_CA_FILE, REDIS_FILES } from "./mounts.ts";
 import { hasMtls } from "./ports.ts";
-import { publicUrlOf } from "./public-url.ts";
 
 type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
 type SourceConfig = NonNullable<NodeConfig["sources"]>[number];
 
 /** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
 export function nodeConfig(node: EffectiveNode): NodeConfig {
-  const publicUrl = publicUrlOf(node);
+  const publicUrl = node.spec.endpoint?.publicURL;
   return {
     schemaVersion: 1,
     name: node.name,

@@ -13,10 +13,8 @@ const nodeWith = (endpoint: Endpoint) => effectiveNode(archiveNode({ spec: { end
 
 test.each<[Endpoint, string | undefined]>([
   [{ publicURL: "https://www.example.org", advertised, gateway }, "https://www.example.org"],
-  [{ advertised, gateway }, "https://archive.example.org"],
-  [{ advertised, gateway: { parentRefs: [{ name: "public" }] } }, undefined],
-  [{ advertised: "https://archive.example.org", gateway }, undefined],
-  [{ advertised }, undefined],
+  // Readers may come by another name, which is the one that the OpenID provider knows.
+  [{ advertised, gateway }, undefined],
 ])("the public address of %j is %s", (endpoint, publicUrl) => {
   expect(nodeConfig(nodeWith(endpoint)).publicUrl).toBe(publicUrl);
 });
