@@ -224,10 +224,12 @@ test("a file that the primary cannot read does not block the others, and is repl
   await held(replica, lost);
   expect(await replica.cdx(lost.urls[0] ?? "")).toHaveLength(1);
 
-  // Each member repairs a file from the other.
+  // Each member repairs a file from the other. A new primary learns of its replicas at its next start.
+  await members.primary.end();
+  const restarted = await started(members.primary);
   for (const [place, archive] of [
     [members.replica, replica],
-    [members.primary, primary],
+    [members.primary, restarted],
   ] as const) {
     await writeFile(blobPath(dataFiles(place.dataDir).blobs, other.sha256), Buffer.alloc(other.bytes.length));
     expect((await archive.content(other.sha256)).status).toBe(503);

@@ -229,7 +229,7 @@ export class FileIntegrity {
     const { blobs, damaged } = this.#parts;
     const state = await blobs.stateOf(hash);
     const known = damaged.damageOf(hash);
-    if (known !== undefined && known.version === state?.version) throw known.error;
+    if (known !== undefined && known.version === state?.version && !mayPass(known)) throw known.error;
     const before = this.#verified.get(hash)?.version;
     const isChanged = state?.isLocal === true && before !== undefined && before !== state.version;
     const isSmall = state?.isLocal === true && size <= SMALL_BYTES && !this.#isTrusted(hash, state);
@@ -300,6 +300,11 @@ export class FileIntegrity {
   async #saveShortList(): Promise<void> {
     if (pauseAfterListMs(this.damaged.size) === 0) await this.save();
   }
+}
+
+/** Whether the fault can end without any change to the file, so that the next reader tries again. */
+function mayPass({ error }: Damage): boolean {
+  return error.code === "DISK_FAILED" || error.code === "BUCKET_LOST";
 }
 
 function presenceError({ hash, size }: CatalogFile, state: StoredState | undefined): StorageError | undefined {

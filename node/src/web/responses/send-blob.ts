@@ -1,4 +1,5 @@
 /** Sends a stored file unchanged: whole, as a range, or as 304 Not Modified (RFC 9110). */
+import { Readable } from "node:stream";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { BlobInfo } from "../../archive/archive.ts";
 import { type ByteRange, parseRange } from "../requests/byte-range.ts";
@@ -21,8 +22,8 @@ export async function sendBlob(
   reply: FastifyReply,
   { blob, etag, cacheControl, read }: SentBlob,
 ): Promise<FastifyReply> {
-  if (blob.fault !== undefined)
-    throw new HttpProblem("storage-unavailable", blob.reason ?? `the file is ${blob.fault}`);
+  // Also for HEAD and 304. The read fails unless the fault has passed.
+  if (blob.fault !== undefined) await Readable.from((await read({ start: 0, end: 0 })) ?? []).toArray();
   reply.headers({
     etag,
     "accept-ranges": "bytes",
