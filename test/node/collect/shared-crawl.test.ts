@@ -1,4 +1,4 @@
-/** Two nodes that trust each other and have the same crawl divide its sites, and fetch each site once. */
+/** Nodes that trust each other and have the same crawl divide its sites, and fetch each site once. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
@@ -8,9 +8,10 @@ import { SYNC_TIMEOUT_MS, type SyncNode, startSyncNode, stopNodes } from "../../
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { NodeArchive } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const SITES = 16;
+const SKIPPING_CLOCK = new URL("../../testkit/skip-monotonic-time.mjs", import.meta.url);
 const SOON = { deadlineMs: SYNC_TIMEOUT_MS };
 
 afterEach(stopNodes);
@@ -58,6 +59,58 @@ test("two nodes that trust each other divide the sites of a crawl", async () => 
   expect(byFirst.length).toBeGreaterThan(0);
   expect(bySecond.length).toBeGreaterThan(0);
   expect(sites.map(({ asked }) => asked.filter((path) => path === "/").length)).toEqual(sites.map(() => 1));
+});
+
+/** States of the crawl that a node has logged, in order. */
+const statesOf = ({ node }: SyncNode): readonly string[] =>
+  Array.from(node.log().matchAll(/"crawl":"all","state":"([\w-]+)"/g), ([, state = ""]) => state);
+
+test("when one of four nodes is killed, none finishes before every site is in a running archive", {
+  tags: "full",
+  timeout: 5 * SYNC_TIMEOUT_MS,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const folder = cleanUp.use(await tempDir("shared-crawl"));
+  const killed = Promise.withResolvers<void>();
+  const sites: Website[] = [];
+  for (let at = 2; at < 60; at += 1) {
+    // Half of the sites stay open until the kill.
+    const delay = at % 2 === 0 ? killed.promise : Promise.resolve();
+    const next: SiteHandler = (_request, response) => void delay.then(() => response.end(`<p>the end of ${at}</p>`));
+    const pages = { "/": '<a href="/next.html">next</a>', "/next.html": next };
+    sites.push(cleanUp.use(await startWebsite(pages, `127.0.0.${at}`)));
+  }
+  const configFile = join(folder.path, "config.json");
+  const { files: _own, ...config } = embeddedConfig(folder.path);
+  const configure = (...crawls: readonly object[]) =>
+    writeFile(configFile, JSON.stringify({ ...config, crawls, capabilities: ["store", "search", "crawl"] }));
+  await configure();
+  const env = { NODE_OPTIONS: `--import=${SKIPPING_CLOCK.href}` };
+  const nodes = await Promise.all([1, 2, 3, 4].map(() => startSyncNode(["--config", configFile], env)));
+  for (const one of nodes) for (const other of nodes) if (other !== one) await one.addPeer(other);
+  for (const one of nodes) await one.kill();
+  const seeds = sites.map(({ url }) => `${url}/`);
+  await configure({ name: "all", collection: "default", seeds, scope: "Host", delayMs: 0, share: "Federation" });
+  await Promise.all(nodes.map((one) => one.start()));
+
+  const withSite = async () => {
+    for (const one of nodes) if ((await capturedBy(one, sites)).length > 0) return one;
+    return undefined;
+  };
+  const victim = await waitUntil("a node to have a site", withSite, { ...SOON, everyMs: 1_000 });
+  await victim.kill();
+  killed.resolve();
+  const others = nodes.filter((one) => one !== victim);
+  const hasDoneItsPart = (one: SyncNode) => statesOf(one).includes("running") && statesOf(one).at(-1) !== "running";
+  await waitUntil("the others to do their part", async () => others.every(hasDoneItsPart), SOON);
+  for (const one of others) expect(statesOf(one)).not.toContain("finished");
+
+  for (const { node } of others) process.kill(node.pid, "SIGUSR2");
+  const hasFinished = (one: SyncNode) => statesOf(one).includes("finished");
+  await waitUntil("one node to finish", async () => others.some(hasFinished), SOON);
+  const captured = await Promise.all(others.map((one) => capturedBy(one, sites)));
+  expect(new Set(captured.flat())).toEqual(new Set(sites.keys()));
+  await waitUntil("all nodes to finish", async () => others.every(hasFinished), SOON);
 });
 
 test("a site that is done is in the archive while other sites are still being crawled", async () => {

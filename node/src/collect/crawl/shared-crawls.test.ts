@@ -1,4 +1,4 @@
-/** Nodes of one process that share a crawl, on a virtual clock: each site is crawled once, even if a node is lost. */
+/** Nodes of one process that share a crawl, on a virtual clock: each site ends up in one running archive. */
 import { expect, test } from "vitest";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, type NodeConfig } from "../../contract/config-schema.ts";
 import type { KnownPeer } from "../../federation/peers/peer-calls.ts";
@@ -28,6 +28,8 @@ class Federation {
   nowMs = 1_000_000;
   /** Id of a node that reaches no site. */
   offline: string | undefined;
+  /** Id of a node that finishes no site for now. */
+  slow: string | undefined;
 
   add(nodeId: string, config: Partial<CrawlConfig> = {}): void {
     this.#nodes.set(nodeId, new Node(nodeId, { ...crawl, ...config }, this));
@@ -37,6 +39,11 @@ class Federation {
     const open = this.#nodes.get(nodeId)?.open ?? [];
     this.#nodes.delete(nodeId);
     return open;
+  }
+
+  /** Sites that the running nodes have crawled. */
+  get held(): readonly string[] {
+    return [...this.#nodes.values()].flatMap(({ done }) => done).toSorted();
   }
 
   /** What a node shows when it has finished its own part. */
@@ -63,7 +70,7 @@ class Federation {
 class Node {
   readonly sharing: SharedCrawls;
   readonly #federation: Federation;
-  readonly #done: string[] = [];
+  readonly done: string[] = [];
   readonly #nodeId: string;
   open: string[] = [];
 
@@ -98,14 +105,13 @@ class Node {
   async poll(): Promise<void> {
     await this.sharing.pollPeers(signal);
     this.open = [...this.open, ...(this.sharing.shares().get("all") ?? [])];
-    const [next, ...rest] = this.open;
+    const next = this.#federation.slow === this.#nodeId ? undefined : this.open.shift();
     const isOffline = this.#federation.offline === this.#nodeId;
     if (next !== undefined) {
-      this.#done.push(next);
+      this.done.push(next);
       if (!isOffline) this.#federation.crawled.push(next);
     }
-    this.open = rest;
-    const sites = { done: this.#done, failed: isOffline ? this.#done : [], open: this.open, takes_more: true };
+    const sites = { done: this.done, failed: isOffline ? this.done : [], open: this.open, takes_more: true };
     this.sharing.applyProgress([{ name: "all", state: "running", ...COUNTS, sites }]);
   }
 }
@@ -133,9 +139,37 @@ test("the unfinished sites of a lost node are crawled by the others", async () =
   expect(federation.shownBy("b")).toMatchObject({ state: "elsewhere", sitesLeft: expect.any(Number) });
   await federation.pass(600_000);
   expect(federation.shownBy("b")?.state).toBe("finished");
-  expect(new Set(federation.crawled)).toEqual(new Set(SITES));
-  // Those that it finished after it was last polled.
-  expect(federation.crawled.length).toBeLessThanOrEqual(SITES.length + 3);
+  expect(federation.held).toEqual(SITES.toSorted());
+});
+
+test.each([
+  ["are crawled by the others if it is lost", false],
+  ["are crawled again if it returns with an empty volume", true],
+])("the finished sites of a node %s", async (_what, returns) => {
+  const federation = new Federation();
+  federation.slow = "b";
+  for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
+  await federation.pass(100_000);
+  expect(federation.remove("a")).toEqual([]);
+  if (returns) federation.add("a");
+  federation.slow = undefined;
+  while (federation.held.length < SITES.length && federation.nowMs < 2_000_000) {
+    expect([federation.shownBy("b")?.state, federation.shownBy("c")?.state]).not.toContain("finished");
+    await federation.pass(POLL_MS);
+  }
+  await federation.pass(60_000);
+  expect(federation.held).toEqual(SITES.toSorted());
+  expect(federation.shownBy("c")?.state).toBe("finished");
+});
+
+test("a crawl that has finished does not begin again when a node leaves", async () => {
+  const federation = new Federation();
+  for (const nodeId of ["a", "b", "c"]) federation.add(nodeId);
+  await federation.pass(100_000);
+  federation.remove("a");
+  await federation.pass(900_000);
+  expect(federation.shownBy("b")?.state).toBe("finished");
+  expect(federation.crawled).toHaveLength(SITES.length);
 });
 
 test("a node with another crawl takes no part, and is not waited for", async () => {

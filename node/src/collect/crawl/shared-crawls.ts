@@ -10,7 +10,7 @@ import { campaignOf, SHARED_CRAWL, type SharedCrawl, SharedCrawlSchema } from ".
 import type { CrawlProgress } from "./crawl-calls.ts";
 import { siteOf } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";
-import { type Partner, type Share, shareOf } from "./site-shares.ts";
+import { type Partner, shareOf } from "./site-shares.ts";
 
 export interface SharedCrawlsParts {
   readonly config: NodeConfig;
@@ -22,13 +22,20 @@ export interface SharedCrawlsParts {
 
 /** How long nodes wait for each other at the beginning: their clocks differ, and not all start at once. */
 const START_GRACE_MS = 120_000;
-/** A node that does not respond for this long loses the sites that it had started. */
+/** A node that does not respond for this long loses its sites. Those that it had finished may be gone with it. */
 const LEASE_MS = 600_000;
-/** Poll interval, and the interval while waiting for other nodes at the start. */
+/** Poll interval, and the interval while waiting for other nodes at the start and at the end. */
 const POLL_MS = { usual: 30_000, first: 2_000 };
 
 interface PeerProgress {
   readonly progress: SharedCrawl;
+  readonly atMs: number;
+}
+
+/** Sites of this run that are in a peer's archive. */
+interface HeldSites {
+  readonly sites: readonly string[];
+  /** When the peer last responded. */
   readonly atMs: number;
 }
 
@@ -47,7 +54,10 @@ interface Shared {
    * them.
    */
   readonly polledByMs: Map<string, number>;
-  readonly doneElsewhere: Set<string>;
+  /** By node id. */
+  readonly held: Map<string, HeldSites>;
+  /** At one poll of this run, every site was in the archive of this node or of a peer that responded. */
+  isConfirmed: boolean;
 }
 
 const NOT_STARTED: SharedCrawl = { round: "", done: [], open: [], takes_more: true };
@@ -66,7 +76,8 @@ export class SharedCrawls {
         own: NOT_STARTED,
         peerProgress: new Map(),
         polledByMs: new Map(),
-        doneElsewhere: new Set(),
+        held: new Map(),
+        isConfirmed: false,
         sites: [...new Set(seedListOf(config).urls.map(siteOf))],
         begunMs: 0,
         polledMs: Number.NEGATIVE_INFINITY,
@@ -94,21 +105,21 @@ export class SharedCrawls {
         shared.begunMs = this.#parts.monotonicMs();
         shared.polledMs = Number.NEGATIVE_INFINITY;
         shared.peerProgress.clear();
-        shared.doneElsewhere.clear();
+        shared.held.clear();
+        shared.isConfirmed = false;
       }
       shared.own = own;
     }
   }
 
-  /** A shared crawl has not ended while a site is left, even if this node has finished its own part. */
+  /** A shared crawl has not ended until every site is in a running archive, even if this node has finished its own part. */
   overall(progress: CrawlProgress): CrawlProgress {
     const shared = this.#shared.find(({ config }) => config.name === progress.name);
-    if (shared === undefined || shared.own.round === "" || !shared.own.takes_more) return progress;
-    const done = new Set(shared.own.done);
-    const sitesLeft = shared.sites.filter((site) => !done.has(site) && !shared.doneElsewhere.has(site)).length;
-    if (sitesLeft === 0) return progress;
+    if (shared === undefined || !isOpen(shared)) return progress;
+    const sitesLeft = countLeft(shared);
     const { endedMs: _ended, ...open } = progress;
-    return { ...open, state: progress.state === "running" ? "running" : "elsewhere", sitesLeft };
+    const state = progress.state === "running" ? "running" : "elsewhere";
+    return { ...open, state, ...(sitesLeft === 0 ? {} : { sitesLeft }) };
   }
 
   /**
@@ -117,10 +128,7 @@ export class SharedCrawls {
    */
   async pollPeers(signal: AbortSignal): Promise<void> {
     const nowMs = this.#parts.monotonicMs();
-    const due = this.#shared.filter(
-      (one) =>
-        this.#shareOf(one).isOpen && nowMs - one.polledMs >= (this.#isEarly(one) ? POLL_MS.first : POLL_MS.usual),
-    );
+    const due = this.#shared.filter((one) => isOpen(one) && nowMs - one.polledMs >= this.#intervalMs(one));
     const peers = this.#peers().filter(isAvailable);
     await Promise.all(
       due.flatMap((one) => {
@@ -129,13 +137,14 @@ export class SharedCrawls {
       }),
     );
     signal.throwIfAborted();
+    for (const one of due) one.isConfirmed = countLeft(one) === 0;
   }
 
   /** Sites to start now, by crawl name. */
   shares(): ReadonlyMap<string, readonly string[]> {
     return new Map(
       this.#shared.flatMap((one) => {
-        const { take } = this.#shareOf(one);
+        const take = this.#shareOf(one);
         return take.length === 0 || this.#isEarly(one) ? [] : [[one.config.name, take]];
       }),
     );
@@ -143,9 +152,12 @@ export class SharedCrawls {
 
   /** Delay until the next poll, milliseconds; `undefined` if no work remains that this node might have to take. */
   get pauseMs(): number | undefined {
-    const open = this.#shared.filter((one) => this.#shareOf(one).isOpen);
-    if (open.length === 0) return undefined;
-    return open.some((one) => this.#isEarly(one)) ? POLL_MS.first : POLL_MS.usual;
+    const open = this.#shared.filter(isOpen);
+    return open.length === 0 ? undefined : Math.min(...open.map((one) => this.#intervalMs(one)));
+  }
+
+  #intervalMs(shared: Shared): number {
+    return this.#isEarly(shared) || countLeft(shared) === 0 ? POLL_MS.first : POLL_MS.usual;
   }
 
   /** A peer that may take part has not responded yet and may be about to start. */
@@ -158,9 +170,10 @@ export class SharedCrawls {
     return this.#parts.directory.known().filter(mayCrawl);
   }
 
-  #shareOf(shared: Shared): Share {
-    const { own, sites, doneElsewhere } = shared;
-    if (own.round === "") return { take: [], isOpen: false };
+  #shareOf(shared: Shared): readonly string[] {
+    if (!isOpen(shared)) return [];
+    const { own, sites } = shared;
+    const doneElsewhere = heldSince(shared, this.#parts.monotonicMs() - LEASE_MS);
     const partners = this.#peers().flatMap(({ nodeId }) => this.#partner(shared, nodeId));
     return shareOf({ self: this.#parts.nodeId(), sites, own, partners, doneElsewhere });
   }
@@ -184,13 +197,37 @@ export class SharedCrawls {
       .json(nodeId, call, { maxBytes: SHARED_CRAWL.responseBytes, signal: waiting })
       .catch(() => undefined);
     if (response === undefined) return;
-    if (response.status >= 400 && response.status < 500) shared.peerProgress.set(nodeId, undefined);
-    if (response.status !== 200 || !Value.Check(SharedCrawlSchema, response.body)) return;
-    shared.peerProgress.set(nodeId, { progress: response.body, atMs: monotonicMs() });
-    if (response.body.round !== shared.own.round) return;
-    const failed = new Set(response.body.failed);
-    for (const site of response.body.done) if (!failed.has(site)) shared.doneElsewhere.add(site);
+    const { status, body } = response;
+    const progress = status === 200 && Value.Check(SharedCrawlSchema, body) ? body : undefined;
+    if (progress === undefined && (status < 400 || status >= 500)) return;
+    const atMs = monotonicMs();
+    shared.peerProgress.set(nodeId, progress && { progress, atMs });
+    // It has just started, perhaps with an empty volume.
+    if (progress?.round === "") return;
+    // A peer that has left the crawl or begun its next run still has its files.
+    const sites = progress?.round === shared.own.round ? storedSites(progress) : shared.held.get(nodeId)?.sites;
+    if (sites !== undefined) shared.held.set(nodeId, { sites, atMs });
   }
+}
+
+const storedSites = ({ done, failed }: SharedCrawl): readonly string[] => [
+  ...new Set(done).difference(new Set(failed)),
+];
+
+/** Sites in the archives of the peers that have responded since then. */
+function heldSince({ held }: Shared, sinceMs: number): ReadonlySet<string> {
+  return new Set([...held.values()].flatMap(({ sites, atMs }) => (atMs >= sinceMs ? sites : [])));
+}
+
+/** Sites that neither this node has done, nor a peer that responded to the last poll. */
+function countLeft(shared: Shared): number {
+  const done = heldSince(shared, shared.polledMs).union(new Set(shared.own.done));
+  return shared.sites.filter((site) => !done.has(site)).length;
+}
+
+/** Whether this node may still have to take a site. */
+function isOpen({ own, sites, isConfirmed }: Shared): boolean {
+  return own.round !== "" && own.takes_more && !isConfirmed && own.done.length < sites.length;
 }
 
 /** The crawls that a node runs. */

@@ -12,7 +12,7 @@ function sharesOf(self: string, nodes: readonly string[]): readonly string[] {
   const done: string[] = [];
   for (;;) {
     const own = { ...NONE, done };
-    const { take } = shareOf({ self, sites: SITES, own, partners, doneElsewhere: new Set() });
+    const take = shareOf({ self, sites: SITES, own, partners, doneElsewhere: new Set() });
     if (take.length === 0) return done;
     expect(take.length).toBeLessThanOrEqual(8);
     done.push(...take);
@@ -29,15 +29,15 @@ test("each site has one node, and sites move only to a node that joins", () => {
   fc.assert(property);
 });
 
-test("a site that another node has started stays with it, and remains open", () => {
+test("a site that another node has started stays with it", () => {
   const sharing = { self: "a", sites: SITES, own: NONE, doneElsewhere: new Set<string>() };
   const partner = { nodeId: "b", open: SITES, takes_more: false };
-  expect(shareOf({ ...sharing, partners: [partner] })).toEqual({ take: [], isOpen: true });
-  expect(shareOf({ ...sharing, partners: [{ ...partner, open: SITES.slice(2) }] }).take).toEqual(SITES.slice(0, 2));
+  expect(shareOf({ ...sharing, partners: [partner] })).toEqual([]);
+  expect(shareOf({ ...sharing, partners: [{ ...partner, open: SITES.slice(2) }] })).toEqual(SITES.slice(0, 2));
 });
 
-test("a node whose limit is reached takes no more sites, and is not waited for", () => {
+test("a node whose limit is reached takes no more sites", () => {
   const own = { ...NONE, takes_more: false };
   const sharing = { self: "a", sites: SITES, partners: [], doneElsewhere: new Set<string>() };
-  expect(shareOf({ ...sharing, own })).toEqual({ take: [], isOpen: false });
+  expect(shareOf({ ...sharing, own })).toEqual([]);
 });

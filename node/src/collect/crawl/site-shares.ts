@@ -20,22 +20,16 @@ export interface Sharing {
   readonly own: Pick<SharedCrawl, "done" | "open" | "takes_more">;
   /** The available nodes. */
   readonly partners: readonly Partner[];
-  /** Sites that other nodes have crawled, including nodes that have since left. */
+  /** Sites that other nodes have crawled. */
   readonly doneElsewhere: ReadonlySet<string>;
-}
-
-export interface Share {
-  /** Sites to start now. */
-  readonly take: readonly string[];
-  /** Something is left that this node may have to take later. */
-  readonly isOpen: boolean;
 }
 
 /** Otherwise the first node to start would take everything and leave no work for later ones. */
 const MAX_OPEN = 8;
 
-export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing): Share {
-  if (!own.takes_more) return { take: [], isOpen: false };
+/** @returns the sites to start now */
+export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing): readonly string[] {
+  if (!own.takes_more) return [];
   const settled = new Set([...own.done, ...doneElsewhere]);
   const begun = new Set([...own.open, ...partners.flatMap(({ open }) => open)]);
   const left = sites.filter((site) => !settled.has(site));
@@ -49,7 +43,7 @@ export function shareOf({ self, sites, own, partners, doneElsewhere }: Sharing):
     ...able.flatMap(({ nodeId, failed }) => ((failed ?? retried).has(site) ? [] : nodeId)),
   ];
   const mine = left.filter((site) => !begun.has(site) && ownerOf(site, nodesFor(site)) === self);
-  return { take: mine.slice(0, Math.max(0, MAX_OPEN - own.open.length)), isOpen: left.length > 0 };
+  return mine.slice(0, Math.max(0, MAX_OPEN - own.open.length));
 }
 
 function ownerOf(site: string, nodes: readonly string[]): string | undefined {
