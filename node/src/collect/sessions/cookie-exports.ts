@@ -80,7 +80,8 @@ function netscapeCookie(line: string): Cookie | undefined {
   return {
     name,
     value: value.join(separator).trimEnd(),
-    domain: domainOf(host, isTrue(subdomains)),
+    // Cookie Quick Manager writes its flags in lower case, and this one with the opposite meaning.
+    domain: domainOf(host, subdomains === subdomains.toLowerCase() ? undefined : isTrue(subdomains)),
     path: path === "" ? "/" : path,
     expires: secondsOf(expires),
     httpOnly: text !== line,

@@ -83,7 +83,6 @@ test.each([
       },
     ],
   ],
-  ["wget, with a port", row("#HttpOnly_.Example.org:8443", "TRUE", "/", "TRUE", expires, "sid", "s3cret")],
   [
     "yt-dlp, with the time of Chromium",
     row("#HttpOnly_.example.org", "TRUE", "/", "TRUE", "13644473600000000", "sid", "s3cret"),
@@ -106,4 +105,19 @@ test.each([
     { name: "sid", value: "s3cret", ...place },
     { name: "b", value: "c=", ...place },
   ]);
+});
+
+test("wget writes the port after the host, and no mark for HttpOnly", () => {
+  const text = `# HTTP Cookie File\n\n${row("www.example.org:8080", "FALSE", "/", "FALSE", expires, "sid", "s3cret")}\n`;
+  expect(readSessionState(text).cookies).toEqual([
+    { ...LOGIN, domain: "www.example.org", httpOnly: false, secure: false },
+  ]);
+});
+
+test("the cookies.txt of Cookie Quick Manager says whether a cookie is for one host only", () => {
+  const text = [
+    row(".example.org", "false", "/", "true", expires, "wide", "1"),
+    row("www.example.org", "true", "/", "true", 0, "narrow", "2"),
+  ].join("\n");
+  expect(readSessionState(text).cookies.map(({ domain }) => domain)).toEqual([".example.org", "www.example.org"]);
 });
