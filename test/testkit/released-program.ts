@@ -11,6 +11,8 @@ const run = promisify(execFile);
 
 /** @param commit - of this repository @returns path of its `archive-node` */
 export async function releasedProgram(commit: string): Promise<string> {
+  // Installed releases have no bundle, and d9011c4e would look for one in the processes that this test starts.
+  process.env["ARCHIVE_TEST_BUNDLE"] = "0";
   const folder = join(CACHE, "released", commit);
   await once(`released-${commit}`, commit, async () => {
     rmSync(folder, { recursive: true, force: true });
