@@ -116,6 +116,13 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     await picture.body?.cancel();
   });
 
+  test("a link that a script adds and that is too long is reported", async () => {
+    const script = `document.links[0].href = "/" + "x".repeat(3000)`;
+    await using site = await startWebsite({ "/": `<h1>Ferns</h1><a href="/">more</a><script>${script}</script>` });
+    const ended = await runNodeCommand("crawl", site.url, "--browser", "--scope", "host", "--data", node.dataDir);
+    expect(ended.stderr).toContain("links that are too long");
+  });
+
   test("a page cannot reach an unlisted server by any means", async () => {
     const stun = createSocket("udp4");
     const packets: Buffer[] = [];

@@ -45,10 +45,10 @@ const HEARTBEAT_MS = 500;
 const MAX_LINKS = 10_000;
 const MAX_TEXT_CHARS = 4 * 1024 ** 2;
 const MAX_TITLE_CHARS = 10_000;
-/** Crawls do not follow longer links. */
+/** Crawls do not follow longer links. One more character is kept, so that they can report them. */
 const MAX_URL_CHARS = 2_048;
 
-const LINKS = `[...document.querySelectorAll("a[href], area[href]")].slice(0, ${MAX_LINKS}).map((link) => String(link.href)).filter((url) => url.length <= ${MAX_URL_CHARS})`;
+const LINKS = `[...document.querySelectorAll("a[href], area[href]")].slice(0, ${MAX_LINKS}).map((link) => String(link.href).slice(0, ${MAX_URL_CHARS + 1}))`;
 const PASSWORD_FIELD = `[...document.querySelectorAll("input[type=password]")].some((field) => field.checkVisibility())`;
 const TITLE = `document.title.slice(0, ${MAX_TITLE_CHARS})`;
 const TEXT = `(document.body?.innerText ?? "").slice(0, ${MAX_TEXT_CHARS})`;

@@ -26,25 +26,24 @@ import {
   type Target,
 } from "./frontier.ts";
 import type { HostThrottle } from "./host-throttle.ts";
-import { MAX_LINKS } from "./link-set.ts";
 import { hasMoved } from "./moved-site.ts";
 import { type Omission, unread } from "./omissions.ts";
 import { PageFetcher } from "./page-fetcher.ts";
 import {
   decodedBody,
   type FollowRules,
-  followed,
   isHtmlType,
   type PageAnalysis,
   type Redirect,
   redirection,
+  withRenderedLinks,
 } from "./page-links.ts";
 import { isLogin, isLoginUrl, isLogoutUrl } from "./page-problems.ts";
 import type { PageReader } from "./page-reader.ts";
 import { crawlInfo, recordsOf, renderedRecords } from "./records.ts";
 import { crawlHeaders, crawlHeadersWithLogin, hasSecrets, robotNameOf } from "./request-headers.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "./robots.ts";
-import { crawlableUrl, Scope } from "./scope.ts";
+import { Scope } from "./scope.ts";
 import { seedListOf } from "./seed-list.ts";
 import { sitemapsOf } from "./sitemaps.ts";
 import { type NewRecord, sha1Field, WarcWriter } from "./warc-writer.ts";
@@ -447,12 +446,10 @@ export class CrawlRun {
     }
     const text = this.#secrets?.hideInText(rendered.text) ?? rendered.text;
     await this.#write(renderedRecords(page.url, { ...rendered, text }));
-    const pages = rendered.links.flatMap((url) => crawlableUrl(url) ?? []);
     const { problem } = found;
     return {
       ...plain,
-      links: [...found.links, ...followed(pages, target, this.#following)],
-      omissions: [...found.omissions, ...unread("page-links", rendered.links.length >= MAX_LINKS)],
+      ...withRenderedLinks(found, rendered.links, target, this.#following),
       bytes,
       loaded: rendered.loaded.flatMap(({ url, status, mime, payload }) =>
         payload === undefined ? [] : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) },

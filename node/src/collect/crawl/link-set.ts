@@ -31,14 +31,19 @@ export class LinkSet {
       if (!this.#links.has(link)) this.#surplus += 1;
       return;
     }
-    const url = crawlableUrl(link.trim(), base);
-    if (url === undefined) {
-      if (isTooLong(link.trim(), base)) this.#tooLong += 1;
-      this.repeating ??= repeatingUrl(link.trim(), base);
-    } else if (!this.#links.has(url)) {
-      this.#links.add(url);
-      this.#chars += url.length;
-    }
+    const url = this.resolve(link.trim(), base);
+    if (url === undefined || this.#links.has(url)) return;
+    this.#links.add(url);
+    this.#chars += url.length;
+  }
+
+  /** The URL of a link, which is not added. One that a limit refuses counts as left out. */
+  resolve(link: string, base: string): string | undefined {
+    const url = crawlableUrl(link, base);
+    if (url !== undefined) return url;
+    if (isTooLong(link, base)) this.#tooLong += 1;
+    this.repeating ??= repeatingUrl(link, base);
+    return undefined;
   }
 
   /** @param kind - for links that did not fit */

@@ -199,7 +199,7 @@ class HtmlReader {
     const refresh = this.#refresh === undefined ? undefined : crawlableUrl(this.#refresh, this.#base);
     if (refresh !== undefined) return { url: refresh, cookies: [] };
     const jump = scriptRedirect(scripts, this.#url);
-    const url = jump === undefined ? undefined : crawlableUrl(jump.url, this.#base);
+    const url = jump === undefined ? undefined : this.#pages.resolve(jump.url, this.#base);
     return jump === undefined || url === undefined ? undefined : { url, cookies: jump.cookies };
   }
 }

@@ -6,6 +6,7 @@ import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../search/text/charset.ts";
 import type { FetchedPage } from "./fetched-page.ts";
 import type { Target } from "./frontier.ts";
+import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml, readStyle } from "./links.ts";
 import { type Omission, omitted, unread } from "./omissions.ts";
 import { fingerprintOf } from "./page-fingerprint.ts";
@@ -60,6 +61,10 @@ export interface FollowRules {
 export async function linksOf(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const moved = redirection(page);
   if (moved !== undefined) return { ...NOTHING, ...redirected({ url: moved, cookies: [] }, target, following) };
+  const refused = refusal(locationOf(page), page.url);
+  if (refused.omissions.length > 0 || refused.repeatingLink !== undefined) {
+    return { ...NOTHING, ...refused, redirect: { target: undefined, cookies: [] } };
+  }
   const isSitemap = target.origin === "sitemap";
   if (isSitemap && page.status !== 200) return { ...NOTHING, isMissing: true };
   const kind = await sniffedKind(page);
@@ -67,6 +72,39 @@ export async function linksOf(page: FetchedPage, target: Target, following: Foll
   if (list?.kind !== undefined) return { ...NOTHING, ...listedTargets(list, target, following) };
   if (isSitemap) return { ...NOTHING, isMissing: true };
   return textLinks(page, kind, target, following);
+}
+
+/** What to report about the target of a redirect that a limit refuses. */
+function refusal(link: string | undefined, base: string): Pick<PageAnalysis, "omissions" | "repeatingLink"> {
+  const links = new LinkSet();
+  if (link !== undefined) links.resolve(link, base);
+  return { omissions: links.omissions("page-links"), repeatingLink: links.repeating };
+}
+
+/** Adds the links that a browser found after the page's scripts had run. */
+export function withRenderedLinks(
+  found: PageAnalysis,
+  rendered: readonly string[],
+  target: Target,
+  following: FollowRules,
+): PageAnalysis {
+  const links = new LinkSet(Number.POSITIVE_INFINITY);
+  for (const link of rendered) links.add(link, target.url);
+  const { list: pages, repeating } = links;
+  // The browser also finds the links of the source text.
+  const counted = found.omissions.find(({ kind }) => kind === "long-url")?.links ?? 0;
+  return {
+    ...found,
+    links: [...found.links, ...followed(pages, target, following)],
+    tooDeep: [...new Set([...found.tooDeep, ...tooDeep(pages, target, following)])],
+    repeatingLink:
+      found.repeatingLink ?? (repeating !== undefined && following.isInScope(repeating) ? repeating : undefined),
+    omissions: [
+      ...found.omissions,
+      ...links.omissions("page-links").flatMap(({ kind, links: count }) => omitted(kind, count - counted)),
+      ...unread("page-links", rendered.length >= MAX_LINKS),
+    ],
+  };
 }
 
 async function listOf(page: FetchedPage, mayBeLines: boolean): Promise<PageList | undefined> {
@@ -106,15 +144,20 @@ async function textLinks(
 
 function readPage(page: FetchedPage, { text, charset }: DecodedText): HtmlPage {
   const html = readHtml(text, page.url, charset);
-  return html.forward === undefined && html.content.isBare ? { ...html, forward: refreshOf(page, html) } : html;
+  if (html.forward !== undefined || !html.content.isBare) return html;
+  const { omissions } = refusal(refreshLinkOf(page), page.url);
+  return { ...html, forward: refreshOf(page, html), omissions: [...html.omissions, ...omissions] };
 }
+
+const refreshLinkOf = ({ headers }: FetchedPage) => promptRefreshLink((fieldOf(headers, "refresh") ?? "").trim());
 
 /**
  * A redirect by the `Refresh` header, or to the same URL. A page that reloads without setting a cookie is content, such
  * as a webcam.
  */
-function refreshOf({ url, headers }: FetchedPage, { reloads }: HtmlPage): ClientRedirect | undefined {
-  const link = promptRefreshLink((fieldOf(headers, "refresh") ?? "").trim()) ?? (reloads ? "" : undefined);
+function refreshOf(page: FetchedPage, { reloads }: HtmlPage): ClientRedirect | undefined {
+  const { url, headers } = page;
+  const link = refreshLinkOf(page) ?? (reloads ? "" : undefined);
   const next = link === undefined ? undefined : crawlableUrl(link, url);
   const isReload = next === url && fieldOf(headers, "set-cookie") === undefined;
   return next === undefined || isReload ? undefined : { url: next, cookies: [] };
@@ -152,11 +195,7 @@ const NOTHING: PageAnalysis = {
 const isSeed = ({ depth, level }: Target): boolean => depth === 0 && level === 0;
 
 /** The linked pages that are followed. */
-export function followed(
-  pages: readonly string[],
-  { depth, level }: Target,
-  following: FollowRules,
-): readonly Target[] {
+function followed(pages: readonly string[], { depth, level }: Target, following: FollowRules): readonly Target[] {
   if (level > 0 || depth >= following.maxDepth) return [];
   return pages.filter(following.isInScope).map((url) => ({ url, depth: depth + 1, level: 0, hops: 0 }));
 }
@@ -207,8 +246,13 @@ function redirected(
 
 /** The redirect target; `undefined` if there is none or it is not a web URL. */
 export function redirection(page: FetchedPage): string | undefined {
-  const location = page.status >= 300 && page.status < 400 ? fieldOf(page.headers, "location") : undefined;
-  return location === undefined ? undefined : crawlableUrl(asciiLocation(location), page.url);
+  const location = locationOf(page);
+  return location === undefined ? undefined : crawlableUrl(location, page.url);
+}
+
+function locationOf({ status, headers }: FetchedPage): string | undefined {
+  const location = status >= 300 && status < 400 ? fieldOf(headers, "location") : undefined;
+  return location === undefined ? undefined : asciiLocation(location);
 }
 
 function kindOf(page: FetchedPage): "html" | "style" | undefined {

@@ -167,3 +167,22 @@ test("what limits leave out is reported", async () => {
     { kind: "page-links", documents: 1, links: 4 },
   ]);
 });
+
+const LONG = `/${"x".repeat(2_100)}`;
+const answer =
+  (status: number, headers: Record<string, string>): SiteHandler =>
+  (_request, response) =>
+    void response.writeHead(status, { "content-type": "text/html", ...headers }).end();
+
+test.each([
+  ["Location", answer(302, { location: LONG }), { state: "unreachable", pages: 0 }],
+  ["Refresh", answer(200, { refresh: `0; url=${LONG}` }), {}],
+  ["meta", `<meta http-equiv="refresh" content="0; url=${LONG}">`, {}],
+])("a redirect by %s to a URL that is too long is reported", async (_how, page, outcome) => {
+  await using site = await startWebsite({ "/": page });
+  await using place = await setUp();
+  expect(await place.until(taskOf([`${site.url}/`]))).toMatchObject({
+    ...outcome,
+    report: { omissions: [{ kind: "long-url", links: 1, example: `${site.url}/` }] },
+  });
+});
