@@ -74,6 +74,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
   const statuses = [
     `[[operations]]\ninclude-name = "POST /api/v1/federation/search"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "508"]\n`,
     '[[operations]]\ninclude-name = "GET /api/v1/search"\nparameters = { "query.scope" = "federation" }\n',
+    // No schema can describe a valid date. The other operations with dates get generated ones: see `refusing`.
+    '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
   ];
@@ -107,6 +109,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/collections/{name}/withdrawn-pages",
     "/api/v1/collections/{name}/withdrawn-pages/preview",
     "/api/v1/collections/{name}/withdrawn-pages/{id}",
+    "/api/v1/damaged-files",
     "/api/v1/federation/audit",
     "/api/v1/federation/blob/{hash}",
     "/api/v1/federation/blob/{hash}/availability",
@@ -182,7 +185,7 @@ test(
       stderr: error.stderr ?? "",
     }));
     expect(run.stdout, `${run.stdout}\n${run.stderr}\n${node.log().slice(-4_000)}`).not.toContain("FAILED");
-    expect(run.stdout).toMatch(/Tested: 51/);
+    expect(run.stdout).toMatch(/Tested: 52/);
   },
   RUN_MS + 20_000,
 );
