@@ -94,8 +94,8 @@ spec:
                   type: string
                   minLength: 64
                   maxLength: 128
-                  pattern: ^[0-9a-f]{64}$
-                  description: "Identity: SHA-256 of its public key, lower-case hexadecimal. Immutable once set. Absent: `nodeRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
+                  pattern: ^[0-9a-fA-F]{64}$
+                  description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set. Absent: `nodeRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported."
                 nodeRef:
                   type: object
                   required:
@@ -405,7 +405,7 @@ spec:
                       type: string
                       minLength: 64
                       maxLength: 128
-                      pattern: ^[0-9a-f]{64}$
+                      pattern: ^[0-9a-fA-F]{64}$
                       description: Its current node id.
                     manifest:
                       type: string

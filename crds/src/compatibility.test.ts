@@ -59,6 +59,8 @@ const PLANTED: readonly (readonly [path: string, change: string, ...Edit])[] = [
     1,
   ],
   [".spec.version", "pattern changed", `${SPEC}/version/pattern`, "^1$"],
+  [".spec.version", "pattern changed", `${SPEC}/version/pattern`, "^[0-9a-fA-F]{64}$"],
+  [".spec.discovery.deny[]", "pattern changed", `${SPEC}/discovery/properties/deny/items/pattern`, "^[0-9a-f]{64}$"],
   [".spec.replicas", "default changed", `${SPEC}/replicas/default`, 2],
   [".spec.replicas", "format changed", `${SPEC}/replicas/format`, "int64"],
   [".spec.suspend", "type changed", `${SPEC}/suspend/type`, "string"],

@@ -25,6 +25,8 @@ const FIXED = [
   "x-kubernetes-int-or-string",
   "x-kubernetes-preserve-unknown-fields",
 ];
+/** Patterns that accept everything that a released one accepts, by the released one. This cannot be computed. */
+const WIDER_PATTERNS: ReadonlyMap<unknown, string> = new Map([["^[0-9a-f]{64}$", "^[0-9a-fA-F]{64}$"]]);
 
 /** Everything in `next` that breaks users of `released`; empty means that it may be published. */
 export function incompatibilities(
@@ -81,7 +83,7 @@ function fieldChanges(before: JsonSchema, after: JsonSchema): readonly string[] 
   if (before.enum !== undefined && after.enum === undefined)
     return before.enum.filter((value) => !acceptsValue(after, value)).map((value) => `enum value ${value} removed`);
   return [
-    ...FIXED.filter((keyword) => JSON.stringify(before[keyword]) !== JSON.stringify(after[keyword])).map(
+    ...FIXED.filter((keyword) => !isKept(keyword, before[keyword], after[keyword])).map(
       (keyword) => `${keyword} changed`,
     ),
     ...UPPER_BOUNDS.filter((keyword) => bound(after, keyword, Infinity) < bound(before, keyword, Infinity)).map(
@@ -97,6 +99,11 @@ function fieldChanges(before: JsonSchema, after: JsonSchema): readonly string[] 
       .filter((rule) => !acceptsReleased(rule, before))
       .map((rule) => `rule added or changed: ${rule}`),
   ];
+}
+
+function isKept(keyword: string, before: unknown, after: unknown): boolean {
+  const isWidened = keyword === "pattern" && after !== undefined && WIDER_PATTERNS.get(before) === after;
+  return isWidened || JSON.stringify(before) === JSON.stringify(after);
 }
 
 const tightened = (keyword: string) => `${keyword} tightened`;

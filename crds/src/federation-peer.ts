@@ -144,7 +144,7 @@ export const FederationPeerSpecSchema = object(
   {
     optional: {
       nodeID: nodeID({
-        description: "Identity: SHA-256 of its public key, lower-case hexadecimal. Immutable once set.",
+        description: "Identity: SHA-256 of its public key, in hexadecimal. Immutable once set.",
         absent: "`nodeRef` must be set, or `admission` to `Pending`: then the id that the address claims is reported.",
       }),
       nodeRef: reference({

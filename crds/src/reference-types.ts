@@ -28,7 +28,7 @@ const FORMATS: readonly Format[] = [
     cron(cronRule("", ""), docs),
   ),
   format("URL", "`https://archive.example:8443`; http where the text allows it", url(docs)),
-  format("node id", "64 lower-case hexadecimal digits, as in `status.nodeID` of an ArchiveNode", nodeID(docs)),
+  format("node id", "64 hexadecimal digits in either case, as in `status.nodeID` of an ArchiveNode", nodeID(docs)),
   format("object name", "lower-case letters, digits, `-` and `.`, at most 253 characters", objectName(docs)),
   format("name", "lower-case letters, digits and `-`, at most 63 characters", labelName(docs)),
   format("data key", "letters, digits, `-`, `_` and `.`, as Secrets have", dataKey(docs)),

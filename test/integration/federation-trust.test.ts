@@ -103,6 +103,16 @@ test("an approved peer's object narrows what a list says of the same id; a block
   await enforced(A, C, D);
 });
 
+test("a block and a denial in upper case revoke the ids", async () => {
+  await objects.peer("pasted", { nodeID: A.toUpperCase(), admission: "Blocked" });
+  await world.edit("ArchiveNode", "alpha", { spec: { discovery: { deny: [D.toUpperCase()] } } });
+  await enforced(C);
+  expect((await objects.trust("alpha")).revoked).toEqual([A, D]);
+  await world.remove("FederationPeer", "pasted");
+  await world.edit("ArchiveNode", "alpha", { spec: { discovery: null } });
+  await enforced(A, C, D);
+});
+
 test("an id is removed from a list that has a mistake in another line", async () => {
   await objects.allowList("friends", `${C}\nnot a node id\n`);
   await enforced(A, C);

@@ -63,8 +63,9 @@ export function address(docs: Docs) {
   return string(docs, { maxLength: 2048, minLength: 1 });
 }
 
+/** In either case. The operator reads it in lower case: see `cluster/node-ids.ts`. */
 export function nodeID(docs: Docs) {
-  return string(docs, { minLength: 64, maxLength: 128, pattern: "^[0-9a-f]{64}$" });
+  return string(docs, { minLength: 64, maxLength: 128, pattern: "^[0-9a-fA-F]{64}$" });
 }
 
 /** Name of an object of the same namespace. */

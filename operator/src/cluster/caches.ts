@@ -12,6 +12,7 @@ import {
   type ReflectorOptions,
 } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { SharedParts, type Transform, withoutUnusedFields } from "@archivestream/kube-runtime/runtime/transforms.ts";
+import { nodeWithLowerCaseIds, peerWithLowerCaseId } from "./node-ids.ts";
 import { BROWSER_APP } from "./ownership.ts";
 import { type KnownKind, OPTIONAL_KINDS, RESOURCES } from "./resource-types.ts";
 import type { ServiceObject } from "./service-addresses.ts";
@@ -77,8 +78,8 @@ export function createCaches(options: CacheOptions): Caches {
   for (const kind of ["ServiceAccount", "PodDisruptionBudget", "NetworkPolicy"] as const) cacheOf(kind, CHILDREN);
   for (const kind of OPTIONAL_KINDS) cacheOf(kind, { ...CHILDREN, optional: true });
   return {
-    archiveNodes: cacheOf("ArchiveNode", {}),
-    federationPeers: cacheOf("FederationPeer", {}),
+    archiveNodes: cacheOf("ArchiveNode", { transform: (node) => transform(nodeWithLowerCaseIds(node)) }),
+    federationPeers: cacheOf("FederationPeer", { transform: (peer) => transform(peerWithLowerCaseId(peer)) }),
     syncPolicies: cacheOf("SyncPolicy", {}),
     statefulSets: cacheOf("StatefulSet", CHILDREN),
     claims: cacheOf("PersistentVolumeClaim", CHILDREN),

@@ -109,7 +109,10 @@ test("withdrawing needs the token and does not affect other collections", async 
   for (const name of ["one", "two"]) await expectHeld(archive, file, name);
   expect((await archive.withToken("wrong-wrong-wrong-wrong").withdraw(file.sha256, "one")).status).toBe(401);
 
-  expect((await archive.withdraw(file.sha256, "one")).status).toBe(204);
+  const pasted = file.sha256.toUpperCase();
+  expect((await archive.content(pasted, "one")).status).toBe(200);
+  expect((await archive.withdraw(pasted, "one")).status).toBe(204);
+  expect((await archive.content(pasted, "one")).status).toBe(410);
   await expectGone(archive, file, "one");
   await expectHeld(archive, file, "two");
   expect((await archive.upload(file.bytes, "one")).status).toBe(409);

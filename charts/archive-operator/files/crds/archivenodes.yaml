@@ -1238,7 +1238,7 @@ spec:
                         type: string
                         minLength: 64
                         maxLength: 128
-                        pattern: ^[0-9a-f]{64}$
+                        pattern: ^[0-9a-fA-F]{64}$
                         description: Node id.
                   x-kubernetes-validations:
                     - rule: "!has(self.mode) || self.mode != 'AutoAdmit' || has(self.admitSelector)"
@@ -1851,7 +1851,7 @@ spec:
                           type: string
                           minLength: 64
                           maxLength: 128
-                          pattern: ^[0-9a-f]{64}$
+                          pattern: ^[0-9a-fA-F]{64}$
                           description: "Node id of the archive that made the backup. Absent: The key `archive` of the Secret, else this archive, else the only one in the bucket."
                     supersede:
                       type: array
@@ -2662,7 +2662,7 @@ spec:
                   type: string
                   minLength: 64
                   maxLength: 128
-                  pattern: ^[0-9a-f]{64}$
+                  pattern: ^[0-9a-fA-F]{64}$
                   description: "The identity that peers know: SHA-256 of the identity key."
                 endpoints:
                   type: array
@@ -2882,7 +2882,7 @@ spec:
                             type: string
                             minLength: 64
                             maxLength: 128
-                            pattern: ^[0-9a-f]{64}$
+                            pattern: ^[0-9a-fA-F]{64}$
                             description: Node id of the archive that made it.
                           files:
                             type: integer
@@ -2912,7 +2912,7 @@ spec:
                             type: string
                             minLength: 64
                             maxLength: 128
-                            pattern: ^[0-9a-f]{64}$
+                            pattern: ^[0-9a-fA-F]{64}$
                             description: Node id of the archive that made it.
                           files:
                             type: integer

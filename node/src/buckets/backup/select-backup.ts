@@ -1,4 +1,5 @@
 /** Selects the backup to restore. */
+import { parseHash } from "../../contract/hash-input.ts";
 import type { BackupReader } from "./backup-reader.ts";
 import type { BackupId, StoredBackup } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
@@ -31,7 +32,8 @@ export async function selectBackup(
   selection: Selection,
   bucket: string,
 ): Promise<SelectedBackup | undefined> {
-  const { own, named, ifPresent = false } = selection;
+  const { own, ifPresent = false } = selection;
+  const named = selection.named && (parseHash(selection.named) ?? selection.named);
   const archives = archivesIn(reader);
   if (archives.length === 0 && ifPresent) return undefined;
   if (archives.length === 0) throw new BackupError("NO_BACKUP", { bucket });
@@ -40,7 +42,10 @@ export async function selectBackup(
   const nodeId = named ?? only ?? own.nodeId;
   const history = await readHistory(reader, { ...own, nodeId });
   if (history.backups.length === 0 && ifPresent) return undefined;
-  return { history, backup: await selectFrom(reader, history, { ...selection, own: { ...own, nodeId } }, bucket) };
+  return {
+    history,
+    backup: await selectFrom(reader, history, { ...selection, named, own: { ...own, nodeId } }, bucket),
+  };
 }
 
 const archivesIn = ({ backups }: BackupReader): readonly string[] => [

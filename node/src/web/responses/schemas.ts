@@ -9,6 +9,8 @@ export const CollectionName = Type.String({
 });
 const hash = (description: string) => Type.String({ pattern: "^[0-9a-f]{64}$", description });
 export const Hash = hash("SHA-256 of the file, lower-case hex");
+/** In the path of a request. Peers send only lower case. */
+export const TypedHash = Type.String({ pattern: "^[0-9a-fA-F]{64}$", description: "SHA-256 of the file, in hex" });
 /** Also accepts the numeric cursors that earlier versions returned. */
 export const ListCursor = Type.String({
   pattern: "^([0-9a-f]{64}|[0-9]{1,15})$",

@@ -13,7 +13,15 @@ import { requestSignal } from "../requests/request-signal.ts";
 import { checkWholeCollection, checkWholeFile } from "../requests/whole-files.ts";
 import { DOWNLOAD_TYPES } from "../responses/download-headers.ts";
 import { HttpProblem } from "../responses/problem.ts";
-import { BlobInfoSchema, CollectionName, Hash, ListCursor, ProblemReplies, textReply } from "../responses/schemas.ts";
+import {
+  BlobInfoSchema,
+  CollectionName,
+  Hash,
+  ListCursor,
+  ProblemReplies,
+  TypedHash,
+  textReply,
+} from "../responses/schemas.ts";
 import { sendBlob } from "../responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../responses/stream-reply.ts";
 import { type DamagedFileRoutesOptions, damagedFileRoutes } from "./damaged-files.ts";
@@ -32,7 +40,7 @@ const WACZ_TYPE = "application/wacz";
 /** For each trusted peer. */
 const CONCURRENT_EXPORTS = 2;
 const Params = Type.Object({ name: CollectionName });
-const BlobParams = Type.Object({ name: CollectionName, hash: Hash });
+const BlobParams = Type.Object({ name: CollectionName, hash: TypedHash });
 const ListQuery = Type.Object(
   {
     limit: Type.Integer({ minimum: 1, maximum: 1000, default: 100, description: "Number of files" }),
@@ -177,7 +185,7 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
       },
     },
     async (request, reply) => {
-      const { hash } = request.params;
+      const hash = request.params.hash.toLowerCase();
       const { name } = options.access.manageable(options.callerOf(request), request.params.name);
       if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
       const withdrawn = await withoutIdleLimit(request, () =>
@@ -199,9 +207,10 @@ async function findBlob(
   options: WarcRoutesOptions,
 ): Promise<BlobInfo> {
   const { name } = options.access.readable(options.callerOf(request), params.name);
-  const blob = await options.blobs.blob(name, params.hash, requestSignal(request));
+  const hash = params.hash.toLowerCase();
+  const blob = await options.blobs.blob(name, hash, requestSignal(request));
   if (blob !== undefined) return blob;
-  const withdrawnAt = await options.withdrawals.withdrawnAt(name, params.hash, requestSignal(request));
+  const withdrawnAt = await options.withdrawals.withdrawnAt(name, hash, requestSignal(request));
   if (withdrawnAt === undefined) throw unknownBlob(name);
   throw new HttpProblem("blob-withdrawn", `it was withdrawn from collection "${name}" at ${withdrawnAt}`);
 }
