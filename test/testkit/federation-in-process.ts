@@ -52,6 +52,8 @@ export interface FederationOptions {
   readonly store?: Pick<Coordination, "keep" | "recall">;
   /** Hits of peers that this archive does not show; default: none. */
   readonly withheld?: Withheld;
+  /** Whether this archive restricts anything; default: no. */
+  readonly hasRestrictions?: boolean;
   /** Of files withdrawn from the queried archive. */
   readonly textRemovedUpTo?: () => number;
 }
@@ -114,6 +116,7 @@ export function federationOf(
       alternates,
       health,
       withheld: options.withheld ?? nothingWithheld,
+      hasRestrictions: () => options.hasRestrictions === true,
       clock,
       metrics,
     }),

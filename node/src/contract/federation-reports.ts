@@ -100,7 +100,8 @@ export const MISSING_REASONS = {
   banned: "the peer was wrong about two files within a day and is banned for a day",
   "too-large": "it exceeds the size limit of the policy or of this node",
   "disk-reserve": "it does not fit on the volume without using the reserve",
-  "access-wider": "it would be stored in a collection with wider access than the peer's",
+  "access-wider":
+    "it would be stored in a collection with wider access than the peer's, or than another collection of this archive that holds or withdrew it",
   corrupt: "the data that the peer sent does not match this hash",
   disputed:
     "peers list it with different sizes, and none of them has sent the correct file yet: contact their operators",

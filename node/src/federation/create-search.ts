@@ -8,7 +8,7 @@ import type {
   FederatedSearchService,
   RawCapture,
 } from "../archive/archive.ts";
-import { createWithheld, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
+import { createWithheld, hasRestrictions, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
 import type { CollectionConfig } from "../contract/config-schema.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
@@ -81,7 +81,15 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const service = createFederatedSearch({
     local: services.search,
     leaf: services.leaf,
-    client: new PeerClient({ calls, alternates: peers.others, health, withheld, clock, metrics }),
+    client: new PeerClient({
+      calls,
+      alternates: peers.others,
+      health,
+      withheld,
+      hasRestrictions: (audience) => hasRestrictions(parts.collections(), services.withdrawnPages.hidden, audience),
+      clock,
+      metrics,
+    }),
     directory,
     // Read for each query, because the node may move to another identity while it runs.
     get self() {

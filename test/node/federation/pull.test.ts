@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import type { CollectionConfig } from "../../../node/src/contract/config-schema.ts";
 import type { PolicyLine } from "../../../node/src/federation/sync/report.ts";
 import { storeFile } from "../../testkit/archive-in-process.ts";
 import {
@@ -161,6 +162,45 @@ test("no copy lands in a collection with wider access than the peer's", async ()
   // A policy for shared collections ignores those that the peer does not list.
   expect((await b.sync.list()).map(({ collection }) => collection)).toEqual(["default", "narrow"]);
   expect(b.calls.made.filter((call) => call.startsWith("GET /blob"))).toHaveLength(1);
+});
+
+test.each([
+  ["in a batch", {}],
+  ["one by one", { sameName: "KeepLocal" }],
+] as const)("files that another collection restricts or withdrew are not copied %s", async (_, options) => {
+  const policy = { name: "copies", intervalSeconds: 1, ...options };
+  const signal = AbortSignal.timeout(DEADLINE_MS);
+  const open = { access: "Public", ...UNRESTRICTED } as const;
+  const others = [
+    { ...open, name: "private", access: "Private" },
+    { ...open, name: "embargoed", embargoSeconds: 60 },
+    { ...open, name: "excluding", exclude: ["example.org/"] },
+    { ...open, name: "file-withdrawn" },
+    { ...open, name: "page-withdrawn" },
+    { ...open, name: "open" },
+  ] satisfies CollectionConfig[];
+  const fileOf = (name: string) => sampleFile({ name, pages: 1 });
+  const files = new Map(others.map(({ name }) => [name, fileOf(name)]));
+  const a = await holder();
+  let address: string | undefined;
+  const b = await puller({ address: () => address, collections: [...PUBLIC, ...others], policies: [policy] });
+  const { withdrawals, withdrawnPages, blobs } = b.archive.services;
+  for (const [name, { bytes, sha256, urls }] of files) {
+    await storeFile(a.archive, "default", bytes);
+    await storeFile(b.archive, name, bytes);
+    if (name === "file-withdrawn") await withdrawals.withdraw(name, sha256, signal);
+    if (name === "page-withdrawn")
+      await withdrawnPages.withdraw(name, { address: urls[0] ?? "", reason: "asked", tellReaders: true }, "");
+  }
+  // Private here, too, but the archive already shows it.
+  await storeFile(b.archive, "private", files.get("open")?.bytes ?? Buffer.alloc(0));
+  address = a.url;
+  const isSettled = ({ collection, held, missing }: PolicyLine) =>
+    collection === "default" && (held ?? 0) + missing.filter(({ reason }) => reason === "access-wider").length === 6;
+  expect(await untilPolicyLine(b, isSettled)).toMatchObject({ wanted: 6, held: 1 });
+  for (const [name, { sha256 }] of files) {
+    expect((await blobs.blob("default", sha256, signal)) !== undefined, name).toBe(name === "open");
+  }
 });
 
 test("an unreachable peer is retried, and a rebuilt list is read from the beginning", async () => {

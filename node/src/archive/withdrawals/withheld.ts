@@ -44,8 +44,19 @@ export function createWithheld(
   };
 }
 
+/** Whether any rule or page withdrawal can hide captures of peers from the audience. Withdrawn files do not count. */
+export function hasRestrictions(
+  collections: readonly CollectionConfig[],
+  withdrawnPages: readonly HiddenCaptures[],
+  audience: Audience,
+): boolean {
+  const isOpen = (one: CollectionConfig) =>
+    isReadable(one, audience) && one.embargoSeconds === 0 && one.exclude.length === 0;
+  return withdrawnPages.length > 0 || !collections.every(isOpen);
+}
+
 /** Separates the captures of withdrawn files from those of files that were only freed. */
-async function withoutFreed(
+export async function withoutFreed(
   found: readonly LocalCapture[],
   leftToPeers: LeftToPeers,
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {

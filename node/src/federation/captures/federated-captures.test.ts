@@ -80,6 +80,17 @@ function setUp(
   return { asked, open, service, wait: (ms: number) => (nowMs += ms) };
 }
 
+test.each([
+  ["is withheld", "20200101000000", undefined],
+  ["is not withheld", "20100101000000", "20200101000000"],
+])("a peer serves another capture than it listed, which %s", async (_, hidden, expected) => {
+  const withheld: typeof nothingWithheld = async (captures) =>
+    new Set(captures.filter(({ timestamp }) => timestamp === hidden));
+  const { open } = setUp({ a: { has: listed("20190101000000") } }, undefined, undefined, withheld);
+  await using opened = await open();
+  expect(opened?.timestamp).toBe(expected);
+});
+
 /** A capture with this digest refers to content that is missing. */
 const MISSING = "missing";
 

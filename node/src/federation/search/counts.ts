@@ -102,7 +102,7 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
     stats,
     isAllSent: hasNoOthers || pagesOf(matches) >= value,
     isAllFound: hasNothing || (relation === "eq" && !hasStoppedEarly),
-    isReliable: stats !== undefined && texts === matches.length && !untrusted.has(nodeId) && !leaf.hasWithheld,
+    isReliable: stats !== undefined && texts === matches.length && !untrusted.has(nodeId) && !leaf.mayCountWithheld,
   };
 }
 

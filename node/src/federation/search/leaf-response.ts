@@ -79,8 +79,8 @@ export interface Leaf {
   readonly leftOut?: readonly string[] | undefined;
   /** Those of the named collections that it has; absent when not known. */
   readonly collections?: readonly string[] | undefined;
-  /** True if hits were removed that this archive does not show. Its counts may include more of those. */
-  readonly hasWithheld?: boolean;
+  /** True if its counts may include pages that this archive does not show. */
+  readonly mayCountWithheld?: boolean;
 }
 
 const isSearchResponse = lazyValidator(SearchResponseSchema);
@@ -243,6 +243,19 @@ export function cleanSnippet(html: string): string {
     .join("");
 }
 
+/**
+ * For an archive with restrictions, which cannot check the matches that a peer counts and does not send. Their number
+ * becomes an estimate, and their hosts are not named.
+ */
+export function withUncheckedMatches(leaf: Leaf): Leaf {
+  const hosts = new Set(leaf.hits.map(({ host }) => host));
+  const levels = leaf.levels.map((entry) => ({
+    ...entry,
+    facets: { ...entry.facets, host: entry.facets.host.filter(({ value }) => hosts.has(value)) },
+  }));
+  return { ...leaf, levels, mayCountWithheld: true };
+}
+
 /** Removes the hits that this archive does not show from a peer's response and its counts. */
 export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: AbortSignal): Promise<Leaf> {
   // The peer may have given the hit the key of another page.
@@ -258,7 +271,7 @@ export async function withoutWithheld(leaf: Leaf, withheld: Withheld, signal: Ab
   const removed = new Set([...found].map(({ hit }) => hit));
   return {
     ...leaf,
-    hasWithheld: true,
+    mayCountWithheld: true,
     hits: leaf.hits.filter((hit) => !removed.has(hit)),
     levels: leaf.levels.map((entry) => withoutHits(entry, leaf.hits, removed)),
     total: leaf.total && { ...leaf.total, value: shownCount(leaf.total.value, leaf.hits, removed) },

@@ -2,6 +2,7 @@
  * Sends a query to one peer and classifies the outcome; a failure is a status, not an exception. Slow requests are
  * hedged, and peers that failed before get trial queries.
  */
+import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
@@ -9,7 +10,13 @@ import { PeerError, type PeerErrorCode } from "../../platform/outgoing/errors.ts
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { isTimeout, SearchError } from "../../search/errors.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
-import { type Leaf, type ValidatedResponse, validateResponse, withoutWithheld } from "./leaf-response.ts";
+import {
+  type Leaf,
+  type ValidatedResponse,
+  validateResponse,
+  withoutWithheld,
+  withUncheckedMatches,
+} from "./leaf-response.ts";
 import type { FederatedMetrics } from "./metrics.ts";
 import { OVERLOAD_STATUSES, type PeerHealth } from "./peer-health.ts";
 import type { PeerSearchStatus } from "./peer-selection.ts";
@@ -57,6 +64,8 @@ export interface PeerClientDeps {
   readonly health: PeerHealth;
   /** Finds the hits of peers that this archive does not show. */
   readonly withheld: Withheld;
+  /** Whether it could also withhold matches that a peer counts and does not send. */
+  readonly hasRestrictions: (audience: Audience) => boolean;
   readonly clock: Clock;
   readonly metrics: Pick<FederatedMetrics, "asked">;
 }
@@ -104,7 +113,7 @@ export class PeerClient {
       if (status === "timeout") return { status, tookMs: tookMs(), isExcused: true };
       const audience = message.audience === "member" ? "member" : "public";
       const leaf = await withoutWithheld(
-        validated.leaf,
+        this.#deps.hasRestrictions(audience) ? withUncheckedMatches(validated.leaf) : validated.leaf,
         (hits, signal) => withheld(hits, signal, audience),
         deadline.signal,
       );

@@ -20,6 +20,8 @@ export interface SyncErrorDetails {
   readonly WRONG_BYTES: { readonly reason: string };
   /** The peer sent the wrong content, and the holders disagree on the file's size. */
   readonly DISPUTED: { readonly sizes: readonly number[] };
+  /** This archive restricts or withdrew the file in another collection. */
+  readonly RESTRICTED_HERE: { readonly collection: string };
 }
 export type SyncErrorCode = keyof SyncErrorDetails;
 
@@ -38,6 +40,8 @@ const MESSAGES: { readonly [C in SyncErrorCode]: (details: SyncErrorDetails[C]) 
     `the peer's data does not match the requested file (${reason}): ask its operator to check it`,
   DISPUTED: ({ sizes }) =>
     `the peer sent the wrong content, and peers list this file with ${sizes.join(" or ")} bytes: ask their operators to check it`,
+  RESTRICTED_HERE: ({ collection }) =>
+    `another collection of this archive restricts or withdrew the file: upload it to "${collection}" if it belongs there`,
 };
 
 export const SyncError = errorKind<SyncErrorDetails>("SyncError", MESSAGES);
@@ -55,6 +59,7 @@ const REASONS: Readonly<Record<SyncErrorCode, MissingReason>> = {
   TOO_LARGE: "too-large",
   WRONG_BYTES: "corrupt",
   DISPUTED: "disputed",
+  RESTRICTED_HERE: "access-wider",
 };
 /**
  * Reasons for errors from other folders, by class name and code. An unlisted `PeerError` means that the peer is

@@ -32,6 +32,7 @@ import type { PeerPiecesDeps } from "./pieces/peer-pieces.ts";
 import type { Blamed } from "./pieces/verdict.ts";
 import { Announcements } from "./policies/announcements.ts";
 import { DryRuns } from "./policies/dry-runs.ts";
+import { createExposedFiles, type ExposedFiles, type ExposureSources } from "./policies/exposed-files.ts";
 import { LocalChanges } from "./policies/local-changes.ts";
 import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
 import { Puller } from "./policies/puller.ts";
@@ -48,7 +49,7 @@ import { PeerLists } from "./target/peer-lists.ts";
 
 export interface SyncParts extends FederationSource {
   readonly config: NodeConfig;
-  readonly archive: {
+  readonly archive: ExposureSources & {
     readonly holdings: HoldingQueries;
     readonly intake: IntakeService;
     readonly stored: StoredFiles;
@@ -118,7 +119,8 @@ export function createSync(parts: SyncParts): Sync {
   const announcements = createAnnouncements(parts, peerLists);
   const throttles = nodeThrottles(federation, CLOCKS);
   const copies = createCopies({ ...parts, lists: peerLists, lifetime: lifetime.signal }, () => puller);
-  const dryRuns = createDryRuns(parts, peerLists, copies.placement);
+  const exposed = createExposedFiles(archive, copies.keeping.leftToPeers);
+  const dryRuns = createDryRuns(parts, peerLists, copies.placement, exposed);
   const changes: LocalChanges = new LocalChanges({
     ...archive,
     store: copies.store,
@@ -134,6 +136,7 @@ export function createSync(parts: SyncParts): Sync {
     partial,
     peerLists,
     changes,
+    exposed,
   });
   const follower = new PolicyFollower(parts, { policies: puller, announcements, dryRuns });
   metrics.watchBans(() => parts.bans.peers.length);
@@ -202,10 +205,16 @@ function allPolicies(puller: Puller, announcements: Announcements, { report }: D
   return adminPolicies([...policies.values()], [...puller.targets, ...announcements.targets], report);
 }
 
-function createDryRuns(parts: SyncParts, lists: PeerLists, { wouldCopy }: Copies["placement"]): DryRuns {
+function createDryRuns(
+  parts: SyncParts,
+  lists: PeerLists,
+  { wouldCopy }: Copies["placement"],
+  exposed: ExposedFiles,
+): DryRuns {
   const { config, signer, archive, logger } = parts;
   return new DryRuns({
     placed: wouldCopy,
+    exposed,
     nodeId: () => signer().nodeId,
     logger,
     holdings: archive.holdings,
@@ -232,11 +241,12 @@ interface PullerParts extends SyncParts, Pick<Copies, "store" | "placement">, Pi
   readonly inventories: Inventories;
   readonly partial: PartialFiles;
   readonly peerLists: PeerLists;
+  readonly exposed: ExposedFiles;
   readonly changes: LocalChanges;
 }
 
 function createPuller(parts: PullerParts): { readonly puller: Puller; readonly items: ItemFetch } {
-  const { config, archive, calls, metrics, logger, inventories, partial, store } = parts;
+  const { config, archive, calls, metrics, logger, inventories, partial, store, exposed } = parts;
   const folder = dataFiles(config.dataDir).transfers;
   const clocks = { nowMs: CLOCKS.nowMs, random: () => Math.random() };
   const { monotonicMs } = CLOCKS;
@@ -272,6 +282,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     slots,
     holdings,
     restorable,
+    exposed,
     intake,
     stored: metrics.received.blob,
     holders: (collection, hash) => puller.holders(collection, hash),
@@ -300,6 +311,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
       ...transfer,
       holdings,
       restorable,
+      exposed,
       intake,
       files: items,
       stored: metrics.received.blob,

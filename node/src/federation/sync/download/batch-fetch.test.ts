@@ -18,6 +18,7 @@ async function taken(answer: Uint8Array) {
   const deps = {
     holdings: { heldOf: none, withdrawnOf: none },
     restorable: none,
+    exposed: none,
     random: () => 0,
     received: () => {},
     stored: () => {},

@@ -7,7 +7,8 @@ import type { HoldingQueries, IntakeService, SmallOutcome } from "../../../archi
 import { BLOB_BATCH, readFrames } from "../../../protocol/blob-batch.ts";
 import { BatchError } from "../../../protocol/errors.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
-import { statusError } from "../errors.ts";
+import { SyncError, statusError } from "../errors.ts";
+import type { ExposedFiles } from "../policies/exposed-files.ts";
 import type { DueItem } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { type FailureClock, failureOf, type ItemFetch, type ItemOutcome, type ItemRequest } from "./item-fetch.ts";
@@ -19,6 +20,7 @@ export interface BatchFetchDeps extends FailureClock {
   readonly files: Pick<ItemFetch, "fetch" | "claim" | "slot">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly restorable: WantedStore["restorable"];
+  readonly exposed: ExposedFiles;
   readonly intake: Pick<IntakeService, "ingestSmallFiles" | "checkRoom">;
   /** Called with the number of bytes received. */
   readonly received: (bytes: number) => void;
@@ -79,7 +81,8 @@ export class BatchFetch {
     using claims = new DisposableStack();
     try {
       using _slot = await this.#deps.files.slot(request, signal);
-      const items = await this.#missing(request, outcomes, claims, signal);
+      const missing = await this.#missing(request, outcomes, claims, signal);
+      const items = await this.#withoutExposed({ ...request, items: missing }, outcomes, signal);
       if (items.length > 0) await this.#downloadAndIngest({ ...request, items }, outcomes, phase, signal);
     } catch (error) {
       for (const item of request.items) {
@@ -116,6 +119,17 @@ export class BatchFetch {
     return left().filter(({ hash }) => !restored.has(hash));
   }
 
+  /** Refuses the files that this archive restricts in another collection, and returns the others. */
+  async #withoutExposed(request: GroupRequest, outcomes: Outcomes, signal: AbortSignal): Promise<readonly DueItem[]> {
+    const { items, collection } = request;
+    const hashes = items.map(({ hash }) => hash);
+    const exposed = await this.#deps.exposed(collection, hashes, signal);
+    for (const item of items.filter(({ hash }) => exposed.has(hash))) {
+      outcomes.set(item.hash, this.#failure(new SyncError("RESTRICTED_HERE", { collection }), request, item, signal));
+    }
+    return items.filter(({ hash }) => !exposed.has(hash));
+  }
+
   async #downloadAndIngest(
     request: GroupRequest,
     outcomes: Outcomes,
@@ -128,11 +142,14 @@ export class BatchFetch {
     for (const item of items) phase(item, "transferring");
     const { files, cut } = await this.#download(request, signal);
     for (const item of items) if (files.has(item.hash)) phase(item, "verifying");
-    const taken = await intake.ingestSmallFiles([...files.values()], {
+    // A file may have been restricted during the transfer.
+    const allowed = await this.#withoutExposed(request, outcomes, signal);
+    const received = allowed.flatMap(({ hash }) => files.get(hash) ?? []);
+    const taken = await intake.ingestSmallFiles(received, {
       collection,
       onlySound: policy.onlySound === true,
     });
-    for (const item of items) {
+    for (const item of allowed) {
       const outcome = this.#outcomeOf(taken.get(item.hash), request, item, signal);
       if (outcome !== undefined) outcomes.set(item.hash, outcome);
     }

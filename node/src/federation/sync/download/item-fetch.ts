@@ -13,6 +13,7 @@ import type { SlotGroup, TransferSlots } from "../limits/transfer-slots.ts";
 import { fetchPieces, hasPieces, type PieceFetchDeps } from "../pieces/fetch-pieces.ts";
 import type { Holder } from "../pieces/list-source.ts";
 import { removeParts } from "../pieces/piece-paths.ts";
+import type { ExposedFiles } from "../policies/exposed-files.ts";
 import { type DueItem, NEVER_MS } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import { type FetchedFile, fetchFile, type TransferDeps } from "./transfer.ts";
@@ -28,6 +29,7 @@ export interface ItemFetchDeps {
   readonly slots: TransferSlots;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly restorable: WantedStore["restorable"];
+  readonly exposed: ExposedFiles;
   readonly intake: Pick<IntakeService, "take">;
   /** Called when a file has been stored in the archive. */
   readonly stored: () => void;
@@ -108,11 +110,13 @@ export class ItemFetch {
       await removeParts(transfer.folder, hash);
       return isHeld ? { kind: "held", isCopy: false } : { kind: "unwanted" };
     }
+    await this.#refuseExposed(collection, hash, signal);
     phase("transferring");
     const file = await this.#download(request, signal);
     phase("verifying");
     const { onlySound = false, sameName } = policy;
     // Checked as late as possible, because the file may be withdrawn permanently during the transfer.
+    await this.#refuseExposed(collection, hash, signal);
     const again = await isRestorable();
     const options = { collection, filename: filename ?? file.filename, onlySound, sameName, again };
     const { created } = await this.#deps.intake.take(file, options);
@@ -120,6 +124,14 @@ export class ItemFetch {
     // Pieces downloaded under a wrong piece list may remain.
     if (file.size >= PIECES_FROM_BYTES) await removeParts(transfer.folder, hash);
     return { kind: "held", isCopy: created };
+  }
+
+  /** @throws {SyncError} `RESTRICTED_HERE` */
+  async #refuseExposed(collection: string, hash: string, signal: AbortSignal): Promise<void> {
+    const { exposed, transfer } = this.#deps;
+    if (!(await exposed(collection, [hash], signal)).has(hash)) return;
+    await removeParts(transfer.folder, hash);
+    throw new SyncError("RESTRICTED_HERE", { collection });
   }
 
   /** @throws {SyncError} `DISPUTED` if the content is wrong and the peers that list the file disagree on its size */

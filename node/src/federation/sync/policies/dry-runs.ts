@@ -12,6 +12,7 @@ import { SyncError } from "../errors.ts";
 import type { CopyCounts } from "../replication/placement.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import { classifyHashes } from "../target/read-list.ts";
+import type { ExposedFiles } from "./exposed-files.ts";
 import { isWider, type PlannedTarget, planTargets } from "./plan.ts";
 import type { PolicyRun, PolicyRunner } from "./policy-follower.ts";
 
@@ -19,6 +20,7 @@ export interface DryRunsParts {
   readonly nodeId: () => string;
   readonly lists: Pick<PeerLists, "collections" | "pages">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
+  readonly exposed: ExposedFiles;
   /** This node's collections. */
   readonly collections: ReadonlyMap<string, CollectionAccess>;
   /** Larger files are never copied. */
@@ -131,7 +133,8 @@ export class DryRuns implements PolicyRunner {
       const small = items.filter(({ size }) => size <= sizeLimit);
       const hashes = small.map(({ hash }) => hash);
       const wanted = new Set((await classifyHashes({ holdings, collection }, hashes, signal)).wanted);
-      yield* small.filter(({ hash }) => wanted.has(hash));
+      const exposed = await this.#parts.exposed(collection, [...wanted], signal);
+      yield* small.filter(({ hash }) => wanted.has(hash) && !exposed.has(hash));
     }
   }
 }

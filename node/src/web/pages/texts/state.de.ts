@@ -97,7 +97,8 @@ export const de: typeof en = {
       banned: "Das Partnerarchiv hat zweimal falsche Daten gesendet, daher sind Downloads für einen Tag ausgesetzt.",
       "too-large": "Eine Datei überschreitet die Größengrenze der Richtlinie oder dieses Knotens.",
       "disk-reserve": "Es ist nicht genug Speicherplatz frei.",
-      "access-wider": "Die lokale Sammlung ist weiter zugänglich als die des Partnerarchivs.",
+      "access-wider":
+        "Die lokale Sammlung ist weiter zugänglich als die des Partnerarchivs, oder die Datei ist in einer anderen Sammlung beschränkt oder zurückgezogen.",
       corrupt: "Eine heruntergeladene Datei passt nicht zu ihrem Hash.",
       disputed: "Partnerarchive nennen verschiedene Größen für eine Datei, und keines hat eine gültige Kopie gesendet.",
       quota: "Das Tageskontingent ist aufgebraucht. Um Mitternacht (UTC) geht es weiter.",

@@ -90,7 +90,8 @@ export const en = {
       banned: "The peer sent wrong data twice, so downloads from it are suspended for a day.",
       "too-large": "A file exceeds the size limit of the policy or of this node.",
       "disk-reserve": "There is not enough free disk space.",
-      "access-wider": "The local collection has wider access than the one of the peer.",
+      "access-wider":
+        "The local collection has wider access than the one of the peer, or another collection restricts or withdrew the file.",
       corrupt: "A downloaded file does not match its hash.",
       disputed: "Peers report different sizes for a file, and none has sent a valid copy.",
       quota: "The daily quota is used up. Copying resumes at midnight UTC.",

@@ -1,0 +1,67 @@
+/**
+ * Determines which files a policy must not copy into a collection, because this archive restricts or withdrew them in
+ * another one. A peer can list a file in a collection of any name, so files are recognised by their hash.
+ */
+import type { HoldingQueries } from "../../../archive/archive.ts";
+import { allExcludedPrefixes } from "../../../archive/catalog/exclusion.ts";
+import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
+import { type LeftToPeers, withoutFreed } from "../../../archive/withdrawals/withheld.ts";
+import type { CollectionConfig } from "../../../contract/config-schema.ts";
+import { isWider } from "./plan.ts";
+
+/** Returns those of the hashes whose copy in the collection would show more than the archive shows now. */
+export type ExposedFiles = (
+  collection: string,
+  hashes: readonly string[],
+  signal: AbortSignal,
+) => Promise<ReadonlySet<string>>;
+
+export interface ExposureSources {
+  readonly collectionList: { readonly all: () => readonly CollectionConfig[] };
+  readonly holdings: Pick<HoldingQueries, "filesOf" | "withdrawnAmong">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "restrictedOf">;
+}
+
+export function createExposedFiles(archive: ExposureSources, leftToPeers: LeftToPeers): ExposedFiles {
+  const { collectionList, holdings, withdrawnPages } = archive;
+  const restrictedIn = async (
+    source: CollectionConfig,
+    name: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ) => {
+    if (source.name === name) return new Set<string>();
+    const target = collectionList.all().find((one) => one.name === name);
+    if (target === undefined || showsMore(target, source)) return new Set(hashes);
+    return withdrawnPages.restrictedOf(source.name, hashes, signal);
+  };
+  return async (name, hashes, signal) => {
+    const files = hashes.map((file) => ({ urlkey: "", file }));
+    const { withdrawn, freed } = await withoutFreed(await holdings.withdrawnAmong(files, signal), leftToPeers);
+    // A freed file still belongs to its collection.
+    const own = Map.groupBy([...freed, ...(await holdings.filesOf(hashes, signal))], ({ collection }) => collection);
+    const restricted = new Set(hashes.filter((_hash, place) => withdrawn.has(place)));
+    const shown = new Set<string>();
+    for (const source of collectionList.all()) {
+      const held = own.get(source.name);
+      if (held === undefined) continue;
+      const hidden = await restrictedIn(source, name, hashesOf(held), signal);
+      for (const { hash } of held) (hidden.has(hash) ? restricted : shown).add(hash);
+    }
+    return new Set([...restricted].filter((hash) => !shown.has(hash)));
+  };
+}
+
+function hashesOf(files: readonly { readonly hash: string }[]): readonly string[] {
+  return [...new Set(files.map(({ hash }) => hash))];
+}
+
+/** Whether the rules of `target` can show a reader a capture that those of `source` hide. */
+function showsMore(target: CollectionConfig, source: CollectionConfig): boolean {
+  if (isWider(target.access, source.access) || target.embargoSeconds < source.embargoSeconds) return true;
+  const { networks = [] } = target;
+  if (source.access !== "Public" && networks.some((network) => source.networks?.includes(network) !== true))
+    return true;
+  const excluded = new Set(allExcludedPrefixes(target.exclude));
+  return allExcludedPrefixes(source.exclude).some((prefix) => !excluded.has(prefix));
+}
