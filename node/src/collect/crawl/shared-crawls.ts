@@ -210,9 +210,10 @@ export class SharedCrawls {
   }
 }
 
-const storedSites = ({ done, failed }: SharedCrawl): readonly string[] => [
-  ...new Set(done).difference(new Set(failed)),
-];
+function storedSites(progress: SharedCrawl): readonly string[] {
+  const failed = new Set(progress.failed);
+  return progress.done.filter((site) => !failed.has(site));
+}
 
 /** Sites in the archives of the peers that have responded since then. */
 function heldSince({ held }: Shared, sinceMs: number): ReadonlySet<string> {
@@ -221,7 +222,7 @@ function heldSince({ held }: Shared, sinceMs: number): ReadonlySet<string> {
 
 /** Sites that neither this node has done, nor a peer that responded to the last poll. */
 function countLeft(shared: Shared): number {
-  const done = heldSince(shared, shared.polledMs).union(new Set(shared.own.done));
+  const done = new Set([...heldSince(shared, shared.polledMs), ...shared.own.done]);
   return shared.sites.filter((site) => !done.has(site)).length;
 }
 
