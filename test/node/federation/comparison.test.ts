@@ -1,6 +1,6 @@
 /** When its cursor in a peer's list is lost, a puller reconciles both collections or reads the whole list. */
 import type { ServerResponse } from "node:http";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { storeFile } from "../../testkit/archive-in-process.ts";
 import {
   DEADLINE_MS,
@@ -37,6 +37,33 @@ test("after an index rebuild only the difference is transferred, with the names 
   const copy = await b.archive.services.blobs.blob("default", theirs?.sha256 ?? "", signal);
   expect(copy).toMatchObject({ filename: "späte 1.warc.gz" });
   expect(await b.registry.metrics()).toContain('archivestream_sync_lists_total{way="comparison"} 1');
+});
+
+test("a copy that is withdrawn here no longer counts as held", async () => {
+  const files = ["kept", "gone"].map((name) => sampleFile({ name, pages: 1 }));
+  const a = await holder();
+  for (const { bytes } of files) await storeFile(a.archive, "default", bytes);
+  const b = await puller({ address: () => a.url });
+  await untilPolicyLine(b, ({ held }) => held === 2);
+  await b.archive.services.withdrawals.withdraw("default", files[1]?.sha256 ?? "", AbortSignal.timeout(DEADLINE_MS));
+  expect(await untilPolicyLine(b, ({ held }) => held === 1)).toMatchObject({ wanted: 1, missing: [] });
+});
+
+test("a file that arrives during a comparison is counted as held", async () => {
+  const { bytes } = sampleFile({ name: "meanwhile", pages: 1 });
+  const [a, other] = [await holder(), await holder()];
+  await storeFile(other.archive, "default", bytes);
+  let address = a.url;
+  const b = await puller({ address: () => address });
+  await untilPolicyLine(b, ({ held }) => held === 0);
+  const { stream } = b.calls;
+  vi.spyOn(b.calls, "stream").mockImplementation(async (...request) => {
+    if (request[1].path.startsWith("/sync/reconcile")) await storeFile(b.archive, "default", bytes);
+    return stream(...request);
+  });
+  address = other.url;
+  expect(await untilPolicyLine(b, ({ held }) => held === 1)).toMatchObject({ wanted: 1, missing: [] });
+  expect(b.calls.made.filter((made) => made.startsWith("GET /blob"))).toEqual([]);
 });
 
 test("a peer without reconciliation is asked for its whole list", async () => {

@@ -126,6 +126,7 @@ export function createSync(parts: SyncParts): Sync {
     store: copies.store,
     isAnyMissing: () => puller.targets.some(({ counts }) => counts.total > 0),
     wake: () => puller.wake(),
+    compare: () => puller.compare(),
     logger: parts.logger,
   });
   const { puller, items } = createPuller({

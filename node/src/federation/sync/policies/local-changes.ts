@@ -1,6 +1,6 @@
 /**
- * Tells the targets what happens to files in this archive without them: files that are found missing or damaged, and
- * files that arrive by another way, such as an upload, a repair or another peer.
+ * Tells the targets what happens to files in this archive without them: files that are withdrawn or found missing or
+ * damaged, and files that arrive by another way, such as an upload, a repair or another peer.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { HeldFile, HoldingQueries, OffloadService, StoredFiles } from "../../../archive/archive.ts";
@@ -10,13 +10,15 @@ import type { WantedStore } from "../wanted/store.ts";
 
 export interface LocalChangesParts {
   readonly holdings: Pick<HoldingQueries, "filesOf" | "lastSequence" | "nextChange">;
-  readonly offloads: Pick<OffloadService, "filesAfter">;
+  readonly offloads: Pick<OffloadService, "filesAfter" | "withdrawnAfter">;
   readonly stored: Pick<StoredFiles, "damaged">;
   readonly store: Pick<WantedStore, "call">;
   /** Whether any target lacks files. */
   readonly isAnyMissing: () => boolean;
   /** Makes the targets check for work. */
   readonly wake: () => void;
+  /** Makes the targets compare their collections with the peers' at their next run. */
+  readonly compare: () => void;
   readonly logger: Pick<Logger, "error">;
 }
 
@@ -31,6 +33,7 @@ export class LocalChanges {
   #snapshot: ReadonlySet<string> | undefined;
   #damaged: ReadonlyMap<string, readonly HeldFile[]> = new Map();
   #sequence: number | undefined;
+  #withdrawnUpTo: number | undefined;
 
   constructor(parts: LocalChangesParts) {
     this.#parts = parts;
@@ -48,6 +51,7 @@ export class LocalChanges {
       try {
         await this.#followDamage(signal);
         await this.#followArrivals(signal);
+        await this.#followWithdrawals(signal);
         // The snapshot of a long list lags behind.
         isSettled = this.#snapshot?.size === 0 && stored.damaged.size === 0;
       } catch (error) {
@@ -83,5 +87,17 @@ export class LocalChanges {
       this.#sequence = files.at(-1)?.sequence ?? last;
     }
     this.#sequence = last;
+  }
+
+  /** Targets only count the files that are held, so a comparison must find out which of them counted a withdrawn one. */
+  async #followWithdrawals(signal: AbortSignal): Promise<void> {
+    const { holdings, offloads, compare } = this.#parts;
+    this.#withdrawnUpTo ??= await holdings.lastSequence(signal);
+    for (;;) {
+      const last = (await offloads.withdrawnAfter(this.#withdrawnUpTo, FILES_PER_CALL, signal)).at(-1);
+      if (last === undefined) return;
+      this.#withdrawnUpTo = last.sequence;
+      compare();
+    }
   }
 }

@@ -70,10 +70,10 @@ export class Puller implements PolicyRunner {
     }
   }
 
-  /** Schedules a reconciliation of the collection with all peers, because a file was removed from this archive. */
-  compare(collection: string): void {
+  /** Schedules a reconciliation of the collection, or of each one, with all peers, because a file was removed from this archive. */
+  compare(collection?: string): void {
     for (const target of this.#current?.targets.values() ?? []) {
-      if (target.planned.collection === collection) target.compareSoon();
+      if (collection === undefined || target.planned.collection === collection) target.compareSoon();
     }
   }
 

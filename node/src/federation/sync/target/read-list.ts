@@ -35,6 +35,8 @@ export interface ListReading extends LocalCollection {
   readonly needsComparison: boolean;
   /** Called with the method by which files were discovered. */
   readonly discovered: (method: DiscoveryMethod) => void;
+  /** Called if the local collection changed during a comparison, whose number of held files may then be wrong. */
+  readonly compareAgain: () => void;
 }
 
 export interface ListResult {
@@ -124,7 +126,7 @@ interface Difference {
  * @throws {SyncError} `BAD_LIST` if the peer's messages are invalid or do not converge; otherwise as `PeerLists`
  */
 async function differenceTo(
-  { lists, inventories, peer, collection }: ListReading,
+  { lists, inventories, peer, collection, compareAgain }: ListReading,
   signal: AbortSignal,
 ): Promise<Difference | undefined> {
   const { value: size } = await inventories.ask("size", collection, collection, signal);
@@ -145,7 +147,12 @@ async function differenceTo(
     if (result === undefined) throw new SyncError("BAD_LIST", { reason: "invalid reconciliation message" });
     theirs.push(...result.theirs);
     ours += result.ours;
-    if (result.reply === undefined) return { cursor, theirs: [...new Set(theirs)], both: Math.max(0, size - ours) };
+    if (result.reply === undefined) {
+      const hasChanged = (await inventories.ask("size", collection, collection, signal)).value !== size;
+      // A large difference is costly to find again, and files keep arriving while it is copied.
+      if (hasChanged && theirs.length <= SYNC_LIMITS.items) compareAgain();
+      return { cursor, theirs: [...new Set(theirs)], both: Math.max(0, size - ours) };
+    }
     message = result.reply;
   }
   throw new SyncError("BAD_LIST", {

@@ -325,7 +325,7 @@ export class Target implements ReportedTarget {
     const { cursor } = files;
     const reading = { ...this.#local, lists, inventories, discovered, files, peer, maxBytes: this.maxBytes };
     await comparisons.run({ files: files.held + files.missing, nowMs }, (needsComparison) =>
-      readList({ ...reading, needsComparison }, signal),
+      readList({ ...reading, needsComparison, compareAgain: () => this.compareSoon() }, signal),
     );
     if (policy.replication !== undefined && files.cursor !== cursor) listChanged(collection);
   }
