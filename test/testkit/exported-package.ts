@@ -10,11 +10,25 @@ const run = promisify(execFile);
 const READ =
   "import sys, zipfile; file = zipfile.ZipFile(sys.argv[1]); assert file.testzip() is None; print(file.read(sys.argv[2]).decode())";
 
+/** Verifies each line of the index as a player does. */
+const CHECK_RECORDS = `
+import sys, zipfile, gzip, json, hashlib, functools
+file = zipfile.ZipFile(sys.argv[1])
+lines = [json.loads(line.split(b" ", 2)[2]) for line in gzip.decompress(file.read("indexes/index.cdx.gz")).splitlines()]
+read = functools.cache(lambda name: memoryview(file.read("archive/" + name)))
+for line in lines:
+    record = read(line["filename"])[int(line["offset"]):][:int(line["length"])]
+    assert line["recordDigest"] == "sha256:" + hashlib.sha256(record).hexdigest()
+print(len(lines))
+`;
+
 export interface ExportedPackage {
   /** Its `datapackage.json`. */
   readonly description: unknown;
   /** Its list of pages. */
   readonly pages: string;
+  /** The lines of its index, each of which has the digest of its record. */
+  readonly verifiedRecords: number;
 }
 
 /** @param webUrl - of the node's web listener */
@@ -25,5 +39,9 @@ export async function exportedPackage(webUrl: string | undefined): Promise<Expor
   const path = join(folder.path, "default.wacz");
   await writeFile(path, Buffer.from(await answer.arrayBuffer()));
   const entry = async (name: string) => (await run("python3", ["-c", READ, path, name])).stdout;
-  return { description: JSON.parse(await entry("datapackage.json")), pages: await entry("pages/pages.jsonl") };
+  return {
+    description: JSON.parse(await entry("datapackage.json")),
+    pages: await entry("pages/pages.jsonl"),
+    verifiedRecords: Number((await run("python3", ["-c", CHECK_RECORDS, path])).stdout),
+  };
 }

@@ -6,6 +6,7 @@ import { Bucket } from "../../../node/src/archive/s3/bucket.ts";
 import { fingerprint } from "../../../node/src/archive/s3/send-file.ts";
 import { configuredBucket } from "../../../node/src/archive/s3/settings.ts";
 import { archiveWithBucket, BUCKET_WAIT, bucketSetup, expectServedIntact } from "../../testkit/archive-with-bucket.ts";
+import { exportedPackage } from "../../testkit/exported-package.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { S3_PROGRAM } from "../../testkit/s3-service.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
@@ -41,6 +42,7 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
       expect(Buffer.compare(await place.s3.get(node.object(file)), file.bytes)).toBe(0);
       await expectServedIntact(node, file);
     }
+    expect((await exportedPackage(node.webUrl)).verifiedRecords).toBe(5);
     expect((await node.archive.upload(small.bytes)).status).toBe(200);
     expect((await world.configured.status()).objectStore).toEqual({ isWell: true });
   }

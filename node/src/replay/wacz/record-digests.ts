@@ -4,31 +4,45 @@
  */
 import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { isFileFault } from "../../archive/storage/errors.ts";
 import type { FileSource } from "../../archive/warc/byte-source.ts";
+import type { KeptDigests } from "./kept-digests.ts";
 
-/** Resolves to `undefined` for a file that was withdrawn or lost after it was written into the package. */
-export type OpenFile = (hash: string) => Promise<FileSource | undefined>;
+export type OpenFile = (hash: string) => Promise<FileSource>;
+
+export interface DigestSources {
+  readonly kept: Pick<KeptDigests, "of">;
+  /** For records whose digests were not kept. */
+  readonly open: OpenFile;
+}
 
 const READ_BYTES = 1024 ** 2;
 /** Neighbouring records are read together, because each read of a file in a bucket is a request. */
 const MAX_GAP_BYTES = 64 * 1024;
 const CONCURRENT_FILES = 8;
 
-/** Captures whose length is unknown get no digest. */
+/** A capture gets no digest if its length is unknown, or its file was withdrawn or lost before it is read again. */
 export async function recordDigests(
   captures: readonly StoredCapture[],
-  open: OpenFile,
+  { kept, open }: DigestSources,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<StoredCapture, string>> {
   const digests = new Map<StoredCapture, string>();
-  const measured = captures.filter(({ place }) => place.length > 0);
-  const files = [...Map.groupBy(measured, ({ hash }) => hash)];
+  for (const capture of captures) {
+    const digest = kept.of(capture);
+    if (digest !== undefined) digests.set(capture, `sha256:${digest}`);
+  }
+  const others = captures.filter((capture) => capture.place.length > 0 && !digests.has(capture));
+  const files = [...Map.groupBy(others, ({ hash }) => hash)];
   const takeFiles = async (): Promise<void> => {
     for (let file = files.pop(); file !== undefined; file = files.pop()) {
       const [hash, ofFile] = file;
-      await using source = await open(hash);
-      if (source === undefined) continue;
-      for await (const [capture, digest] of digestsIn(source, ofFile, signal)) digests.set(capture, digest);
+      try {
+        await using source = await open(hash);
+        for await (const [capture, digest] of digestsIn(source, ofFile, signal)) digests.set(capture, digest);
+      } catch (error) {
+        if (!isFileFault(error)) throw error;
+      }
     }
   };
   await Promise.all(Array.from({ length: CONCURRENT_FILES }, takeFiles));

@@ -12,19 +12,19 @@ import type { PackageService, StoredFiles } from "../../archive/archive.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
-import type { BlobStore } from "../../archive/storage/blob-store.ts";
-import { StorageError, type StorageErrorCode } from "../../archive/storage/errors.ts";
+import { isFileFault, type StorageError } from "../../archive/storage/errors.ts";
 import { fileName } from "../../contract/file-name.ts";
 import { type PackageSigner, packageOwner, signPackage } from "../../protocol/package-signature.ts";
 import { asciiJson, cdxjLine } from "../cdx/cdxj.ts";
-import { type OpenFile, recordDigests } from "./record-digests.ts";
+import { type DigestMemory, KeptDigests } from "./kept-digests.ts";
+import { type DigestSources, type OpenFile, recordDigests } from "./record-digests.ts";
 import { Description, SOFTWARE } from "./wacz-description.ts";
 import { type Bytes, ZipWriter } from "./zip-writer.ts";
 
 interface PackageParts {
   readonly index: CaptureIndex;
   readonly stored: Pick<StoredFiles, "read" | "sizeOf">;
-  readonly blobs: Pick<BlobStore, "open">;
+  readonly open: OpenFile;
   /** Page titles by key. */
   readonly titles: (
     collection: string,
@@ -41,27 +41,32 @@ const ALL = { keyFrom: "", keyTo: "\uffff", timeFrom: undefined, timeTo: undefin
 const STORED = { isPacked: false };
 const PACKED = { isPacked: true };
 const DESCRIPTION = "datapackage.json";
+/** Enough for the digests of 750,000 records. */
+const DIGEST_MEMORY_BYTES = 32 * 1024 ** 2;
 
 export function createPackageService(parts: PackageParts): PackageService {
-  return { wacz: (collection, signal) => packageOf(collection, parts, signal) };
+  const memory = { leftBytes: DIGEST_MEMORY_BYTES };
+  return { wacz: (collection, signal) => packageOf(collection, { ...parts, memory }, signal) };
 }
 
 /** @throws while iterating: what reading the files or the index throws; the signal's reason */
 async function* packageOf(
   collection: string,
-  { index, stored, blobs, titles, signer }: PackageParts,
+  { index, stored, open, titles, signer, memory }: PackageParts & { readonly memory: DigestMemory },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
   const created = new Date();
   const zip = new ZipWriter(created);
   const described = new Description();
+  using kept = new KeptDigests(memory);
   /** The file extension of each file in the package, by hash. */
   const extensions = new Map<string, string>();
   for await (const blob of blobsOf(collection, index, signal)) {
     const { hash, filename: title } = blob;
     const path = `archive/${fileName(hash, blob)}`;
     let failure: StorageError | undefined;
-    const content = untilLost(described.noted({ path, title }, contentOf(hash, stored)), (error) => {
+    const file = { hash, captures: blob.captures, batches: () => capturesIn(blob, index, signal) };
+    const content = untilLost(described.noted({ path, title }, kept.noting(file, contentOf(hash, stored))), (error) => {
       failure = error;
     });
     yield* zip.entry(path, content, { isPacked: false, isWhole: () => failure === undefined });
@@ -80,7 +85,7 @@ async function* packageOf(
   const parts: string[] = ['!meta 0 {"format": "cdxj-gzip-1.0", "filename": "index.cdx.gz"}\n'];
   const add = (path: string, content: Bytes, options: typeof STORED | typeof PACKED) =>
     zip.entry(path, described.noted({ path }, content), options);
-  const lines = indexLines(scan(), extensions, openUnlessLost(blobs), signal);
+  const lines = indexLines(scan(), extensions, { kept, open }, signal);
   yield* add("indexes/index.cdx.gz", indexParts(lines, parts), STORED);
   yield* add("indexes/index.idx", [Buffer.from(parts.join(""))], PACKED);
   yield* add("pages/pages.jsonl", pageLines(playable(scan(), extensions), titlesOf), PACKED);
@@ -111,16 +116,21 @@ async function* blobsOf(
   }
 }
 
+const CAPTURES_PER_CALL = 1_000;
+
+async function* capturesIn({ sequence }: CatalogBlob, index: CaptureIndex, signal: AbortSignal): Batches {
+  for (let skip = 0; ; skip += CAPTURES_PER_CALL) {
+    const batch = await index.read("blobCaptures", { sequence, skip, limit: CAPTURES_PER_CALL }, signal);
+    yield batch;
+    if (batch.length < CAPTURES_PER_CALL) return;
+  }
+}
+
 async function* contentOf(hash: string, stored: PackageParts["stored"]): AsyncGenerator<Uint8Array, void> {
   yield* await stored.read(hash);
 }
 
-/**
- * Errors that affect a single file. An unavailable bucket is not included, because the package would lack most files.
- */
-const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BLOB_CORRUPT", "BUCKET_LOST", "DISK_FAILED"]);
-
-/** The content of a file as far as it can be read. */
+/** The content of a file as far as it can be read. An unavailable bucket fails the export, which would lack most files. */
 async function* untilLost(
   content: AsyncIterable<Uint8Array>,
   lost: (error: StorageError) => void,
@@ -128,7 +138,7 @@ async function* untilLost(
   try {
     yield* content;
   } catch (error) {
-    if (!(error instanceof StorageError) || !LOST.has(error.code)) throw error;
+    if (!isFileFault(error)) throw error;
     lost(error);
   }
 }
@@ -150,24 +160,16 @@ async function* playable(batches: Batches, extensions: ReadonlyMap<string, strin
   }
 }
 
-function openUnlessLost(blobs: PackageParts["blobs"]): OpenFile {
-  return (hash) =>
-    blobs.open(hash).catch((error: unknown) => {
-      if (error instanceof StorageError && LOST.has(error.code)) return undefined;
-      throw error;
-    });
-}
-
 async function* indexLines(
   batches: Batches,
   extensions: ReadonlyMap<string, string>,
-  open: OpenFile,
+  sources: DigestSources,
   signal: AbortSignal,
 ): AsyncGenerator<readonly string[], void> {
   for await (const batch of batches) {
     // An index line can only address a record at its offset, not one inside a compressed member.
     const captures = batch.filter(({ place }) => place.skip === 0);
-    const digests = await recordDigests(captures, open, signal);
+    const digests = await recordDigests(captures, sources, signal);
     yield captures.map((one) => cdxjLine(one, `${one.hash}${extensions.get(one.hash)}`, digests.get(one)));
   }
 }

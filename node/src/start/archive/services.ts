@@ -61,7 +61,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     packages: createPackageService({
       index,
       stored,
-      blobs: engines.blobs,
+      open: engines.integrity.openToCopy,
       titles: fullText.titles,
       signer: engines.signer,
     }),
