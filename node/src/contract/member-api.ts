@@ -46,5 +46,8 @@ export const JOURNAL_END_HEADER = "archive-journal-end";
 /** `http` or `https`: the protocol that the client used with the replica that forwards its request. */
 export const READER_PROTOCOL_HEADER = "archive-reader-protocol";
 
+/** `resource`: the time in a replica's request for a recorded capture is that of the page that embeds it. */
+export const CAPTURE_USE_HEADER = "archive-capture-use";
+
 /** The longest `wait`. */
 export const JOURNAL_WAIT_SECONDS = 25;

@@ -15,7 +15,7 @@ import { addPeer } from "../../testkit/running-node.ts";
 import type { SyncNode } from "../../testkit/sync-nodes.ts";
 import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
-import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 
 const SOON = { deadlineMs: 180_000 };
 const LAG = "archivestream_replica_lag_files";
@@ -105,7 +105,11 @@ test("a replica's host for an archived site serves captures that only a peer has
   const { startNewPrimary, replica, configFile, federation } = await membersOf(2);
   await using peer = await startArchiveNode();
   await using ofPeer = new NodeArchive(peer);
-  await ofPeer.upload(gzipEach([pageRecord("https://town.example/", "held by the peer")]));
+  const image = (name: string, status: number, date = "2026-01-02T03:04:05Z") =>
+    warcRecord({ uri: `https://town.example/${name}.png`, date, block: httpResponse({ status, body: `${status}` }) });
+  const retried = ["theirs", "ours"].map((name) => image(name, 200, "2026-01-02T03:09:00Z"));
+  const home = pageRecord("https://town.example/", "held by the peer");
+  await ofPeer.upload(gzipEach([home, image("theirs", 500), ...retried]));
   const issue = (path: string, content: object) => {
     const issued = { sequence: 1, issuedAt: "2026-01-01T00:00:00Z", digest: documentDigest(content) };
     return writeFile(path, JSON.stringify({ ...content, ...issued }));
@@ -115,7 +119,10 @@ test("a replica's host for an archived site serves captures that only a peer has
   await issue(join(federation, "../trust", DOCUMENT_FILES.trust), { node: "library", ...trusting });
   const peers = [{ nodeID, endpoints: [federationUrl(peer.url)] }];
   await issue(join(federation, DOCUMENT_FILES.federation), { node: "library", peers, policies: [] });
-  await addPeer(peer, await startNewPrimary());
+  const primary = await startNewPrimary();
+  await addPeer(peer, primary);
+  await using ofPrimary = new NodeArchive(primary);
+  await ofPrimary.upload(gzipEach([image("ours", 500), image("broken", 500)]));
   const member = { dataDir: replica.dataDir, args: ["--config", configFile], env: { ARCHIVE_MEMBER: "library-1" } };
   await using reader = await startArchiveNode({ ...member, web: true });
   await using client = nodeClient(reader.webUrl ?? "");
@@ -125,6 +132,13 @@ test("a replica's host for an archived site serves captures that only a peer has
     });
   await waitUntil("the peer's page", async () => (await capture()).text === "held by the peer", SOON);
   expect((await capture("unknown")).status).toBe(404);
+  // An error gives way to a working capture, as on the primary.
+  const local = () => client.call("/default/2026id_/https://town.example/ours.png");
+  await waitUntil("the primary's file", async () => (await local()).text === "500", SOON);
+  for (const name of ["theirs", "ours"]) expect((await capture(`${name}.png`)).text, name).toBe("200");
+  expect((await capture("broken.png")).text).toBe("500");
+  const exact = await client.call("/memento/20260102030405id_/https://town.example/theirs.png");
+  expect([exact.status, exact.text]).toEqual([500, "500"]);
 });
 
 test("while the primary is down, a replica serves reads and asks writers to retry later", async () => {

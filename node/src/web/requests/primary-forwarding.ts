@@ -121,7 +121,9 @@ async function tryForward(
   const signal = AbortSignal.any([requestSignal(request), timeout.signal]);
   try {
     const response = await send(forwardedRequest(request, reply), signal);
-    if (response.status < 500 && response.status !== 429) return response;
+    // The status of a capture is the recorded one.
+    const isCapture = response.headers["memento-datetime"] !== undefined;
+    if (isCapture || (response.status < 500 && response.status !== 429)) return response;
     await response.body.dump();
     return undefined;
   } catch {

@@ -15,6 +15,7 @@ import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { fieldOf } from "../../archive/warc/headers.ts";
+import { CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import { takeSlot } from "../limits/caller-slots.ts";
 import type { UntrustedLimits } from "../limits/untrusted-slots.ts";
@@ -165,9 +166,12 @@ async function sendCapture(
   const { captures, pages, deadlineMs } = options;
   const url = archivedUrl(request.originalUrl, slashes);
   const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
+  const recordedUse = request.headers[CAPTURE_USE_HEADER] === "resource" ? "resource" : "page";
+  // A cache would send this choice to those who ask for the exact time.
+  if (recordedUse === "resource") reply.header("cache-control", "no-store");
   const open = async () => {
     const signal = deadlineSignal(request, deadlineMs);
-    if (purpose === "id") return captures.nearest(view, timestamp, url, signal);
+    if (purpose === "id") return captures.nearest(view, timestamp, url, signal, recordedUse);
     const found = await findRequestedCapture(options, view, { url, timestamp, use }, signal);
     const shown = found && wholeCapture(found);
     return shown && pages.browsable(shown, { collection: view.name, purpose }, signal);
