@@ -120,5 +120,7 @@ test("browsers are led to a page whose URL fits no header", async () => {
   const browser = { accept: "text/html" };
   expect((await fetched(`/default/${TIME}mp_/${SITE}far`, browser)).text).toContain(`0;url=/default/${TIME}mp_/${url}`);
   expect((await fetched(`/default/2024/${url}`, browser)).text).toContain(`0;url=/default/${TIME}/${url}`);
+  const typed = longUrl(3_500);
+  expect((await fetched(`/default/?at=2024&url=${typed}`, browser)).text).toContain(`0;url=/default/2024/${typed}`);
   expect((await atSite(`${SITE}far`)).text).toBe(url.replace(SITE, `http://${SITE_HOST}/`));
 });

@@ -11,6 +11,7 @@ import { withScheme } from "../../requests/archived-url.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { CollectionName, Hash } from "../../responses/schemas.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
+import { sendRedirect } from "../../responses/send-redirect.ts";
 import type { ConsoleRoutesOptions } from "./options.ts";
 
 const CALLS = {
@@ -60,7 +61,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       const caller = callerOf(request);
       const { url, at, after } = request.query;
       const { name } = access.view(caller, request.params.collection);
-      if (url !== undefined) return reply.redirect(placeOf(name, url.trim(), at));
+      if (url !== undefined) return sendRedirect(reply, placeOf(name, url.trim(), at));
       if (name === ALL_ARCHIVES) return reply.redirect("/");
       const collection = access.readable(caller, name);
       const isWritable = access.isWritable(caller, name);
