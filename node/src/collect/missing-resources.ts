@@ -12,6 +12,7 @@ import type {
   RawCaptureService,
 } from "../archive/services/raw-capture-service.ts";
 import type { View } from "../archive/services/view.ts";
+import { isFileFault } from "../archive/storage/errors.ts";
 import { WarcError } from "../archive/warc/errors.ts";
 import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
@@ -44,6 +45,8 @@ interface Wanted extends MissingResource {
 export interface ShownCaptures {
   readonly captures: RawCaptureService;
   readonly captureLists: Pick<CaptureListService, "best">;
+  /** Whether the file of this hash is known to be missing or damaged. */
+  readonly isDamaged: (hash: string) => boolean;
   /** The capture that a page gets for a resource, and the URL under which it was found. */
   readonly resource: (
     view: View,
@@ -95,23 +98,36 @@ interface HeldResource {
   readonly held: ListedCapture;
 }
 
-/** Adds what a resource references. @returns false for a revisit whose original is not held */
+/** Adds what a resource references. @returns false if it cannot be read, or is a revisit whose original is not held */
 async function readResource(
-  { captures }: ShownCaptures,
+  { captures, isDamaged }: ShownCaptures,
   { url, held, level }: HeldResource & { readonly level: number },
   wanted: WantedResources,
   { view, timestamp, signal }: PageTime,
 ): Promise<boolean> {
   const isRead = mayHaveReferences(held) && wanted.mayRead(level);
-  if (!isRead && held.mime !== REVISIT) return true;
+  const open = () => captures.nearest(view, timestamp, url, signal, "resource");
   try {
-    const capture = await captures.nearest(view, timestamp, url, signal, "resource");
+    // The intact records of a damaged file are still shown.
+    if (held.file !== undefined && isDamaged(held.file)) await readStart(await open());
+    if (!isRead && held.mime !== REVISIT) return true;
+    const capture = await open();
     if (capture === undefined) return false;
     await (isRead ? wanted.read(capture, { url, level }) : capture[Symbol.asyncDispose]());
     return true;
   } catch (error) {
-    if (error instanceof ReplayError && error.code === "ORIGINAL_MISSING") return false;
+    if (isFileFault(error) || (error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) return false;
     throw error;
+  }
+}
+
+/** Closes the capture. @throws what reading its body throws */
+async function readStart(capture: RawCapture | undefined): Promise<void> {
+  await using held = capture;
+  let leftBytes = MAX_TEXT_BYTES;
+  for await (const chunk of held?.body ?? []) {
+    leftBytes -= chunk.length;
+    if (leftBytes < 0) return;
   }
 }
 

@@ -1,10 +1,12 @@
 /** On request, missing resources of an archived page are fetched from a peer and from the live site, and then shown. */
+import { rm } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
 import { addPeer, peersOf } from "../../testkit/running-node.ts";
-import { NodeArchive } from "../../testkit/uploads.ts";
+import { NodeArchive, sha256Of } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/warc-builder.ts";
 import { startWebsite, type Website } from "../../testkit/website.ts";
@@ -24,6 +26,7 @@ beforeAll(async () => {
     "/moss.woff2": (_request, response) => response.writeHead(200, { "content-type": "font/woff2" }).end("a font"),
     "/failed.png": (_request, response) => response.writeHead(200, { "content-type": "image/png" }).end("repaired"),
     "/added.png": (_request, response) => response.writeHead(200, { "content-type": "image/png" }).end("added"),
+    "/again.png": (_request, response) => response.writeHead(200, { "content-type": "image/png" }).end("again"),
     "/login.png": "<p>Log in first</p>",
     "/private/map.png": "not for robots",
   });
@@ -103,6 +106,19 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     await page.getByRole("status").filter({ hasText: "1 of 2 resources" }).waitFor();
     await page.getByText("the site answered 404 when the page was captured").waitFor();
     await page.getByText("Recorded with status 500. The page shows the capture of").waitFor();
+  });
+
+  test("a resource in a lost file is missing, and a copy that the page does not get is not reported as found", async () => {
+    await using archive = new NodeArchive(node);
+    const lost = gzipEach([recorded("/again.png", 200, "lost")]);
+    for (const file of [lost, gzipEach([recorded("/shaky", 200, '<img src="/again.png">')])])
+      await archive.upload(file);
+    await rm(blobPath(dataFiles(node.dataDir).blobs, sha256Of(lost)));
+    expect((await archive.get(`/default/2010id_/${site.url}/again.png`)).status).toBe(503);
+    await page.goto(`${node.webUrl}/check?collection=default&timestamp=20100506070809&url=${site.url}/shaky`);
+    await page.getByLabel("private network").check();
+    await page.getByRole("button", { name: "Fetch missing resources" }).click();
+    await page.getByText("a copy was stored, but the page does not show it").waitFor();
   });
 
   test("the archived page uses them", async () => {

@@ -177,19 +177,25 @@ class Fetching {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    for (let round = 0; round < MAX_ROUNDS; round += 1) {
+    for (let round = 0; ; round += 1) {
       const { resources } = this.#task.running;
       const lacking = (await this.#findMissing(signal))?.missing ?? [];
-      for (const { url, status } of lacking) {
-        if (status === undefined || resources.get(url)?.outcome.kind !== "found") continue;
-        const reason = `the site answered ${status} when the page was captured, so a copy from another time is not shown`;
-        this.#settle(url, { kind: "not-found", reason });
-      }
+      for (const resource of lacking) this.#revokeFound(resource);
       const wanted = lacking.filter(({ url }) => !resources.has(url));
-      if (wanted.length === 0) return;
+      if (wanted.length === 0 || round === MAX_ROUNDS) return;
       for (const resource of wanted) resources.set(resource.url, { ...resource, outcome: { kind: "waiting" } });
       await this.#fetchAll(wanted, signal);
     }
+  }
+
+  /** A copy does not count while the page still lacks the resource. */
+  #revokeFound({ url, status }: MissingResource): void {
+    if (this.#task.running.resources.get(url)?.outcome.kind !== "found") return;
+    const reason =
+      status === undefined
+        ? "a copy was stored, but the page does not show it"
+        : `the site answered ${status} when the page was captured, so a copy from another time is not shown`;
+    this.#settle(url, { kind: "not-found", reason });
   }
 
   #findMissing(signal: AbortSignal): Promise<PageResources | undefined> {

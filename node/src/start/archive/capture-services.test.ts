@@ -15,7 +15,7 @@ test.each([
   const { captureLists } = captureServices(
     {
       index: memoryCaptures(CAPTURES) as CaptureIndex,
-      integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {} },
+      integrity: { open: () => Promise.reject(new Error("not read")), suspect: () => {}, damaged: new Set() },
     },
     (name) => ({ name, ...rules }),
   );

@@ -1,6 +1,7 @@
 /** Looks up and opens captures, in one collection or in all collections of a view. */
 
 import type { ArchiveServices } from "../../archive/archive.ts";
+import { isError } from "../../archive/captures/capture-choice.ts";
 import { originsStartingWith } from "../../archive/captures/captured-origins.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
@@ -27,7 +28,9 @@ import { findResource } from "../../web/responses/find-requested-capture.ts";
 
 interface Parts {
   readonly index: CaptureIndex;
-  readonly integrity: Pick<FileIntegrity, "open" | "suspect">;
+  readonly integrity: Pick<FileIntegrity, "open" | "suspect"> & {
+    readonly damaged: Pick<FileIntegrity["damaged"], "has">;
+  };
 }
 
 type ScopeOf = (collection: string) => AccessScope | undefined;
@@ -44,7 +47,7 @@ export function captureServices(
   const reading = (where: string | View) => readingOf(parts.index, scopeOf, where);
   const held = { captures: captureService(parts, reading), captureLists: listService(reading) };
   const cdx = cdxService(reading);
-  const shown = shownCaptures({ ...held, cdx });
+  const shown = shownCaptures({ ...held, cdx }, parts);
   return {
     ...held,
     fileCaptures: { of: (...file) => capturesOfFile(parts.index, ...file) },
@@ -82,16 +85,23 @@ async function* capturesOfFile(
   }
 }
 
-function shownCaptures(services: Pick<ArchiveServices, "captures" | "captureLists" | "cdx">): ShownCaptures {
+function shownCaptures(
+  services: Pick<ArchiveServices, "captures" | "captureLists" | "cdx">,
+  { integrity }: Parts,
+): ShownCaptures {
   const { captures, captureLists, cdx } = services;
   return {
     captures,
     captureLists,
+    isDamaged: (hash) => integrity.damaged.has(hash),
     resource: (view, wanted, signal) => {
       const find = async (url: string) => {
         const held = await captureLists.best(view, url, wanted.timestamp, signal, "resource");
-        // A frame is a page, for which replay tries no other URL.
-        return url !== wanted.url && held?.mime === "text/html" ? undefined : held && { url, held };
+        if (held?.mime !== "text/html") return held && { url, held };
+        // A frame is a page, for which replay tries no other URL and replaces fewer errors.
+        if (url !== wanted.url) return undefined;
+        const framed = isError(held) ? held : await captureLists.best(view, url, wanted.timestamp, signal, "page");
+        return framed && { url, held: framed };
       };
       return findResource({ cdx, find }, view, wanted, signal);
     },

@@ -24,6 +24,9 @@ function record(path: string, body: string, status = 200, date = AT) {
 
 const RECORDS = [
   record("topic?t=12", "topic 12"),
+  record("checked-frames", '<iframe src="/checked-frame"></iframe>'),
+  record("checked-frame", "failure", 500, EARLIER),
+  record("checked-frame", "frame", 200, YEARS_LATER),
   record("list.html", "first page"),
   record("list.json", "first page"),
   record("", "home"),
@@ -137,6 +140,12 @@ test.each([
   const headers = { "accept-datetime": `Mon, 06 May 2024 ${clock} GMT` };
   const gate = await client.call(`/default/timegate/${SITE}${path}`, { headers });
   expect(gate.headers["location"]).toBe(`/default/${expected}id_/${SITE}${path}`);
+});
+
+test("the check of a page counts a frame as missing if replay shows its error", async () => {
+  expect((await client.call(`/default/${TIME}if_/${SITE}checked-frame`)).status).toBe(500);
+  const { json } = await client.call(`/api/v1/collections/default/missing?url=${SITE}checked-frames`);
+  expect(json).toMatchObject({ missing: [{ url: `${SITE}checked-frame`, status: 500 }], substituted: [] });
 });
 
 test("the check of a page counts errors as missing, and names what is shown from other captures", async () => {
