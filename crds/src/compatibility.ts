@@ -96,7 +96,7 @@ function fieldChanges(before: JsonSchema, after: JsonSchema): readonly string[] 
     ...enumChanges(before, after),
     ...added(after.required, before.required).map((name) => `${name} became required`),
     ...added(rulesOf(after), rulesOf(before))
-      .filter((rule) => !acceptsReleased(rule, before))
+      .filter((rule) => !acceptsReleased(rule, before, after))
       .map((rule) => `rule added or changed: ${rule}`),
   ];
 }
@@ -129,12 +129,20 @@ function rulesOf(schema: JsonSchema): readonly string[] {
 }
 
 /** Whether a new rule only adds alternatives to a released one, or applies only where a new field is set. */
-function acceptsReleased(rule: string, before: JsonSchema): boolean {
+function acceptsReleased(rule: string, before: JsonSchema, after: JsonSchema): boolean {
   // The conditional operator binds less tightly than `||`.
   if (rule.includes("?")) return false;
   const [, field] = /^!has\(self\.(\w+)\) \|\| /.exec(rule) ?? [];
-  const isForNewField = field !== undefined && !Object.hasOwn(before.properties ?? {}, field);
+  const isForNewField = field !== undefined && isAbsentInReleased(field, before, after);
   return isForNewField || rulesOf(before).some((released) => rule.startsWith(`${released} || `));
+}
+
+/** An unknown name may be the key of a map or an escaped keyword, and a default is set in stored objects too. */
+function isAbsentInReleased(field: string, before: JsonSchema, after: JsonSchema): boolean {
+  const schema = after.properties?.[field];
+  if (schema === undefined || schema["default"] !== undefined) return false;
+  const hadAnyFields = before["additionalProperties"] ?? before["x-kubernetes-preserve-unknown-fields"];
+  return !hadAnyFields && !Object.hasOwn(before.properties ?? {}, field);
 }
 
 function acceptsValue(schema: JsonSchema, value: string): boolean {

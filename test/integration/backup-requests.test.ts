@@ -26,6 +26,14 @@ beforeAll(async () => {
     allowVolumeExpansion: true,
   };
   await put(world.admin, growing, world.signal);
+  const stringData = {
+    endpoint: "https://s3.example.org",
+    bucket: "b",
+    "access-key-id": "a",
+    "secret-access-key": "s",
+  };
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { namespace: NAMESPACE, name: "bucket" }, stringData };
+  await put(world.admin, secret as KubeObject, world.signal);
   operator = await world.startOperator();
   await world.create("alpha", {
     storage: { size: "2Gi", className: NAMESPACE, autoGrow: { limit: "4Gi" } },

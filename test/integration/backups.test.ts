@@ -37,6 +37,7 @@ test("the status reports why backups fail and when the last one succeeded; the N
     ingest: [{ name: "crawls", s3: { endpoint: "https://s3.example.org:9002", bucket: "crawls" } }],
   });
   await world.reason("alpha", "BackupHealthy", "SecretNotFound");
+  await world.reason("alpha", "Ready", "BackupMisconfigured");
   expect((await world.condition("alpha", "Accepted"))?.reason).toBe("Accepted");
   await give("bucket", { endpoint: "https://s3.example.org:9000", bucket: "archive" });
   await world.reason("alpha", "BackupHealthy", "SecretInvalid");
@@ -64,6 +65,7 @@ test("a pod with a role needs no keys in the Secret, and reports backups that it
   await give("keyless", { endpoint: "https://s3.example.org:9000", bucket: "archive" });
   await world.create("beta", { backup: { destinationRef: { name: "keyless" } } });
   await world.reason("beta", "BackupHealthy", "NotContinued");
+  await world.reason("beta", "Ready", "RestoreNeeded");
   expect((await world.node("beta"))?.status?.backup).toEqual({ backups: [], uncontinued });
   const restoreFrom = { backupRef: { name: "keyless" }, ifPresent: true };
   await world.edit("ArchiveNode", "beta", { spec: { restoreFrom, backup: { supersede: ["2026-12-20T02:30:00Z"] } } });

@@ -20,7 +20,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   Ready: {
     meaning:
-      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, every pod is ready, and the load balancer, if requested, has an address.",
+      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, every pod is ready, the load balancer, if requested, has an address, and the backups need no decision or correction.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
@@ -35,6 +35,10 @@ export const ARCHIVE_NODE_CONDITIONS = {
       TrustNotSynced: "See the TrustSynced condition.",
       ConfigNotSynced: "See the ConfigSynced condition.",
       StorageNotReady: "See the StorageReady condition.",
+      RestoreNeeded:
+        "The pods serve, but the archive lacks files of its backups. Restore or supersede the backup, as the message says.",
+      BackupMisconfigured:
+        "The pods serve, but cannot use the bucket of `spec.backup`. Correct the Secret or the permissions, as the message says.",
       Stalled: "The operator cannot make progress. See the Stalled condition.",
     },
   },
@@ -250,13 +254,17 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   BackupHealthy: {
     meaning:
-      "The bucket can be used, the last backup succeeded, and the archive continues its earlier backups. Does not gate Ready.",
+      "The bucket can be used, the last backup succeeded, and the archive continues its earlier backups. Only Checking, BucketUnusable, NotContinued, SecretNotFound and SecretInvalid gate Ready.",
     reasons: {
       Succeeded: "Nothing to do.",
       Pending: READY_PENDING,
       NeverRan: "No backup has run yet. Wait for `spec.backup.schedule`.",
+      Checking: "A volume without a backup of its own is compared with the bucket. Wait.",
       BucketUnusable:
-        "The next backup would fail, for example because of a wrong access key. Fix the cause that the message names; the bucket is checked again.",
+        "The service rejects the settings, for example a wrong access key, or this volume has never reached it. Fix the cause that the message names; the bucket is checked again.",
+      BucketUnavailable: "The service worked before and does not respond now. The bucket is checked again.",
+      EarlierLoss:
+        "As NotContinued, but the archive went on after the loss with a version that did not detect it, or `spec.restoreFrom.backup` selected an older backup.",
       NotContinued:
         "The archive lacks files or withdrawals of an earlier backup, for example because its volume was lost. Add them with `spec.backup.restore`, or continue without them with `spec.backup.supersede`.",
       Failed: "The message says why. Fix the cause; the backup is retried within an hour.",

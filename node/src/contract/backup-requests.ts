@@ -42,6 +42,12 @@ export type CountedBackup = Static<typeof CountedBackupSchema>;
 export const BACKUP_REPORT = {
   /** Why the bucket cannot be used. It is checked at start, and when its settings change. */
   problem: Type.Optional(Message),
+  /**
+   * Absent once the bucket was read. `Rejected`: `problem` is a mistake in the settings or permissions, not an outage.
+   */
+  check: Type.Optional(Type.Union([Type.Literal("Pending"), Type.Literal("Rejected"), Type.Literal("Failed")])),
+  /** The newest backup with files by a version that did not detect losses. Losses before it are not new. */
+  lastUnchecked: Type.Optional(BackupName),
   /** As `available`, with the numbers of files. Absent until the bucket was read. */
   backups: Type.Optional(Type.Array(CountedBackupSchema, { maxItems: LISTED_BACKUPS })),
   /** Backups of this archive with files or withdrawals that its volume never had. Absent if there are none. */
@@ -74,7 +80,7 @@ export const RestoreReportSchema = Type.Object({
   added: Count,
   /** Left out because they were withdrawn. */
   withdrawn: Count,
-  /** Damaged or absent in the bucket, or of a collection that the archive does not have. */
+  /** Damaged or absent in the bucket, of a missing or less restricted collection, or withdrawn only in the backup. */
   failed: Count,
   message: Type.Optional(Message),
 });

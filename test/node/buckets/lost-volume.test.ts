@@ -1,8 +1,10 @@
 /** An archive loses its volume and its identity, but not its backups. The tests build on each other. */
 import { cp, mkdir, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../../../node/src/contract/config-schema.ts";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { freePort } from "../../testkit/free-port.ts";
 import { makeCollection, publicCollections } from "../../testkit/made-collection.ts";
 import { runNodeCommand } from "../../testkit/node-command.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
@@ -56,6 +58,17 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     await expect(node.start()).rejects.toThrow("does not accept the credentials");
   });
 
+  test.each([
+    ["a missing bucket", "bucket", async () => "absent", "has no bucket"],
+    ["an unreachable service", "endpoint", async () => `http://127.0.0.1:${await freePort()}`, "refuse"],
+  ])("%s is not taken for a missing backup", { tags: "full" }, async (_name, key, value, message) => {
+    await using folder = await tempDir("source");
+    await cp(s3.secrets.all, folder.path, { recursive: true });
+    await writeFile(join(folder.path, key), await value());
+    await using node = await newArchive(ifPresent(folder.path));
+    await expect(node.start()).rejects.toThrow(new RegExp(message, "i"));
+  });
+
   test("without a backup it starts empty, and reports unusable keys before the first backup", async () => {
     await using folder = await tempDir("destination");
     const useKey = (from: string) => cp(from, folder.path, { recursive: true });
@@ -63,7 +76,10 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     await using node = await newArchive({ ...ifPresent(), backup: { destination: folder.path, schedule } });
     const api = await node.start();
     const reports = (text: string) => node.until(text, ({ backup }) => backup?.problem?.includes(text) === true);
-    expect((await reports("does not accept the credentials")).message).toContain("backups will fail");
+    expect(await reports("does not accept the credentials")).toMatchObject({
+      message: expect.stringContaining("backups will fail") as string,
+      backup: { check: "Rejected" },
+    });
     await useKey(s3.secrets.reading);
     await reports("does not allow writing");
     await useKey(s3.secrets.all);
@@ -84,6 +100,17 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     expect(backup?.backups).toEqual([original]);
   });
 
+  test("a restore at start refuses a configuration that would publish restricted files", async () => {
+    const reports = { name: "reports", access: "Public", embargoSeconds: 0, exclude: [] as string[] } as const;
+    for (const [name, configured] of [
+      ["staff", collections("Public")],
+      ["reports", [...collections("Private"), reports]],
+    ] as const) {
+      await using node = await newArchive({ ...ifPresent(), collections: [...configured] });
+      await expect(node.start()).rejects.toThrow(new RegExp(`${name}\\W+ is less restricted than in the backup`));
+    }
+  });
+
   test("an archive that started empty reports the backup, and does not supersede it", async () => {
     await using node = await newArchive({ collections: collections("Public") });
     const api = await node.start();
@@ -102,8 +129,13 @@ describe.skipIf(S3_PROGRAM === undefined)("with a bucket", () => {
     // Its collections of the same names are public, and it has a file that was withdrawn.
     await makeCollection(api, "reports", "Public");
     const restored = await node.command("restore");
-    expect(restored.stdout).toContain("2 files added, 0 withdrawn, 1 failed");
-    expect(restored.stderr).toContain('"staff" is less restricted than in the backup');
+    expect(restored.stdout).toContain("2 files added, 0 withdrawn, 2 failed");
+    expect(restored.stderr).toContain(`records as withdrawn, such as ${withdrawn.sha256}`);
+    expect(await api.hashes()).toContain(withdrawn.sha256);
+    await api.withdraw(withdrawn.sha256);
+    const repeated = await node.command("restore");
+    expect(repeated.stdout).toContain("0 files added, 0 withdrawn, 1 failed");
+    expect(repeated.stderr).toContain('"staff" is less restricted than in the backup');
     expect(await publicCollections(node.place.node)).toEqual(["default", "staff"]);
     expect(await api.hashes("staff")).toEqual([]);
     expect((await api.hashes()).toSorted()).toEqual([open.sha256, fresh.sha256].toSorted());

@@ -30,12 +30,14 @@ export async function withdrawFile(
   deps: WithdrawalDeps,
   locks: KeyedLock,
   file: { readonly collection: string; readonly hash: string },
-  { evenIfUnknown = false }: WithdrawOptions = {},
+  { evenIfUnknown = false, unlessHeld = false }: WithdrawOptions = {},
 ): Promise<WithdrawnFile | undefined> {
   const { collection, hash } = file;
   using _held = await locks.lock(hash);
   const { index } = deps;
-  const isKnown = (await index.read("blob", file)) ?? (await index.read("withdrawn", file));
+  const stored = await index.read("blob", file);
+  if (stored !== undefined && unlessHeld) return undefined;
+  const isKnown = stored ?? (await index.read("withdrawn", file));
   if (isKnown === undefined && !evenIfUnknown) return undefined;
   const note = await deps.blobs.markUnsettled(hash);
   const leave = async (): Promise<void> =>

@@ -24,6 +24,8 @@ export interface PageWithdrawalService
 export interface WithdrawOptions {
   /** Also records the withdrawal of a file that the collection never held, so that it does not accept the file later. */
   readonly evenIfUnknown?: boolean;
+  /** Does nothing, and returns `undefined`, if the collection holds the file. */
+  readonly unlessHeld?: boolean;
 }
 
 export interface WithdrawalService {

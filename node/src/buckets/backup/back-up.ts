@@ -66,18 +66,20 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const { backups, predecessors, firstBackup } = compared.history;
   const at = nameOf(parts.at, backups.at(-1)?.at);
   const uncontinued = compared.uncontinued.filter((backup) => !supersede.includes(backup.at));
+  const { lastUnchecked } = compared;
   const origin = {
     name: own.name,
     firstBackup: firstBackup ?? at,
     collections: [...collections],
     predecessors: [...predecessors],
     uncontinued: uncontinued.map((backup) => ({ archive: backup.archive, at: backup.at })),
+    ...(lastUnchecked === undefined ? {} : { lastUnchecked }),
   };
   const damaged = await sendArchive({ ...parts, at, bucket, end, origin }, signal);
   if (parts.mayDeleteOld()) {
     await removeOldBackups({ bucket, archive, keep: place, at, nowMs: Date.parse(parts.at) }, signal);
   }
-  onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued }, archive));
+  onFindings(await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, lastUnchecked }, archive));
   return { name: at, damaged };
 }
 

@@ -226,6 +226,8 @@ class ScheduledBackups implements Backups {
     this.#running = undefined;
     if (signal.aborted) return;
     this.#last = reportAfter(this.#last, { begun, request }, outcome);
+    // The key may have been revoked since the last check.
+    if (outcome.result === "Failed") this.#bucket.expire();
     this.#ended += 1;
     this.#publish();
     const { available } = this.status();

@@ -1,25 +1,41 @@
 /** What the node knows about the bucket of its backups, and when it checks the bucket again. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { BucketError, type BucketErrorCode } from "../../archive/s3/errors.ts";
 import type { AdminBackup } from "../../contract/admin-api.ts";
 import type { CountedBackup } from "../../contract/backup-requests.ts";
 import type { BucketFindings, Inspected } from "./inspect-bucket.ts";
 import { messageOf } from "./requests.ts";
 
-type BucketReport = Pick<AdminBackup, "problem" | "available" | "backups" | "uncontinued">;
+type BucketReport = Pick<AdminBackup, "problem" | "check" | "lastUnchecked" | "available" | "backups" | "uncontinued">;
 
 const RETRY = { firstMs: 5_000, longestMs: 10 * 60_000 } as const;
-/** Copies from peers may add what the archive lacked. */
-const UNCONTINUED_MS = 3_600_000;
+/**
+ * Peers or a former primary may add what the archive lacked, so it is compared again soon after its journal has grown.
+ * The pause is `pauseFactor` times as long as the last comparison, which reads whole journals.
+ */
+const UNCONTINUED = { longestMs: 3_600_000, shortestMs: 5_000, pauseFactor: 100 } as const;
+/** These do not end by themselves. */
+const MISTAKES: ReadonlySet<BucketErrorCode> = new Set([
+  "NO_BUCKET",
+  "BAD_CREDENTIALS",
+  "EXPIRED_CREDENTIALS",
+  "DENIED",
+  "NO_SETTING",
+  "BAD_ENDPOINT",
+  "BAD_ADDRESSING",
+]);
 
 export class BucketState {
   readonly #onChange: () => void;
-  #report: BucketReport = {};
+  #report: BucketReport = { check: "Pending" };
   /** The settings at the last check. */
   #settings: string | undefined;
   /** Monotonic time. */
   #dueMs = 0;
   #retryMs: number = RETRY.firstMs;
+  /** The length of the journal at the last check, and from when its growth is a reason for another. */
+  #compared = { journalBytes: 0, againMs: 0 };
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -33,10 +49,11 @@ export class BucketState {
     this.#settings = undefined;
   }
 
-  record({ backups, uncontinued }: BucketFindings): void {
+  record({ backups, uncontinued, lastUnchecked }: BucketFindings): void {
     const isContinued = uncontinued.length === 0;
-    this.#report = { available: backups.map(({ backup }) => backup), backups, ...(isContinued ? {} : { uncontinued }) };
-    this.#dueMs = isContinued ? Number.POSITIVE_INFINITY : performance.now() + UNCONTINUED_MS;
+    const loss = isContinued ? {} : { uncontinued, ...(lastUnchecked === undefined ? {} : { lastUnchecked }) };
+    this.#report = { available: backups.map(({ backup }) => backup), backups, ...loss };
+    this.#dueMs = isContinued ? Number.POSITIVE_INFINITY : performance.now() + UNCONTINUED.longestMs;
     this.#retryMs = RETRY.firstMs;
     this.#onChange();
   }
@@ -44,7 +61,16 @@ export class BucketState {
   /** Never rejects. @returns whether a check was due */
   async checkIfDue(inspected: Inspected, signal: AbortSignal): Promise<boolean> {
     const settings = await versionOf(inspected.place.destination);
-    if (settings === this.#settings && performance.now() < this.#dueMs) return false;
+    const journalBytes = await stat(inspected.journal).then(
+      ({ size }) => size,
+      () => 0,
+    );
+    const beganMs = performance.now();
+    const mayContinue =
+      this.#report.uncontinued !== undefined &&
+      journalBytes !== this.#compared.journalBytes &&
+      beganMs >= this.#compared.againMs;
+    if (settings === this.#settings && beganMs < this.#dueMs && !mayContinue) return false;
     this.#settings = settings;
     try {
       const { checkBucket } = await import("./inspect-bucket.ts");
@@ -54,11 +80,14 @@ export class BucketState {
         this.expire();
         return true;
       }
-      this.#report = { ...this.#report, problem: messageOf(error) };
+      const check = error instanceof BucketError && MISTAKES.has(error.code) ? "Rejected" : "Failed";
+      this.#report = { ...this.#report, check, problem: messageOf(error) };
       this.#dueMs = performance.now() + this.#retryMs;
       this.#retryMs = Math.min(2 * this.#retryMs, RETRY.longestMs);
       this.#onChange();
     }
+    const pauseMs = Math.max(UNCONTINUED.shortestMs, UNCONTINUED.pauseFactor * (performance.now() - beganMs));
+    this.#compared = { journalBytes, againMs: performance.now() + pauseMs };
     return true;
   }
 }

@@ -1,5 +1,6 @@
 /** Why a backup is not made or not restored. Codes are log-stable: add, never rename. */
 import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
+import type { CollectionRules } from "../../contract/collection-settings.ts";
 
 export interface BackupErrorDetails {
   readonly NO_BACKUP: { readonly bucket: string };
@@ -12,6 +13,8 @@ export interface BackupErrorDetails {
   readonly BACKUP_UNKNOWN: { readonly bucket: string; readonly backup: string; readonly available: readonly string[] };
   /** None of these backups continues the others, and none is the default. */
   readonly BACKUPS_DIVERGE: { readonly bucket: string; readonly backups: readonly string[] };
+  /** The configuration would show more of a collection than the archive did. `rules`: what it needs at least. */
+  readonly LESS_RESTRICTED: { readonly collection: string; readonly rules: CollectionRules };
   readonly RESTORE_RUNNING: object;
   readonly NO_SOURCE: object;
   /** A file in the backup does not have its original content. */
@@ -28,6 +31,8 @@ const MESSAGES: { readonly [C in BackupErrorCode]: (details: BackupErrorDetails[
     `bucket ${bucket} has no backup ${backup} of this archive: select another, such as ${available.join(", ")}`,
   BACKUPS_DIVERGE: ({ bucket, backups }) =>
     `bucket ${bucket} has backups of this archive that do not continue each other: name the one to restore, then restore the others into the running archive: ${backups.join(", ")}`,
+  LESS_RESTRICTED: ({ collection, rules: { access, embargoSeconds, exclude, networks = [] } }) =>
+    `the collection "${collection}" is less restricted than in the backup: configure it as strictly until it is restored (access ${access}, embargo ${embargoSeconds} s, networks ${JSON.stringify(networks)}, exclude ${JSON.stringify(exclude)})`,
   RESTORE_RUNNING: () => "another restore is running: wait until it has ended",
   NO_SOURCE: () => "no bucket to restore from: set `backup` in the configuration, or use --from",
   NOT_AS_STORED: ({ key }) =>

@@ -117,3 +117,17 @@ export async function uncontinuedBackups(
   for (const head of heads) if (!continues(known, await finalFacts(reader.journal(head)))) found.push(head);
   return found;
 }
+
+/**
+ * Earlier versions made backups after a loss without noticing it.
+ *
+ * @returns the name of the newest of their backups that has files
+ */
+export async function lastUncheckedBackup(reader: BackupReader, { backups }: History): Promise<string | undefined> {
+  for (const backup of backups.toReversed()) {
+    const { origin, files } = await reader.summary(backup);
+    if (origin !== undefined) return origin.lastUnchecked;
+    if (files > 0) return backup.at;
+  }
+  return undefined;
+}

@@ -13,7 +13,7 @@ import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { probeKey, type StoredBackup } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
 import { BackupError } from "./errors.ts";
-import { type ArchiveIdentity, type History, readHistory, uncontinuedBackups } from "./history.ts";
+import { type ArchiveIdentity, type History, lastUncheckedBackup, readHistory, uncontinuedBackups } from "./history.ts";
 import { journalUpTo } from "./journal-lines.ts";
 import { selectBackup } from "./select-backup.ts";
 
@@ -29,6 +29,7 @@ export interface BucketFindings {
   /** Of the archive's node id. */
   readonly backups: CountedBackup[];
   readonly uncontinued: CountedBackup[];
+  readonly lastUnchecked: string | undefined;
 }
 
 export interface ListedBackup extends CountedBackup {
@@ -41,6 +42,7 @@ export interface Comparison {
   readonly reader: BackupReader;
   readonly history: History;
   readonly uncontinued: readonly StoredBackup[];
+  readonly lastUnchecked: string | undefined;
 }
 
 /** @param end - length of the part of the journal that counts; absent: all of it */
@@ -51,19 +53,21 @@ export async function compareWithBucket(
 ): Promise<Comparison> {
   const reader = await readBackups(bucket, signal);
   const history = await readHistory(reader, own);
-  if (history.heads.length === 0) return { reader, history, uncontinued: [] };
+  const found = { reader, history, lastUnchecked: await lastUncheckedBackup(reader, history) };
+  if (history.heads.length === 0) return { ...found, uncontinued: [] };
   const known = await knownFacts(journalUpTo(journal, end ?? (await stat(journal)).size));
-  return { reader, history, uncontinued: await uncontinuedBackups(reader, history, known) };
+  return { ...found, uncontinued: await uncontinuedBackups(reader, history, known) };
 }
 
 export async function findingsOf(
-  { reader, uncontinued }: Omit<Comparison, "history">,
+  { reader, uncontinued, lastUnchecked }: Omit<Comparison, "history">,
   nodeId: string,
 ): Promise<BucketFindings> {
   const own = reader.backups.filter(({ archive }) => archive === nodeId);
   return {
     backups: await counted(reader, own.slice(-LISTED_BACKUPS)),
     uncontinued: await counted(reader, uncontinued.slice(-LISTED_BACKUPS)),
+    lastUnchecked,
   };
 }
 

@@ -1,9 +1,9 @@
 /**
  * Restores a backup into a running archive: adds the files, settings and restrictions that the archive lacks, through
- * the upload path. It can be repeated after an interruption.
+ * the upload path. It removes no file, and can be repeated after an interruption.
  */
 import { Readable } from "node:stream";
-import type { JournalEntry } from "../../archive/catalog/journal.ts";
+import type { JournalEntry, Withdrawal } from "../../archive/catalog/journal.ts";
 import { finalState, type JournalState } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
@@ -13,11 +13,11 @@ import { optionalSetting } from "../../archive/s3/credentials.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
 import { withoutFreeing } from "../../archive/withdrawals/freed-copies.ts";
 import type { RestoreReport, RestoreRequest } from "../../contract/backup-requests.ts";
-import type { CollectionConfig } from "../../contract/config-schema.ts";
 import { type BackupReader, readBackups } from "./backup-reader.ts";
 import { filesFolder, type StoredBackup } from "./bucket-layout.ts";
 import type { ArchiveIdentity } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
+import { requiredRules } from "./required-rules.ts";
 import {
   batches,
   prepareCollection,
@@ -41,6 +41,8 @@ export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, Re
 interface RestorePlan {
   readonly missing: readonly JournalEntry[];
   readonly withdrawn: number;
+  /** Files that the archive has although its own backup records them as withdrawn. */
+  readonly kept: readonly Withdrawal[];
   /** By collection: why no files may be added to it. */
   readonly refusals: ReadonlyMap<string, string | undefined>;
 }
@@ -55,9 +57,15 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
   const selected = await selectBackup(reader, { own, named, at, ifPresent }, settings.bucket);
   if (selected === undefined) return { missing: 0, added: 0, withdrawn: 0, failed: 0 };
   const { backup } = selected;
-  const { missing, withdrawn, refusals } = await prepare(parts, reader, selected, signal);
+  const { missing, withdrawn, refusals, kept } = await prepare(parts, reader, selected, signal);
   const objects = await objectsOf(bucket, backup, missing, signal);
-  let progress: RestoreProgress = { backup: backup.at, missing: missing.length, added: 0, withdrawn, failed: 0 };
+  let progress: RestoreProgress = {
+    backup: backup.at,
+    missing: missing.length,
+    added: 0,
+    withdrawn,
+    ...keptFiles(kept),
+  };
   parts.onProgress(progress);
   await copyConcurrently(missing, async (entry) => {
     const object = objects.get(entry.hash);
@@ -85,28 +93,27 @@ async function prepare(
   const { withdrawals: lines, rules } = await laterRestrictions(reader, selected);
   const later = await finalState(Readable.from(lines, { objectMode: false }));
   const made = await restoreSettings(parts, [...new Map([...state.edits, ...later.edits]).values()], rules);
-  const isOwn = backup.archive === parts.own.nodeId || (await reader.origin(backup))?.name === parts.own.name;
-  await restoreWithdrawals(parts, [...new Map([...state.withdrawals, ...later.withdrawals]).values()], isOwn, signal);
+  const kept = await restoreWithdrawals(
+    parts,
+    [...new Map([...state.withdrawals, ...later.withdrawals]).values()],
+    signal,
+  );
+  const { name = parts.own.name } = (await reader.origin(backup)) ?? {};
+  const isOwn = backup.archive === parts.own.nodeId || name === parts.own.name;
   const { missing, withdrawn } = await missingFiles(parts, state.files, later.withdrawals, signal);
-  const declared = await declaredCollections(reader, selected);
-  // The configuration overrides the rules of a collection that a user made with the same name.
-  const required = [...declared, ...made.filter(({ name }) => !declared.some((one) => one.name === name))];
+  const required = await requiredRules(reader, selected, made);
   const refusals = new Map<string, string | undefined>();
-  for (const name of new Set(missing.map(({ collection }) => collection))) {
-    refusals.set(name, await prepareCollection(parts, name, required));
+  for (const collection of new Set(missing.map((entry) => entry.collection))) {
+    refusals.set(collection, await prepareCollection(parts, collection, required));
   }
-  return { missing, withdrawn, refusals };
+  return { missing, withdrawn, refusals, kept: isOwn ? kept : [] };
 }
 
-/** The latest rules from the configuration of the archive that made the backup. */
-async function declaredCollections(
-  reader: BackupReader,
-  { backup, history }: SelectedBackup,
-): Promise<readonly CollectionConfig[]> {
-  const collectionsOf = async (one: StoredBackup) => (await reader.origin(one))?.collections ?? [];
-  const latest = (await Promise.all(history.heads.map(collectionsOf))).flat();
-  const removed = (await collectionsOf(backup)).filter(({ name }) => !latest.some((one) => one.name === name));
-  return [...latest, ...removed];
+function keptFiles(kept: readonly Withdrawal[]): Pick<RestoreProgress, "failed" | "message"> {
+  const [first] = kept;
+  if (first === undefined) return { failed: 0 };
+  const message = `the archive has ${kept.length} files that the backup records as withdrawn, such as ${first.hash} in "${first.collection}": withdraw them, or supersede the backup to keep them`;
+  return { failed: kept.length, message };
 }
 
 async function missingFiles(

@@ -7,14 +7,15 @@ import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Edit, Withdrawal } from "../../archive/catalog/journal.ts";
 import { editKey } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
-import { areAsStrict, areCollectionRules, stricterRules } from "../../archive/collections/stricter-rules.ts";
 import { restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
-import type { CollectionRules } from "../../contract/collection-settings.ts";
 import type { CollectionConfig } from "../../contract/config-schema.ts";
 import { knownFacts, PAGE_WITHDRAWAL, withdrawalFact } from "./continuity.ts";
+import { BackupError } from "./errors.ts";
 import { editsIn } from "./journal-lines.ts";
 import { COLLECTION_RULES } from "./later-restrictions.ts";
+import { messageOf } from "./requests.ts";
+import { madeCollections, neededRules } from "./required-rules.ts";
 
 export interface RestoreTarget {
   /** Path of the archive's journal. */
@@ -54,31 +55,34 @@ export async function restoreSettings(
   // Only the last value of each, so that no collection is open in between.
   const values = new Map(changes.map((edit) => [editKey(edit), edit]));
   for (const batch of batches([...values.values()])) await services.edits.write(...batch);
-  return unseen.flatMap(({ kind, key, value }) =>
-    kind === COLLECTION_RULES && areCollectionRules(value) ? { ...value, name: key } : [],
-  );
+  return madeCollections(unseen);
 }
 
 /**
- * Records the withdrawals that the archive never had, so that no peer brings the files back.
+ * Records the withdrawals that the archive never had, so that no peer brings the files back. A file that it has is not
+ * removed: it may have been uploaded on purpose, and be the only copy.
  *
- * @param isOwn - whether this archive made the backup. Another archive's withdrawals do not remove its files
+ * @returns the withdrawals of such files
  */
 export async function restoreWithdrawals(
-  { journal, services: { holdings, withdrawals } }: RestoreTarget,
+  { journal, services: { withdrawals } }: RestoreTarget,
   restored: readonly Withdrawal[],
-  isOwn: boolean,
   signal: AbortSignal,
-): Promise<void> {
-  if (restored.length === 0) return;
+): Promise<readonly Withdrawal[]> {
+  if (restored.length === 0) return [];
   const known = await knownFacts(createReadStream(journal));
   const unknown = restored.filter((withdrawal) => !known.has(withdrawalFact(keyOf(withdrawal))));
-  await copyConcurrently(unknown, async ({ collection, hash }) => {
+  const kept: Withdrawal[] = [];
+  await copyConcurrently(unknown, async (withdrawal) => {
     signal.throwIfAborted();
-    // Also a file that is damaged here, which may still be repaired.
-    if (!isOwn && (await holdings.filesOf([hash], signal)).some((file) => file.collection === collection)) return;
-    await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true });
+    const { collection, hash } = withdrawal;
+    // The journal also lists lost files, which may still be repaired. `unlessHeld` is for those that arrive meanwhile.
+    const recorded = known.has(keyOf(withdrawal))
+      ? undefined
+      : await withdrawals.withdraw(collection, hash, signal, { evenIfUnknown: true, unlessHeld: true });
+    if (recorded === undefined) kept.push(withdrawal);
   });
+  return kept;
 }
 
 /**
@@ -93,12 +97,10 @@ export async function prepareCollection(
 ): Promise<string | undefined> {
   const current = collectionList.all().find((collection) => collection.name === name);
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
-  const unmet = required.filter((rules) => rules.name === name && !areAsStrict(current, rules));
-  if (unmet.length === 0) return undefined;
-  const rules = unmet.reduce<CollectionRules>(stricterRules, current);
+  const rules = neededRules(current, required);
+  if (rules === undefined) return undefined;
   if (!collectionList.isDeclared(name)) return void (await collectionList.save(name, rules, ""));
-  const limits = `access ${rules.access}, embargo ${rules.embargoSeconds} s, ${rules.exclude.length} exclusions, ${rules.networks?.length ?? 0} networks`;
-  return `the collection "${name}" is less restricted than in the backup: configure it as strictly (${limits}) and restore again`;
+  return messageOf(new BackupError("LESS_RESTRICTED", { collection: name, rules }));
 }
 
 export function* batches<T>(items: readonly T[]): Generator<readonly T[], void> {

@@ -6,7 +6,7 @@ import { createReadStream, createWriteStream } from "node:fs";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import type { Edit } from "../../archive/catalog/journal.ts";
-import { editKey } from "../../archive/catalog/journal-state.ts";
+import { editKey, finalState } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS, restrictedEdits } from "../../archive/edits/merge-edits.ts";
 import { Bucket, type StoredObject } from "../../archive/s3/bucket.ts";
 import { copyConcurrently } from "../../archive/s3/copy-concurrently.ts";
@@ -14,7 +14,7 @@ import { optionalSetting } from "../../archive/s3/credentials.ts";
 import { bucketSettings } from "../../archive/s3/settings.ts";
 import type { BlobStore } from "../../archive/storage/blob-store.ts";
 import { createFileBlobStore } from "../../archive/storage/file-blob-store.ts";
-import type { NodeConfig } from "../../contract/config-schema.ts";
+import type { CollectionConfig, NodeConfig } from "../../contract/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
 import { syncFolder } from "../../platform/files/folder-sync.ts";
@@ -23,8 +23,9 @@ import { readBackups } from "./backup-reader.ts";
 import { filesFolder } from "./bucket-layout.ts";
 import { BackupError } from "./errors.ts";
 import { editsIn, heldFiles } from "./journal-lines.ts";
-import { laterRestrictions } from "./later-restrictions.ts";
+import { COLLECTION_RULES, laterRestrictions } from "./later-restrictions.ts";
 import { recordMissingFiles } from "./missing-files.ts";
+import { madeCollections, neededRules, requiredRules } from "./required-rules.ts";
 import { selectBackup } from "./select-backup.ts";
 
 interface RestoreParts {
@@ -56,6 +57,9 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   await pipeline(bucket.read(backup.journal, signal), createWriteStream(draft, { flush: true }), { signal });
   const { withdrawals, rules } = await laterRestrictions(reader, selected);
   await appendFile(draft, withdrawals, { flush: true });
+  const { files, edits } = await finalState(createReadStream(draft));
+  const required = await requiredRules(reader, selected, madeCollections([...edits.values(), ...rules]));
+  checkConfigured(config, new Set([...files.values()].map(({ collection }) => collection)), required);
   const blobs = createFileBlobStore({ dataDir, reserveBytes: limits.reserveBytes });
   await blobs.prepare();
   const missing = await heldFiles(createReadStream(draft));
@@ -70,16 +74,33 @@ export async function restore({ config, from, nodeId, logger }: RestoreParts, si
   await copyConcurrently(objects, ([hash, object]) => fetchFile({ bucket, blobs, hash, object }, signal));
   await blobs.stop();
   await recordMissingFiles(dataDir, [...missing.keys()]);
-  await keepOwnValues(dataDir, draft, rules);
+  await keepOwnValues(dataDir, draft, [...rules, ...required.map(rulesEdit)]);
   await rename(draft, journal);
   await syncFolder(dataDir);
   logger.info({ files: objects.size, missing: missing.size }, "restored the backup; indexing its files");
 }
 
 /**
+ * The configuration overrides all other rules, so it must not publish what the backup restricts.
+ *
+ * @param filled - the collections that have files in the backup
+ */
+function checkConfigured(config: NodeConfig, filled: ReadonlySet<string>, required: readonly CollectionConfig[]): void {
+  for (const configured of config.collections.filter(({ name }) => filled.has(name))) {
+    const rules = neededRules(configured, required);
+    if (rules !== undefined) throw new BackupError("LESS_RESTRICTED", { collection: configured.name, rules });
+  }
+}
+
+function rulesEdit({ name, access, embargoSeconds, exclude, networks = [] }: CollectionConfig): Edit {
+  const value = { access, embargoSeconds, exclude, ...(networks.length === 0 ? {} : { networks }) };
+  return { kind: COLLECTION_RULES, key: name, value, collection: name, author: "", editedAt: new Date().toISOString() };
+}
+
+/**
  * Settings made before the restore take precedence over those in the backup, unless they are less strict.
  *
- * @param laterRules - of later backups
+ * @param laterRules - of later backups, and of the former configuration
  */
 async function keepOwnValues(dataDir: string, draft: string, laterRules: readonly Edit[]): Promise<void> {
   const { journal, catalog } = dataFiles(dataDir);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { readBackups } from "./backup-reader.ts";
 import { journalKey, summaryKey } from "./bucket-layout.ts";
 import { knownFacts } from "./continuity.ts";
-import { readHistory, uncontinuedBackups } from "./history.ts";
+import { lastUncheckedBackup, readHistory, uncontinuedBackups } from "./history.ts";
 import { laterRestrictions } from "./later-restrictions.ts";
 import { type Selection, selectBackup } from "./select-backup.ts";
 
@@ -39,7 +39,15 @@ async function bucketWith(...made: readonly Made[]) {
     const after = await read();
     const [counts] = await Promise.all(after.backups.slice(-1).map(after.summary));
     const firstBackup = history.firstBackup ?? time(index + 1);
-    const origin = { name, firstBackup, collections: [], predecessors: history.predecessors, uncontinued };
+    const lastUnchecked = await lastUncheckedBackup(before, history);
+    const origin = {
+      name,
+      firstBackup,
+      collections: [],
+      predecessors: history.predecessors,
+      uncontinued,
+      lastUnchecked,
+    };
     objects.set(summaryKey(id(letter), time(index + 1)), JSON.stringify({ ...counts, origin }));
   }
   return read();
@@ -247,4 +255,26 @@ test("two archives of the same name that both make backups end up apart", async 
   for (const letter of ["a", "b"]) {
     expect((await readHistory(reader, as(letter).own)).heads).toMatchObject([{ archive: id(letter) }]);
   }
+});
+
+test.each<[string, readonly Made[], string | undefined]>([
+  [
+    "went on",
+    [
+      ["a", files("2")],
+      ["a", files("23"), L],
+    ],
+    time(2),
+  ],
+  [
+    "stayed empty",
+    [
+      ["a", ""],
+      ["a", files("2"), L],
+    ],
+    time(1),
+  ],
+])("the last backup of an earlier version is known after it %s", async (_name, later, name) => {
+  const reader = await bucketWith(["a", files("1")], ...later);
+  expect(await lastUncheckedBackup(reader, await readHistory(reader, as("a").own))).toBe(name);
 });

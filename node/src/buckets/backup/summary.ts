@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import Type, { type Static } from "typebox";
 import type { Bucket } from "../../archive/s3/bucket.ts";
+import { BACKUP_NAME_PATTERN } from "../../contract/backup-requests.ts";
 import { CollectionConfigSchema } from "../../contract/config-schema.ts";
 import { type BackupId, type StoredBackup, summaryKey } from "./bucket-layout.ts";
 import { parseReport } from "./requests.ts";
@@ -20,6 +21,8 @@ const OriginSchema = Type.Object({
   predecessors: BackupIds,
   /** The backup supersedes all earlier ones of its node id and its predecessors, except these. */
   uncontinued: BackupIds,
+  /** Name of the newest backup with files that an earlier version made, which may have expired. */
+  lastUnchecked: Type.Optional(Type.String({ pattern: BACKUP_NAME_PATTERN })),
 });
 export type BackupOrigin = Static<typeof OriginSchema>;
 

@@ -1,3 +1,4 @@
+import type { AdminStatus } from "@archivestream/node/contract";
 import { expect, test } from "vitest";
 import { condition, nodeFacts, statusOf } from "../../../../../test/testkit/archive-node-status.ts";
 
@@ -7,8 +8,6 @@ const lastSuccess = "2026-11-23T00:00:00Z";
 const lost = { backup: "2026-11-22T00:00:00Z", archive: "a".repeat(64), files: 558 };
 
 test.each([
-  [{ problem: "wrong key" }, "False", "BucketUnusable"],
-  [{ begun: lastSuccess, result: "Succeeded", lastSuccess, problem: "wrong key" }, "False", "BucketUnusable"],
   [{}, "Unknown", "NeverRan"],
   [{ begun: lastSuccess, result: "Succeeded", lastSuccess }, "True", "Succeeded"],
   [{ begun: lastSuccess, result: "Succeeded", lastSuccess, message: "2 files are damaged" }, "False", "Incomplete"],
@@ -33,8 +32,62 @@ test("a backup that the archive does not continue is reported until the pod has 
   const message = expect.stringContaining(`${lost.backup} (558 files)`) as string;
   expect(condition(status, "BackupHealthy")).toMatchObject({ status: "False", reason: "NotContinued", message });
   expect(status.backup?.uncontinued).toEqual([lost]);
-  expect(statusOf({ spec, status, observed: observed({}) })).toEqual(status);
+  expect(statusOf({ spec, status, observed: observed({ check: "Pending" }) })).toEqual(status);
+  expect(statusOf({ spec, status, observed: observed({ check: "Failed", problem: "timeout" }) })).toEqual(status);
   const continued = statusOf({ spec, status, observed: observed({ backups: [lost] }) });
   expect(condition(continued, "BackupHealthy")?.status).toBe("True");
   expect(continued.backup).toEqual({ backups: [lost], lastResult: "Succeeded", lastSuccessTime: lastSuccess });
+});
+
+const worked = { begun: lastSuccess, result: "Succeeded", lastSuccess } as const;
+const failed = { ...worked, result: "Failed", message: "timeout" } as const;
+const [rejected, outage] = [
+  { check: "Rejected", problem: "wrong key" },
+  { check: "Failed", problem: "timeout" },
+] as const;
+const loss = { backups: [], uncontinued: [lost] };
+
+test.each<[string, NonNullable<AdminStatus["backup"]>, string, string]>([
+  ["a new volume before the check", { check: "Pending" }, "Checking", "Unknown Pending"],
+  ["a restart before the check", { ...worked, check: "Pending" }, "Pending", "True Ready"],
+  ["an empty bucket", { backups: [] }, "NeverRan", "True Ready"],
+  ["a released pod", {}, "NeverRan", "True Ready"],
+  ["a wrong key", rejected, "BucketUnusable", "False BackupMisconfigured"],
+  ["a revoked key", { ...failed, ...rejected }, "BucketUnusable", "False BackupMisconfigured"],
+  ["a service that was never reached", outage, "BucketUnusable", "False BackupMisconfigured"],
+  ["an outage", { ...worked, ...outage }, "BucketUnavailable", "True Ready"],
+  ["a failed backup", { ...failed, ...outage }, "Failed", "True Ready"],
+  ["a lost volume", loss, "NotContinued", "False RestoreNeeded"],
+  ["a lost volume after its first backup", { ...worked, ...loss }, "NotContinued", "False RestoreNeeded"],
+  ["a lost volume in an outage", { ...failed, ...loss, ...outage }, "NotContinued", "False RestoreNeeded"],
+  ["a loss since the upgrade", { ...loss, lastUnchecked: lost.backup }, "NotContinued", "False RestoreNeeded"],
+  ["a loss before the upgrade", { ...worked, ...loss, lastUnchecked: lastSuccess }, "EarlierLoss", "True Ready"],
+])("Ready with %s", (_name, backup, reason, ready) => {
+  const status = statusOf({ spec, observed: { facts: nodeFacts({ backup }) } });
+  const [healthy, found] = [condition(status, "BackupHealthy"), condition(status, "Ready")];
+  expect([healthy?.reason, `${found?.status} ${found?.reason}`]).toEqual([reason, ready]);
+  if (healthy?.status === "False") expect(found?.message).toContain(healthy.message);
+  expect(condition(status, "Available")?.status).toBe("True");
+});
+
+test.each([
+  [false, "True"],
+  [true, "False"],
+])("an older backup that was selected with ifPresent %s leaves Ready %s", (ifPresent, ready) => {
+  const restoreFrom = { backupRef: { name: "bucket" }, backup: "2026-11-01T00:00:00Z", ifPresent };
+  const status = statusOf({ spec: { ...spec, restoreFrom }, observed: { facts: nodeFacts({ backup: loss }) } });
+  expect(condition(status, "Ready")?.status).toBe(ready);
+});
+
+test.each<[NonNullable<AdminStatus["backup"]>, string]>([
+  [rejected, "BackupMisconfigured"],
+  [{ backups: [] }, "Ready"],
+  [{ ...worked, check: "Pending" }, "Ready"],
+  [{ ...failed, ...outage }, "Ready"],
+])("a Secret without keys is a mistake only if the pod has no role: %j", (backup, reason) => {
+  const problem = { reason: "SecretInvalid", message: "no access-key-id" } as const;
+  const input = { backup: { servers: [], problem, lacksOnlyKeys: true, restoreProblem: undefined } };
+  expect(condition(statusOf({ spec, input, observed: { facts: nodeFacts({ backup }) } }), "Ready")?.reason).toBe(
+    reason,
+  );
 });

@@ -1,12 +1,15 @@
 /** The condition for a node's last backup, from its pod's report. Pure. */
-import type { ArchiveNodeStatus } from "@archivestream/crds";
+import type { ArchiveNodeStatus, Condition } from "@archivestream/crds";
 import type { AdminStatus } from "@archivestream/node/contract";
+import type { Verdict } from "../../../model/kstatus.ts";
 import { requestResults } from "../backup-requests.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { primaryResponse } from "../observed.ts";
 import type { BackupFinding } from "../references/backup-secrets.ts";
 import { type Decision, storedOrPending, verdict } from "./verdict.ts";
+
+type BackupReport = NonNullable<AdminStatus["backup"]>;
 
 interface BackupInput {
   readonly node: EffectiveNode;
@@ -20,28 +23,72 @@ export function backupCondition(input: BackupInput): Decision | undefined {
   const { node, backup } = input;
   if (node.spec.backup?.destinationRef === undefined) return undefined;
   const last = reported(input);
-  // The pods may have a role that the spec does not show.
-  const hasRole = backup?.lacksOnlyKeys === true && last?.backups !== undefined && last.problem === undefined;
+  // The pods may have a role that the spec does not show. Released ones report only the result of a backup.
+  const isRefused =
+    last?.check === "Rejected" || (last?.check === undefined && last?.result === "Failed" && !last.backups);
+  const hasRole = backup?.lacksOnlyKeys === true && !isRefused;
   if (backup?.problem !== undefined && !hasRole) {
     return verdict("BackupHealthy", "False", backup.problem.reason, backup.problem.message);
   }
   if (last === undefined) return storedOrPending("BackupHealthy", "waiting for the pod to report");
-  return fromReport(last, input.storedBackup);
+  return fromReport(last, input);
 }
 
-function fromReport(last: NonNullable<AdminStatus["backup"]>, stored: ArchiveNodeStatus["backup"]): Decision {
-  const { result, message, problem, uncontinued: [lost] = [] } = last;
-  if (problem !== undefined && result !== "Failed") {
+/**
+ * What the backups mean for `Ready`. Mistakes and lost files gate it, because only the user can end them. An outage of
+ * the service does not.
+ *
+ * @param healthy - the condition `BackupHealthy`
+ * @returns undefined if they do not gate it
+ */
+export function backupGate(healthy: Condition | undefined): Verdict<"Ready"> | undefined {
+  switch (healthy?.reason) {
+    case "Checking":
+      return verdict("Ready", "Unknown", "Pending", healthy.message);
+    case "NotContinued":
+      return verdict("Ready", "False", "RestoreNeeded", healthy.message);
+    case "BucketUnusable":
+    case "SecretNotFound":
+    case "SecretInvalid":
+      return verdict("Ready", "False", "BackupMisconfigured", healthy.message);
+    default:
+      return undefined;
+  }
+}
+
+/** The reasons that gate `Ready` come first, so that a failed backup does not hide them. */
+function fromReport(last: BackupReport, { node, storedBackup }: BackupInput): Decision {
+  const { check, problem, lastSuccess, lastUnchecked = "", uncontinued = [] } = last;
+  // Only the bucket can tell whether a volume without a backup of its own is empty by accident.
+  const isUnproven = lastSuccess === undefined && last.backups === undefined;
+  if (problem !== undefined && (check === "Rejected" || isUnproven)) {
     return verdict("BackupHealthy", "False", "BucketUnusable", `backups will fail: ${problem}`);
   }
-  if (lost !== undefined && result !== "Failed") {
-    const remedy = `add them with spec.backup.restore: { request: "${lost.backup}", backup: "${lost.backup}", archive: ${lost.archive} }, or continue without them with spec.backup.supersede: ["${lost.backup}"]`;
-    const text = `the archive lacks files or withdrawals of its backup ${lost.backup} (${lost.files} files), which new backups do not supersede: ${remedy}`;
-    return verdict("BackupHealthy", "False", "NotContinued", text);
+  const { backup: chosen, ifPresent } = node.spec.restoreFrom ?? {};
+  const isChosen = chosen !== undefined && ifPresent !== true;
+  const lost = uncontinued.find(({ backup }) => backup >= lastUnchecked && !isChosen);
+  if (lost !== undefined) return verdict("BackupHealthy", "False", "NotContinued", lossMessage(lost));
+  if (check === "Pending" && isUnproven) {
+    return verdict("BackupHealthy", "Unknown", "Checking", "waiting for the pod to look for earlier backups");
   }
-  // After a restart, until the pod has read the bucket.
-  if (last.backups === undefined && result === "Succeeded" && stored?.uncontinued !== undefined) {
+  // After a restart.
+  if (check === "Pending" || (check === "Failed" && last.backups === undefined && storedBackup?.uncontinued)) {
     return storedOrPending("BackupHealthy", "waiting for the pod to read the bucket");
+  }
+  return fromLastRun(last);
+}
+
+function lossMessage({ backup, archive, files }: NonNullable<BackupReport["uncontinued"]>[number]): string {
+  const remedy = `add them with spec.backup.restore: { request: "${backup}", backup: "${backup}", archive: ${archive} }, or continue without them with spec.backup.supersede: ["${backup}"]`;
+  return `the archive lacks files or withdrawals of its backup ${backup} (${files} files), which new backups do not supersede: ${remedy}`;
+}
+
+function fromLastRun({ result, message, problem, uncontinued: [lost] = [] }: BackupReport): Decision {
+  if (problem !== undefined && result !== "Failed") {
+    return verdict("BackupHealthy", "False", "BucketUnavailable", `backups will fail: ${problem}`);
+  }
+  if (lost !== undefined && result !== "Failed") {
+    return verdict("BackupHealthy", "False", "EarlierLoss", lossMessage(lost));
   }
   if (result === undefined) {
     return verdict(

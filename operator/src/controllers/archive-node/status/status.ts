@@ -19,7 +19,7 @@ import { podResponses, reportOf } from "../observed.ts";
 import { primaryStatus } from "../promotion/promotion-status.ts";
 import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
-import { backupStatus } from "./backup-condition.ts";
+import { backupGate, backupStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
 import { smallestCapacity } from "./storage-conditions.ts";
 import { restrictionsWarning, type SyncInput, trustCondition } from "./sync-conditions.ts";
@@ -149,8 +149,18 @@ function readyVerdict(
     if (condition?.status !== "True") return verdict("Ready", "Unknown", "Pending", condition?.message ?? "waiting");
   }
   const serving = servingVerdict(input, of("Available"), before);
-  const crawls = serving.reason === "Ready" ? of("CrawlsFailed") : undefined;
-  return crawls === undefined ? serving : { ...serving, message: `the archive is running, but ${crawls.message}` };
+  return serving.reason === "Ready" ? withProblems(serving, of("BackupHealthy"), of("CrawlsFailed")) : serving;
+}
+
+/** For a node whose pods all serve. Problems that do not gate `Ready` are named in its message. */
+function withProblems(
+  ready: Verdict<"Ready">,
+  backup: ArchiveNodeCondition | undefined,
+  failedCrawls: ArchiveNodeCondition | undefined,
+): Verdict<"Ready"> {
+  const problem = failedCrawls ?? (backup?.status === "False" ? backup : undefined);
+  const message = problem === undefined ? ready.message : `the archive is running, but ${problem.message}`;
+  return backupGate(backup) ?? { ...ready, message };
 }
 
 /** For a node that serves, possibly with fewer pods than desired. */

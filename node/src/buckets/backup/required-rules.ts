@@ -1,0 +1,44 @@
+/** The rules that the collections had in a backup. No restore may add files to a collection that is less restricted. */
+import type { Edit } from "../../archive/catalog/journal.ts";
+import { areAsStrict, areCollectionRules, stricterRules } from "../../archive/collections/stricter-rules.ts";
+import type { CollectionRules } from "../../contract/collection-settings.ts";
+import type { CollectionConfig } from "../../contract/config-schema.ts";
+import type { BackupReader } from "./backup-reader.ts";
+import type { StoredBackup } from "./bucket-layout.ts";
+import { COLLECTION_RULES } from "./later-restrictions.ts";
+import type { SelectedBackup } from "./select-backup.ts";
+
+/** The collections that users made with these edits. */
+export function madeCollections(edits: readonly Edit[]): readonly CollectionConfig[] {
+  return edits.flatMap(({ kind, key, value }) =>
+    kind === COLLECTION_RULES && areCollectionRules(value) ? { ...value, name: key } : [],
+  );
+}
+
+/**
+ * The latest rules from the configuration of the archive that made the backup, and those of `made` that it did not
+ * override.
+ */
+export async function requiredRules(
+  reader: BackupReader,
+  { backup, history }: SelectedBackup,
+  made: readonly CollectionConfig[],
+): Promise<readonly CollectionConfig[]> {
+  const collectionsOf = async (one: StoredBackup) => (await reader.origin(one))?.collections ?? [];
+  const latest = (await Promise.all(history.heads.map(collectionsOf))).flat();
+  return withOthers(withOthers(latest, await collectionsOf(backup)), made);
+}
+
+function withOthers(first: readonly CollectionConfig[], others: readonly CollectionConfig[]) {
+  const names = new Set(first.map(({ name }) => name));
+  return [...first, ...others.filter(({ name }) => !names.has(name))];
+}
+
+/** @returns `undefined` if the collection is strict enough */
+export function neededRules(
+  current: CollectionConfig,
+  required: readonly CollectionConfig[],
+): CollectionRules | undefined {
+  const unmet = required.filter((rules) => rules.name === current.name && !areAsStrict(current, rules));
+  return unmet.length === 0 ? undefined : unmet.reduce<CollectionRules>(stricterRules, current);
+}
