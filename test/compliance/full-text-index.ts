@@ -134,6 +134,17 @@ export function fullTextIndexCompliance(name: string, make: (rules?: Rules) => P
     expect(await found()).toEqual(["/late", "/old", "/own"]);
   });
 
+  test(`${name}: a revisit is not found by a text that only withdrawn captures hold`, async () => {
+    const original = page("ann", html("Ann", "zeppelins for all"));
+    const withdrawn = hiddenCaptures({ address: original.url, from: "2020", to: "2020" });
+    await using archive = await make({ scopeOf: (name) => ({ name, cutoff: undefined, exclude: [], withdrawn }) });
+    await archive.add([original]);
+    await archive.add([{ ...original, timestamp: "20240101000000", revisit: true }]);
+    expect(await archive.ask("zeppelins")).toMatchObject({ total: 0, hits: [] });
+    await archive.add([{ ...original, timestamp: "20220101000000" }]);
+    expect(await urlsOf(archive, "zeppelins year:2024")).toEqual(["/ann"]);
+  });
+
   test(`${name}: what a collection hides is neither found nor counted`, async () => {
     const rules: Readonly<Record<string, CollectionScope>> = {
       web: { name: "web", cutoff: 20210101000000, exclude: ["org,example,www)/private"] },

@@ -192,3 +192,34 @@ describe.each(["70ca40c", "6c026ec4", "d9011c4e"])("a peer of version %s", (comm
     TEST_MS,
   );
 });
+
+test.each(["6c026ec4", "d9011c4e"])(
+  "version %s and the current one count each other's matches, also those that are sent without text",
+  async (commit) => {
+    const program = await releasedProgram(commit);
+    await using former = await startArchiveNode({ program });
+    await using current = await startArchiveNode();
+    await using formerArchive = new NodeArchive(former);
+    await using currentArchive = new NodeArchive(current);
+    const shared = sampleFile({ name: "shared", pages: 120 });
+    const own = sampleFile({ name: "own", pages: 20 });
+    for (const [archive, file] of [
+      [formerArchive, shared],
+      [currentArchive, shared],
+      [currentArchive, own],
+    ] as const) {
+      await archive.upload(file.bytes);
+      await archive.searchable(file.sha256);
+    }
+    await command({ program, node: former }, "peer", "add", current.url, "--node-id", current.nodeId);
+    await command({ program: CURRENT, node: current }, "peer", "add", former.url, "--node-id", former.nodeId);
+    const path = `/api/v1/search?q=${shared.word}+OR+${own.word}&timeout_ms=10000&collection=`;
+    for (const archive of [formerArchive, currentArchive]) {
+      const search = async () => (await archive.get(`${path}default`)).json as { peers: { status: string }[] };
+      await waitUntil("the peer to answer", async () => (await search()).peers[0]?.status === "ok", WAIT);
+      expect(await search()).toMatchObject({ total: 140, peers: [{ status: "ok" }] });
+    }
+    expect((await currentArchive.get(`${path}absent`)).status).toBe(404);
+  },
+  TEST_MS,
+);

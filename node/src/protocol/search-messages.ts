@@ -165,6 +165,8 @@ export const Sample = Type.String({ maxLength: base64Chars(4 * DOCUMENT_SAMPLE) 
 export const LevelSchema = Type.Object({
   level: Type.Union([Type.Literal(0), Type.Literal(1), Type.Literal(2)]),
   total: Total,
+  /** Lower bound for the different URLs among the matches. The other counts have a URL once for each collection. */
+  urls: Type.Optional(Count),
   facets: Type.Object({ host: Facet, type: Facet, language: Facet, year: Facet }),
 });
 export type LevelMessage = Static<typeof LevelSchema>;

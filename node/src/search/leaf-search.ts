@@ -206,12 +206,24 @@ function statsOf({ statistics: { documents, units, samples, languages, estimated
   };
 }
 
+/** Estimated counts are far nearer to the truth than this. */
+const BELOW_ESTIMATE = 0.9;
+
+/** The pages of one collection have different URLs. */
+function urlsAmong(total: number, collections: readonly FacetCount[]): number {
+  if (collections.length <= 1) return total;
+  return Math.max(
+    ...collections.map(({ count, isEstimate }) => (isEstimate === true ? Math.floor(count * BELOW_ESTIMATE) : count)),
+  );
+}
+
 function toLevel({ level, total, totalIsLowerBound, facets }: CandidateResult["levels"][number]): LevelMessage {
   const short = (values: readonly FacetCount[]) =>
     values.flatMap(({ value, count }) => (value.length <= SEARCH_LIMITS.valueChars ? { value, count } : []));
   return {
     level,
     total: { value: total, relation: totalIsLowerBound ? "gte" : "eq" },
+    urls: urlsAmong(total, facets.collection),
     facets: {
       host: short(facets.host),
       type: short(facets.type),

@@ -63,4 +63,7 @@ export const MIGRATIONS: readonly Migration[] = [
      kind TEXT NOT NULL, key TEXT NOT NULL, value TEXT NOT NULL, collection TEXT, author TEXT NOT NULL,
      edited_at TEXT NOT NULL, PRIMARY KEY (kind, key));
    INSERT INTO meta VALUES ('skipped_edits', 'unknown')`,
+  // Only the number changes. The full-text index now has texts that revisits borrow, which older versions would not hide
+  // with their originals. Their readers of snapshots check no other version than this one.
+  "SELECT 1",
 ];

@@ -29,6 +29,8 @@ interface Share {
   readonly hits: readonly LeafHit[];
   /** Number of its matches. */
   readonly count: number;
+  /** Lower bound for the different pages among them that this archive would show. */
+  readonly minimum: number;
   readonly facets: LevelMessage["facets"] | undefined;
   readonly stats: StatsMessage | undefined;
   /** Whether it sent all matches that it found. */
@@ -74,7 +76,7 @@ function lowerBoundOf(shares: readonly Share[], sent: number): number {
       bySite.set(site, Math.max(bySite.get(site) ?? 0, sum(same.map(({ count }) => count))));
     }
   }
-  return Math.max(sent, sum([...bySite.values()]), ...counted.map(({ count }) => count));
+  return Math.max(sent, sum([...bySite.values()]), ...shares.map(({ minimum }) => minimum));
 }
 
 /** Hosts whose pages can have the same keys are one site. */
@@ -89,21 +91,32 @@ function shareOf(leaf: Leaf, { level, isUsed, untrusted }: MergedHits): Share {
   const entry = leaf.levels.findLast((one) => one.level <= level);
   const { value, relation } = entry?.total ?? leaf.total ?? { value: leaf.hits.length, relation: "gte" };
   const matches = leaf.hits.filter(({ features }) => (features?.level ?? 0) <= level);
-  // An index counts a URL once for each collection that has it, but the merged list has it once.
-  const texts = new Set(matches.map(({ urlkey, digest }) => `${urlkey}\n${digest}`)).size;
   const hasNothing = rest === 0 && stats?.docs === 0;
   // Without words all scores are 0, so `rest` says nothing.
   const hasNoOthers = rest === 0 && stats !== undefined && stats.units.length > 0;
   const hasStoppedEarly = entry !== undefined && entry.level < level && value >= MIN_MATCHES;
+  const isTrusted = stats !== undefined && !untrusted.has(nodeId) && !leaf.mayCountWithheld;
+  // Earlier versions do not say how many different URLs they have counted.
+  const minimum = isTrusted ? Math.min(value, entry?.urls ?? 0) : 0;
   return {
+    minimum,
     hits: stats === undefined ? matches : matches.filter(isUsed),
-    count: texts === matches.length ? value : Math.round((value * texts) / matches.length),
+    count: likelyPages(value, entry?.urls, matches),
     facets: entry?.facets,
     stats,
     isAllSent: hasNoOthers || pagesOf(matches) >= value,
     isAllFound: hasNothing || (relation === "eq" && !hasStoppedEarly),
-    isReliable: stats !== undefined && texts === matches.length && !untrusted.has(nodeId) && !leaf.mayCountWithheld,
+    isReliable: isTrusted && minimum === value,
   };
+}
+
+/** An index counts a URL once for each collection that has it, but the merged list has it once. */
+function likelyPages(counted: number, urls: number | undefined, sent: readonly LeafHit[]): number {
+  if (sent.length === 0) return counted;
+  // Different texts of a URL may also be of one collection. Only with a lower bound can they be taken for repeats.
+  const different =
+    urls === undefined ? new Set(sent.map(({ urlkey, digest }) => `${urlkey}\n${digest}`)).size : pagesOf(sent);
+  return Math.min(counted, Math.max(urls ?? 0, Math.round((counted * different) / sent.length)));
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);

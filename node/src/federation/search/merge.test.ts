@@ -130,7 +130,7 @@ test("duplicates are subtracted from total and facets, even when most matches we
   const large = (nodeId: string): Leaf => {
     const leaf = leafOf(nodeId, shared);
     const facets = { host: [{ value: "h.example", count: 900 }], type: [], language: [], year: [] };
-    return { ...leaf, levels: [{ level: 0, total: { value: 1_000, relation: "eq" }, facets }] };
+    return { ...leaf, levels: [{ level: 0, total: { value: 1_000, relation: "eq" }, urls: 1_000, facets }] };
   };
   expect(mergeLeaves(["x", "y", "z"].map(large))).toMatchObject({
     total: 1_000,

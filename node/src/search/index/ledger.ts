@@ -39,6 +39,7 @@ export interface Sighting {
   readonly file: string;
   /** False for browser-rendered text. */
   readonly isCapture: boolean;
+  readonly isRevisit: boolean;
 }
 
 export interface LedgerDocument {
@@ -52,7 +53,7 @@ export interface LedgerDocument {
   readonly isRepeat: boolean;
   readonly sightings: readonly Sighting[];
   /** The capture of another URL whose text it has borrowed. */
-  readonly original: (Omit<Sighting, "isCapture"> & { readonly urlkey: string }) | undefined;
+  readonly original: (Pick<Sighting, "timestamp" | "file"> & { readonly urlkey: string }) | undefined;
   /** The outbox content; absent if OpenSearch already has it. */
   readonly json: Uint8Array | undefined;
 }
@@ -190,6 +191,7 @@ export class Ledger implements Disposable {
       sightings: sightings.map((sighting) => ({
         timestamp: Number(sighting["timestamp"]),
         file: String(sighting["hash"]),
+        isRevisit: Number(sighting["text"]) === 0,
         isCapture: sighting["text"] !== RENDERED_TEXT,
       })),
     };

@@ -8,6 +8,10 @@ import { pdfFile } from "../../../../test/testkit/document-builder.ts";
 import { openFullTextArchive } from "../../../../test/testkit/full-text-archive.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { waitUntil } from "../../../../test/testkit/wait-until.ts";
+import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
+import { extractText } from "../text/text-extractor.ts";
+import { makeDocument } from "./document.ts";
+import { Ledger } from "./ledger.ts";
 
 const DEADLINE_MS = 180_000;
 const REPORT = {
@@ -69,9 +73,52 @@ test("after an upgrade, revisits of other URLs get their text", async () => {
   database.exec(
     "UPDATE meta SET value = '2 0 0' WHERE key = 'documents'; DROP TABLE borrowed; DROP TABLE revisit_targets",
   );
+  database.exec("UPDATE meta SET value = '7' || substr(value, 2) WHERE key = 'version'");
   await writeFile(list, (await readFile(list, "utf8")).replace('"revisit":true', `$&,"refersTo":"${original.url}"`));
   await using archive = await openFullTextArchive({ dir: dir.path });
   const isDone = () => archive.events.some((event) => event.kind === "renewing" && event.files === 0);
   await waitUntil("the files to be read again", isDone, { deadlineMs: DEADLINE_MS });
   expect((await archive.ask("lugworms")).hits.map(({ url }) => url).toSorted()).toEqual([revisit.url, original.url]);
+  // The earlier version must not use this index, because it would not hide a revisit with its original.
+  expect(database.prepare("SELECT value FROM meta WHERE key = 'version'").get()?.["value"]).toMatch(/^8:/);
+});
+
+test("after an upgrade, a ledger exports the documents with revisits again", async () => {
+  await using dir = await tempDir("renewal");
+  const file = join(dir.path, "ledger.db");
+  const open = () => new Ledger(file, "source", { toJson: () => "{}", onFlush: () => {} });
+  const blob = { sequence: 1, hash: "a".repeat(64), collection: "web" };
+  const entries = ["a", "b", "c"].map((digest) => {
+    const capture = { url: `https://${digest}.example/`, urlkey: `example,${digest})/`, timestamp: "20190101000000" };
+    const text = extractText(
+      { ...capture, mime: "text/plain", contentType: undefined, body: Buffer.from(digest) },
+      DEFAULT_CAPS,
+      () => 0,
+    );
+    const source = {
+      ...capture,
+      mime: "text/plain",
+      digest,
+      revisit: false,
+      payload: () => Promise.reject(new Error("not read")),
+    };
+    return { ...capture, digest, bringsText: true, document: makeDocument(source, text) };
+  });
+  const revisit = { timestamp: "20200101000000", bringsText: false, document: undefined };
+  {
+    using former = open();
+    former.writer.add(
+      blob,
+      [...entries, ...entries.slice(1).map((entry) => ({ ...entry, ...revisit }))],
+      former.writer.cursor,
+    );
+    former.writer.flush();
+    former.acknowledge([...former.changes(10)]);
+  }
+  using database = new DatabaseSync(file);
+  database.exec("UPDATE meta SET value = '7' || substr(value, 2) WHERE key = 'version'");
+  using ledger = open();
+  const changes = [...ledger.changes(10)];
+  expect(changes.map(({ document }) => document?.digest)).toEqual(["b", "c"]);
+  expect(new Set(changes.map(({ rev }) => rev)).size).toBe(2);
 });

@@ -1,6 +1,6 @@
 /**
- * The tables, settings and version of the full-text database. A database with another version or analyser is deleted
- * and rebuilt from the blobs, because it holds nothing that they do not.
+ * The tables, settings and version of the full-text database. The former version is migrated. A database with any other
+ * version or analyser is deleted and rebuilt from the blobs, because it holds nothing that they do not.
  */
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
@@ -8,7 +8,8 @@ import { ANALYZER } from "../text/analyzer.ts";
 import { FullTextError } from "./errors.ts";
 
 /** Changes with the tables and with the rules of the analyser. */
-const VERSION = `7:${ANALYZER}`;
+const VERSION = `8:${ANALYZER}`;
+const FORMER_VERSION = `7:${ANALYZER}`;
 /** SQLite result codes that mean the file itself is bad: SQLITE_CORRUPT, SQLITE_NOTADB. */
 const DAMAGE_CODES = new Set([11, 26]);
 
@@ -57,7 +58,7 @@ CREATE TABLE blob_stats(blob INTEGER PRIMARY KEY, hash TEXT NOT NULL, docs INTEG
 CREATE TABLE failures(sequence INTEGER PRIMARY KEY, hash TEXT NOT NULL, reason TEXT NOT NULL, program TEXT NOT NULL);
 `;
 
-/** Added to databases of earlier programs, which have the same version. */
+/** What the former version lacks. Its programs would keep showing a borrowed text whose original is hidden. */
 const ADDED_TABLES = `
 -- Revisits that name another URL, whose key is 'target', as their original. 'due_ms': when to look for that original.
 CREATE TABLE IF NOT EXISTS revisit_targets(collection TEXT NOT NULL, urlkey TEXT NOT NULL, digest TEXT NOT NULL,
@@ -73,9 +74,19 @@ CREATE INDEX IF NOT EXISTS borrowed_by_key ON borrowed(collection, urlkey);
 CREATE INDEX IF NOT EXISTS borrowed_by_blob ON borrowed(blob);
 `;
 
+/** Has a ledger export its documents with revisits again, because OpenSearch must know which captures hold their texts. */
+const EXPORT_REVISITS = `
+UPDATE docs SET rev = changed.rev FROM (
+  SELECT doc, row_number() OVER () + max((SELECT max(rev) FROM docs), (SELECT coalesce(max(rev), 0) FROM removed_docs)) AS rev
+  FROM (SELECT DISTINCT doc FROM sightings WHERE text = 0)) AS changed WHERE id = changed.doc`;
+
 /** False for a snapshot that an earlier program wrote. */
 export function hasBorrowedTexts(database: DatabaseSync): boolean {
-  return database.prepare("SELECT 1 FROM sqlite_master WHERE name = 'borrowed'").get() !== undefined;
+  return hasTable(database, "borrowed");
+}
+
+function hasTable(database: DatabaseSync, name: string): boolean {
+  return database.prepare("SELECT 1 FROM sqlite_master WHERE name = ?").get(name) !== undefined;
 }
 
 /** Value of the column `text` in `sightings`. */
@@ -100,8 +111,7 @@ function configure(database: DatabaseSync, write: boolean): void {
 }
 
 function versionOf(database: DatabaseSync): string | undefined {
-  const tables = database.prepare("SELECT count(*) AS n FROM sqlite_master WHERE name = 'meta'").get();
-  if (Number(tables?.["n"]) === 0) return undefined;
+  if (!hasTable(database, "meta")) return undefined;
   const row = database.prepare("SELECT value FROM meta WHERE key = 'version'").get();
   return row === undefined ? undefined : String(row["value"]);
 }
@@ -147,9 +157,14 @@ function openCurrent(file: string): Opened {
   try {
     configure(database, true);
     const version = versionOf(database);
-    if (version === VERSION || version === undefined) {
-      const created = version === undefined ? `${TABLES}; INSERT INTO meta VALUES ('version', '${VERSION}')` : "";
-      database.exec(`BEGIN; ${created}; ${ADDED_TABLES}; COMMIT`);
+    if (version === VERSION) return database;
+    if (version === FORMER_VERSION || version === undefined) {
+      const steps = [
+        version === undefined ? TABLES : "",
+        ADDED_TABLES,
+        hasTable(database, "export") ? EXPORT_REVISITS : "",
+      ];
+      database.exec(`BEGIN; ${steps.join(";")}; INSERT OR REPLACE INTO meta VALUES ('version', '${VERSION}'); COMMIT`);
       return database;
     }
   } catch (error) {

@@ -22,12 +22,11 @@ const TOKEN_CHARS = 200;
 /** In the key of a form response, this follows the address. */
 export const FORM_MARK = "?__wb_method=";
 
-/**
- * A document with a borrowed text has two more `keys`: that of the original, and the original's time after this mark.
- * No key of a URL begins with a space.
- */
-export const BORROWED_MARK = " borrowed ";
-export const borrowedAt = (time: number): string => `${BORROWED_MARK}${timestampText(time)}`;
+/** A document with a borrowed text has two more `keys`: this, and the original's. No key of a URL begins with a space. */
+export const BORROWED_MARK = " borrowed";
+/** A document with revisits has the times of the captures that hold its text among its `keys`, each after this mark. */
+export const PAYLOAD_MARK = " payload ";
+export const payloadAt = (time: number): string => `${PAYLOAD_MARK}${timestampText(time)}`;
 
 const WORDS = { type: "text", analyzer: "whitespace", norms: false };
 const FILTERED = { type: "keyword", doc_values: false };
@@ -147,11 +146,13 @@ function keysOf({ urlkey, url }: LedgerDocument): readonly string[] {
 /** The fields that change when captures are added or withdrawn. */
 function captureMembers(document: LedgerDocument, rev: number): object {
   const { sightings, original } = document;
-  const borrowed = original === undefined ? [] : [keyOf(original.urlkey), borrowedAt(original.timestamp)];
+  const borrowed = original === undefined ? [] : [keyOf(original.urlkey), BORROWED_MARK];
+  const own = sightings.filter(({ isRevisit }) => !isRevisit);
+  const payloads = own.length === sightings.length ? [] : [...own, ...(original === undefined ? [] : [original])];
   const last = sightings.at(-1)?.timestamp ?? 0;
   return {
     sightings: sightings.map(({ timestamp, file }) => ({ timestamp, file })),
-    keys: [...keysOf(document), ...borrowed],
+    keys: [...keysOf(document), ...borrowed, ...new Set(payloads.map(({ timestamp }) => payloadAt(timestamp)))],
     files: [...new Set([...sightings, ...(original === undefined ? [] : [original])].map(({ file }) => file))],
     times: [...new Set(sightings.map(({ timestamp }) => timestamp))],
     captured: [...new Set(sightings.filter(({ isCapture }) => isCapture).map(({ timestamp }) => timestamp))],

@@ -1,7 +1,7 @@
 /** Turns access rules and the filters of a query into queries of OpenSearch, and applies the same rules to capture times. Pure. */
 import { domainOf } from "../query/doc-filter.ts";
 import type { CollectionScope, FacetFilter, HiddenRange, IndexQuery } from "../query/index-query.ts";
-import { borrowedAt, FORM_MARK, KEY_CHARS, keyOf, keywordOf } from "./documents.ts";
+import { FORM_MARK, KEY_CHARS, keyOf, keywordOf, PAYLOAD_MARK, payloadAt } from "./documents.ts";
 import { all, any, type Query } from "./requests.ts";
 
 export type Bounds = Pick<IndexQuery, "scopes" | "from" | "to">;
@@ -38,11 +38,12 @@ function visibleIn(scopes: readonly CollectionScope[], bounds: Bounds, field: st
   const requested: Span = [bounds.from ?? 0, Math.min(bounds.to ?? LAST_TIME, cutoff ?? LAST_TIME)];
   const during = ([gte, lte]: Span): Query => ({ range: { [field]: { gte, lte } } });
   const excluded = exclude.map((prefix) => ({ keyFrom: prefix, keyTo: `${prefix}${LAST_CHARACTER}` }));
-  const borrowedDuring = ([from, to]: Span): Query => ({
-    range: { keys: { gte: borrowedAt(from), lte: borrowedAt(to) } },
+  const payloadDuring = ([from, to]: Span): Query => ({
+    range: { keys: { gte: payloadAt(from), lte: payloadAt(to) } },
   });
   const partly = disjoint(withdrawn.filter((range) => !isAlways(range))).map(({ keys, hidden }) => {
-    const isShown = all([any(without(requested, hidden).map(during))], hidden.map(borrowedDuring));
+    const lacksPayload = all([{ prefix: { keys: PAYLOAD_MARK } }], without([0, LAST_TIME], hidden).map(payloadDuring));
+    const isShown = all([any(without(requested, hidden).map(during))], [lacksPayload]);
     return all([any(keyQueries(keys))], [isShown]);
   });
   return all(

@@ -135,7 +135,7 @@ export class Searcher {
       const { hits } = await session.search<Hit<never, { urlkey: [string]; title?: [string] }>>({
         query: all(
           [visible, { terms: { urlkey } }, { term: { has_title: true } }],
-          [{ prefix: { keys: BORROWED_MARK } }],
+          [{ term: { keys: BORROWED_MARK } }],
         ),
         size: urlkey.length,
         collapse: { field: "urlkey" },

@@ -15,6 +15,7 @@ const NEWEST_BETWEEN =
   "SELECT max(timestamp) AS newest FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?";
 const TIMES_BETWEEN = `SELECT DISTINCT timestamp FROM sightings WHERE page = ? AND timestamp BETWEEN ? AND ? AND doc = ?
   ORDER BY timestamp DESC`;
+const PAYLOAD_TIMES = "SELECT timestamp FROM sightings WHERE page = ? AND doc = ? AND text > 0";
 const IN_RANGE = "SELECT id FROM pages WHERE collection = :collection AND urlkey >= :keyFrom AND urlkey < :keyTo";
 /** Form responses, with the address that each form was sent to. */
 const FORMS_IN_RANGE = `SELECT p.id, d.url FROM pages p JOIN docs d ON d.page = p.id
@@ -173,6 +174,7 @@ export class Visibility {
   /** Prepared on the first lookup, because most queries need none. */
   #newestBetween: StatementSync | undefined;
   #timesBetween: StatementSync | undefined;
+  #payloadTimes: StatementSync | undefined;
   readonly #lookedUp = new Map<number, number>();
   /** Whether all captures are visible, so that no document needs checking. This is the usual case. */
   readonly isEveryCapture: boolean;
@@ -226,9 +228,14 @@ export class Visibility {
   #newestShown(page: number, doc: number, to: number): number {
     this.#timesBetween ??= this.#database.prepare(TIMES_BETWEEN);
     const hidden = this.#hidden?.times.get(page) ?? [];
+    const isHidden = (time: number): boolean => hidden.some(([from, until]) => time >= from && time <= until);
+    // Revisits have no content without a capture that holds it. A borrowed text has no such capture of its own.
+    this.#payloadTimes ??= this.#database.prepare(PAYLOAD_TIMES);
+    const payloads = this.#payloadTimes.all(page, doc);
+    if (payloads.length > 0 && payloads.every((row) => isHidden(Number(row["timestamp"])))) return 0;
     for (const row of this.#timesBetween.iterate(page, this.#from, to, doc)) {
       const time = Number(row["timestamp"]);
-      if (!hidden.some(([from, until]) => time >= from && time <= until)) return time;
+      if (!isHidden(time)) return time;
     }
     return 0;
   }

@@ -18,13 +18,15 @@ const COMPLETE_STATUSES: ReadonlySet<string> = new Set(["ok", "not_needed"]);
  * @param hits - number of hits in the file
  */
 export function downloadHeaders(response: FederatedResponse, hits: number, suffix: string): Record<string, string> {
-  const { total, totalEstimate, coverage, peers } = response;
+  const { total, totalIsLowerBound, totalEstimate, coverage, peers } = response;
   const expected = totalEstimate === undefined ? `${total}` : `about-${totalEstimate}`;
   const failed = [coverage.local, ...peers].filter(({ status }) => !COMPLETE_STATUSES.has(status)).length;
   const lacks = [
     ...(hits < (totalEstimate ?? total) ? [`first-${hits}-of-${expected}`] : []),
     ...(failed > 0 ? ["not-all-archives"] : []),
   ];
+  // For example, peers were not asked, or very common words were ignored.
+  if (lacks.length === 0 && totalIsLowerBound) lacks.push("incomplete");
   return {
     "content-disposition": `attachment; filename="${["search", ...lacks].join("-")}.${suffix}"`,
     ...(lacks.length === 0 ? {} : { "results-incomplete": lacks.join(", ") }),

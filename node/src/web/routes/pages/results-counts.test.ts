@@ -33,6 +33,12 @@ beforeAll(async () => {
   other = archives.use(await temporaryFullTextArchive({}));
   await Promise.all([own.add([...pages(0, 1_100), ...pages(1_300, 1_400)]), other.add(pages(700, 1_300))]);
   await other.add(pages(700, 1_300), "copy");
+  const changed = pages(1_100, 1_300).map((page) => ({
+    ...page,
+    digest: `${page.digest}b`,
+    text: `${page.text} again`,
+  }));
+  await other.add(changed, "recrawl");
 }, 120_000);
 afterAll(() => archives.disposeAsync());
 
@@ -43,7 +49,11 @@ const peerWith =
     return { status: 200, body: await other.leaf.ask({ ...asked, budgetMs: 60_000 }, signal) };
   };
 
-async function get(path: string, peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") }) {
+async function get(
+  path: string,
+  peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") },
+  more: object = {},
+) {
   const metrics = createHttpMetrics(createRegistry());
   await using app = createApp({ logger: createLogger("error", "test"), metrics, listener: "test" });
   const options = {
@@ -53,6 +63,7 @@ async function get(path: string, peers: Readonly<Record<string, PeerHandler>> = 
     nodeId: () => SELF,
     deadlineMs: 120_000,
     untrusted: {},
+    ...more,
   } as unknown as ResultsFilesOptions;
   await app.register(searchRoutes, options);
   await app.register(resultsRoutes, options);
@@ -105,6 +116,43 @@ test("pages that a peer has in two collections do not raise the lower bound", as
   const found = await search("host:b.example", { peer: peerWith("web", "copy") });
   expect(found.totalIsLowerBound).toBe(true);
   expect(found.total).toBeLessThanOrEqual(600);
+});
+
+test("nor do other texts of those pages, even if the peer does not say how many URLs it has counted", async () => {
+  const peer = peerWith("web", "recrawl");
+  const former: PeerHandler = async (message, signal) => {
+    const { body } = await peer(message, signal);
+    return {
+      status: 200,
+      body: JSON.parse(JSON.stringify(body), (key, value: unknown) => (key === "urls" ? undefined : value)) as unknown,
+    };
+  };
+  expect(await search("oak", { peer })).toMatchObject({ total: 200, totalIsLowerBound: true });
+  const found = await search("oak", { former });
+  expect(found.totalIsLowerBound).toBe(true);
+  expect(found.total).toBeLessThanOrEqual(200);
+});
+
+test("the CSV says that it is incomplete if peers were not asked", async () => {
+  const federated = federationOf(own, { peers: { peer: peerWith("web") }, mayAskAnonymously: () => false });
+  const { headers } = await get("/search.csv?q=moss", {}, { federated });
+  expect(headers["content-disposition"]).toContain('"search-incomplete.csv"');
+  expect(headers["results-incomplete"]).toBe("incomplete");
+});
+
+test("a list of tagged files that is cut says how many more there are", async () => {
+  const tagged = Array.from({ length: 103 }, (_none, n) => ({
+    collection: "web",
+    file: String(n).padStart(64, "0"),
+    tags: ["old"],
+  }));
+  const services = {
+    tags: { having: () => tagged },
+    blobs: { blob: async (_collection: string, hash: string) => ({ hash, filename: "tagged.warc" }) },
+  };
+  const { body } = await get("/search?q=tag:old", {}, { services });
+  expect(body.match(/tagged\.warc/g)).toHaveLength(100);
+  expect(body).toContain("and 3 more files");
 });
 
 const failing: PeerHandler = async () => ({ status: 500, body: undefined });
