@@ -8,6 +8,7 @@ import type { BlobStore, StoredState } from "../storage/blob-store.ts";
 import { isFileFault, StorageError } from "../storage/errors.ts";
 import { chunksBetween, type FileSource, reusedChunks } from "../warc/byte-source.ts";
 import { type Damage, type DamagedFiles, type DamageList, pauseAfterListMs } from "./damaged-files.ts";
+import { UnverifiedBytes } from "./unverified-bytes.ts";
 import { hashMismatch, verifiedChunks } from "./verified-chunks.ts";
 
 export interface IntegrityParts {
@@ -46,6 +47,7 @@ export class FileIntegrity {
   readonly #verified = new Map<string, { readonly version: string; readonly atMs: number }>();
   /** Entries of `#verified` that were made because of a suspicion. */
   readonly #reread = new WeakSet<object>();
+  readonly #unverified = new UnverifiedBytes();
   readonly #checks = new Map<string, Promise<boolean>>();
   readonly #suspects = new Set<string>();
   #checkingSuspects: Promise<void> = Promise.resolve();
@@ -59,8 +61,8 @@ export class FileIntegrity {
   }
 
   /**
-   * Reads a file or a range of it. A range of a large file is refused if the file is known to be damaged, but is not
-   * verified itself.
+   * Reads a file or a range of it. A range of a large file is not verified itself, but the file is before its ranges
+   * add up to its size.
    *
    * @param options - `isReused`: a chunk is valid only until the next one is requested
    * @throws {StorageError} here, or before the last chunk
@@ -75,8 +77,9 @@ export class FileIntegrity {
     const state = await this.#usableState(file, isWhole);
     const source = await this.#reporting(hash, state, this.#parts.blobs.open(hash));
     const chunks = (isReused ? reusedChunks : chunksBetween)(source, start, end);
-    if (!isWhole || this.#isTrusted(hash, state)) return this.#watched(chunks, hash, state, false);
-    return this.#watched(verifiedChunks(chunks, file), hash, state, true);
+    if (this.#isTrusted(hash, state)) return this.#watched(chunks, hash, state, false);
+    const counted = state?.isLocal === true ? this.#counted(chunks, file, state, isWhole) : chunks;
+    return this.#watched(isWhole ? verifiedChunks(counted, file) : counted, hash, state, isWhole);
   }
 
   /** Reads a small file into memory. It is always verified, which costs less than asking the volume. @throws {StorageError} */
@@ -247,6 +250,24 @@ export class FileIntegrity {
     return this.#parts.monotonicMs() - verified.atMs < TRUSTED_MS;
   }
 
+  /** @param isWhole - the reader verifies the file itself, unless it stops early and is resumed with a range */
+  async *#counted(
+    chunks: AsyncIterable<Uint8Array>,
+    file: CatalogFile,
+    state: StoredState,
+    isWhole: boolean,
+  ): AsyncGenerator<Uint8Array, void> {
+    const { hash } = file;
+    for await (const chunk of chunks) {
+      const need = this.#isTrusted(hash, state) ? "none" : this.#unverified.add(file, chunk.length);
+      // Starting early shortens the wait at the end, where a check that could not be done is repeated.
+      if (!isWhole && need === "soon") this.check(hash).catch(() => undefined);
+      const isFaulty = !isWhole && (this.damaged.has(hash) || (need === "now" && !(await this.check(hash))));
+      if (isFaulty) throw this.#parts.damaged.damageOf(hash)?.error ?? hashMismatch(hash);
+      yield chunk;
+    }
+  }
+
   async *#watched(
     chunks: AsyncIterable<Uint8Array>,
     hash: string,
@@ -290,6 +311,7 @@ export class FileIntegrity {
 
   #remember(hash: string, state: StoredState | undefined): void {
     this.#verified.delete(hash);
+    this.#unverified.forget(hash);
     if (state?.isLocal !== true) return;
     this.#verified.set(hash, { version: state.version, atMs: this.#parts.monotonicMs() });
     const [oldest] = this.#verified.keys();

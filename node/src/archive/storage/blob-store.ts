@@ -96,7 +96,10 @@ export interface BlobStore {
   open(hash: string): Promise<FileSource>;
   /** Whether it is there, on the volume or by a mark. */
   has(hash: string): Promise<boolean>;
-  /** @returns `undefined` if there is neither a file nor a readable mark */
+  /**
+   * @returns `undefined` if there is neither a file nor a readable mark
+   * @throws {StorageError} if the whole volume fails
+   */
   stateOf(hash: string): Promise<StoredState | undefined>;
   /** The location of an offloaded file; `undefined` if it is on the volume. */
   markOf(hash: string): Promise<OffloadMark | undefined>;

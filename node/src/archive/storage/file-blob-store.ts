@@ -69,7 +69,7 @@ export function createFileBlobStore(options: FileBlobStoreOptions): BlobStore {
     markUnsettled: (hash) => markUnsettled(hash, places),
     open: (hash) => openBlob(hash, pathOf(hash), options.openFile ?? openFileSource),
     has: async (hash) => ((await sizeOf(pathOf(hash))) ?? (await readMark(pathOf(hash)))) !== undefined,
-    stateOf: (hash) => stateOf(pathOf(hash)),
+    stateOf: (hash) => stateOf(pathOf(hash), blobTree(blobs)),
     markOf: async (hash) => ((await sizeOf(pathOf(hash))) === undefined ? readMark(pathOf(hash)) : undefined),
     offload: async (hash, mark) => {
       try {
@@ -317,12 +317,16 @@ async function keep({ path, size }: ReceivedFile, place: string, listed: Set<str
   }
 }
 
-/** Codes for a file that is not there, or cannot be reached through its folders. */
-const UNREACHABLE: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "EACCES", "EIO"]);
+const ABSENT: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR"]);
+const UNREACHABLE: ReadonlySet<unknown> = new Set(["EACCES", "EIO"]);
 
-async function stateOf(place: string): Promise<StoredState | undefined> {
-  const unlessGone = (error: unknown): undefined => {
-    if (error instanceof SyntaxError || UNREACHABLE.has((error as NodeJS.ErrnoException).code)) return undefined;
+/** @param tree - the folder of all files. If it cannot be reached either, the error says nothing about this file. */
+async function stateOf(place: string, tree: string): Promise<StoredState | undefined> {
+  const unlessGone = async (error: unknown): Promise<undefined> => {
+    const { code } = error as NodeJS.ErrnoException;
+    if (error instanceof SyntaxError || ABSENT.has(code)) return undefined;
+    // The dot needs the permission to enter the folder.
+    if (UNREACHABLE.has(code) && (await stat(`${tree}/.`).catch(() => undefined)) !== undefined) return undefined;
     throw storageErrorOf(error, place) ?? error;
   };
   const stats = await stat(place).catch(unlessGone);

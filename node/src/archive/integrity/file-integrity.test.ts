@@ -1,0 +1,92 @@
+import { hash as digestOf, randomBytes } from "node:crypto";
+import { mkdir, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Readable } from "node:stream";
+import { afterEach, expect, test, vi } from "vitest";
+import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { createFileBlobStore } from "../storage/file-blob-store.ts";
+import { DamagedFiles } from "./damaged-files.ts";
+import { FileIntegrity } from "./file-integrity.ts";
+
+vi.mock("node:fs/promises", async (original) => {
+  const real = await original<typeof import("node:fs/promises")>();
+  return { ...real, stat: vi.fn(real.stat) };
+});
+afterEach(() => void vi.mocked(stat).mockReset());
+
+const MIB = 1024 ** 2;
+
+/** A file of 4 MiB that was stored before the start. */
+async function storedFile({ isDamaged }: { readonly isDamaged: boolean }) {
+  const dir = await tempDir("integrity");
+  const bytes = randomBytes(4 * MIB);
+  const file = { hash: digestOf("sha256", bytes), size: bytes.length };
+  if (isDamaged) bytes.writeUInt8(bytes.readUInt8(9) ^ 1, 9);
+  const blobs = createFileBlobStore({ dataDir: dir.path, reserveBytes: 0 });
+  const path = blobs.pathOf(file.hash);
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, bytes);
+  const open = vi.fn(blobs.open);
+  const integrity = new FileIntegrity({
+    blobs: { ...blobs, open },
+    damaged: new DamagedFiles(join(dir.path, "damaged.txt"), () => 0, vi.fn()),
+    sizeOf: async () => file.size,
+    monotonicMs: () => 0,
+    logger: { error: vi.fn(), info: vi.fn() },
+  });
+  const range = async (start: number, length: number): Promise<Buffer> => {
+    const chunks = await integrity.read(file, { range: { start, end: start + length - 1 }, isReused: false });
+    return Buffer.concat(await Readable.from(chunks).toArray());
+  };
+  const dispose = () => integrity.stop().then(() => dir.remove());
+  return { file, bytes, path, integrity, open, range, [Symbol.asyncDispose]: dispose };
+}
+
+test("a damaged file cannot be downloaded completely in ranges", async () => {
+  await using stored = await storedFile({ isDamaged: true });
+  const download = async () => {
+    for (const part of [3, 0, 1, 2]) await stored.range(part * MIB, MIB);
+  };
+  await expect(download()).rejects.toMatchObject({ code: "BLOB_CORRUPT" });
+  expect(stored.integrity.damaged.has(stored.file.hash)).toBe(true);
+});
+
+test("a download of a damaged file cannot be completed by resuming it", async () => {
+  await using stored = await storedFile({ isDamaged: true });
+  let received = 0;
+  for await (const chunk of await stored.integrity.read(stored.file, { isReused: false })) {
+    received += chunk.length;
+    if (received >= 3 * MIB) break;
+  }
+  await expect(stored.range(received, stored.file.size - received)).rejects.toMatchObject({ code: "BLOB_CORRUPT" });
+});
+
+test("small ranges cause no verification, and many ranges cause one", async () => {
+  await using stored = await storedFile({ isDamaged: false });
+  await stored.range(0, 100);
+  await stored.range(stored.file.size - 100, 100);
+  expect(stored.open).toHaveBeenCalledTimes(2);
+  for (let at = 0; at < 12; at += 1) {
+    const start = (at % 4) * MIB;
+    expect((await stored.range(start, MIB)).equals(stored.bytes.subarray(start, start + MIB))).toBe(true);
+  }
+  expect(stored.open).toHaveBeenCalledTimes(2 + 12 + 1);
+});
+
+test.each(["EIO", "EACCES"])("%s is the fault of a file only if the rest of the volume works", async (code) => {
+  await using stored = await storedFile({ isDamaged: false });
+  const { integrity, file } = stored;
+  const error = Object.assign(new Error(code), { code });
+  vi.mocked(stat).mockRejectedValue(error);
+  await expect(integrity.checkPresence(file)).rejects.toThrow("volume");
+  await expect(integrity.check(file.hash)).rejects.toThrow("volume");
+  await expect(stored.range(0, 10)).rejects.toThrow("volume");
+  expect(integrity.damaged.size).toBe(0);
+
+  const folder = await vi.mocked(stat).mockReset()(dirname(stored.path));
+  vi.mocked(stat).mockImplementation((path) =>
+    path === stored.path ? Promise.reject(error) : Promise.resolve(folder),
+  );
+  await integrity.checkPresence(file);
+  expect(integrity.damaged.size).toBe(1);
+});
