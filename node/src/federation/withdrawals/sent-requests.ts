@@ -1,4 +1,7 @@
-/** Asks peers to withdraw what was withdrawn here, repeating each request until the peer has decided. */
+/**
+ * Asks peers to withdraw what was withdrawn here, repeating each request until the peer has decided. An accepted request
+ * is repeated daily, because a peer that is put back to an older copy of its data has the content again.
+ */
 import { type KeyObject, randomBytes } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
@@ -43,7 +46,8 @@ export interface SentRequestsParts {
 
 const KIND = "sent-withdrawal-request";
 const CALL_MS = 30_000;
-/** A request that is still undecided after this time is abandoned. */
+const CONFIRM_MS = 24 * 3_600_000;
+/** A request is no longer repeated after this time. */
 const EXPIRY_MS = 180 * 24 * 3_600_000;
 /** Status codes that mean the peer does not support the endpoint. */
 const UNSUPPORTED: ReadonlySet<number> = new Set([404, 405, 415, 501]);
@@ -54,6 +58,8 @@ export class SentRequests implements Component {
   readonly #parts: SentRequestsParts;
   readonly #kept: CachedEdits;
   readonly #errors = new Map<string, string>();
+  /** When the peer last answered in this run, by request id. */
+  readonly #answeredMs = new Map<string, number>();
   readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #round: Promise<void> = Promise.resolve();
@@ -65,9 +71,9 @@ export class SentRequests implements Component {
   }
 
   async start(): Promise<void> {
-    this.#timer = setInterval(() => this.sendAll(), WITHDRAWAL_REQUESTS.repeatMs);
+    this.#timer = setInterval(() => void this.sendAll(), WITHDRAWAL_REQUESTS.repeatMs);
     this.#timer.unref();
-    this.sendAll();
+    void this.sendAll();
   }
 
   async stop(): Promise<void> {
@@ -94,23 +100,32 @@ export class SentRequests implements Component {
       return { kind: KIND, key: request.id, value: { request }, author };
     });
     if (requests.length > 0) await edits.write(...requests);
-    this.sendAll();
+    void this.sendAll();
     return requests.length;
   }
 
-  /** Polls all open requests sequentially. */
-  sendAll(): void {
-    this.#round = this.#round.then(async () => {
-      for (const sent of this.all()) {
-        if (this.#stopped.signal.aborted) return;
-        if (isOpen(sent, this.#parts.nowMs())) await this.#send(sent);
-      }
-    });
+  /** Polls all due requests sequentially. Never rejects. */
+  sendAll(): Promise<void> {
+    this.#round = this.#round.then(() => this.#sendDue());
+    return this.#round;
   }
 
-  async #send({ request, author, answer: before }: SentRequest): Promise<void> {
-    const { calls, signer, edits, logger } = this.#parts;
+  async #sendDue(): Promise<void> {
+    // Confirmations must not delay new requests by waiting for the same peer again and again.
+    const failing = new Set<string>();
+    for (const sent of this.all()) {
+      if (this.#stopped.signal.aborted) return;
+      const { id, to } = sent.request;
+      if (sent.answer?.state === "accepted" && failing.has(to)) continue;
+      if (isDue(sent, this.#answeredMs.get(id), this.#parts.nowMs()) && !(await this.#send(sent))) failing.add(to);
+    }
+  }
+
+  /** @returns whether the peer answered */
+  async #send({ request, author, answer: before }: SentRequest): Promise<boolean> {
+    const { calls, signer, edits, logger, nowMs } = this.#parts;
     const { id, to } = request;
+    const wasAccepted = before?.state === "accepted";
     const { nodeId, serviceKey } = signer();
     // The identity may have moved since.
     const body = signWithdrawalRequest({ ...request, from: nodeId }, serviceKey);
@@ -120,18 +135,24 @@ export class SentRequests implements Component {
       const answered = await calls.json(to, call, { maxBytes: WITHDRAWAL_REQUESTS.responseBytes, signal });
       const answer = responseIn(answered);
       this.#errors.delete(id);
-      if (JSON.stringify(answer) === JSON.stringify(before)) return;
-      await edits.write({ kind: KIND, key: id, value: { request, answer }, author });
+      // A peer forgets old requests, and then no longer has their content.
+      const isSame = (wasAccepted && answer.state === "not-held") || JSON.stringify(answer) === JSON.stringify(before);
+      if (!isSame) await edits.write({ kind: KIND, key: id, value: { request, answer }, author });
+      this.#answeredMs.set(id, nowMs());
+      return true;
     } catch (error) {
-      if (this.#stopped.signal.aborted) return;
+      if (this.#stopped.signal.aborted || wasAccepted) return false;
       this.#errors.set(id, error instanceof Error ? error.message : String(error));
       logger.info({ peer: to, err: error }, "a withdrawal request has no response yet");
+      return false;
     }
   }
 }
 
-function isOpen({ request, answer }: SentRequest, nowMs: number): boolean {
-  return (answer === undefined || answer.state === "received") && request.at > nowMs - EXPIRY_MS;
+function isDue({ request, answer }: SentRequest, answeredMs: number | undefined, nowMs: number): boolean {
+  if (request.at <= nowMs - EXPIRY_MS) return false;
+  if (answer?.state === "accepted") return answeredMs === undefined || nowMs - answeredMs >= CONFIRM_MS;
+  return answer === undefined || answer.state === "received";
 }
 
 /** @throws {Error} that explains why the response is unusable */

@@ -54,7 +54,7 @@ export const withdrawalRequestPageRoutes: FastifyPluginAsyncTypebox<WithdrawalRe
 
   app.post(`${WITHDRAWAL_REQUESTS_PATH}/ask`, FORM_ROUTE, async (request, reply) => {
     requireRole(callerOf(request), "administrator");
-    sent.sendAll();
+    void sent.sendAll();
     return reply.redirect(WITHDRAWAL_REQUESTS_PATH, 303);
   });
 
