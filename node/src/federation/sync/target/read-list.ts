@@ -54,7 +54,13 @@ export async function readList(reading: ListReading, signal: AbortSignal): Promi
     const last = await readPages(reading, "changes", signal);
     const detectsRollback = last?.detects_rollback;
     if (last !== undefined && !needsComparison) return { isComplete: false, detectsRollback };
-    if (await compare(reading, signal)) {
+    const isCompared = await compare(reading, signal).catch((error: unknown) => {
+      // After a start, all targets compare at once. The cursor is valid, so the peer's limit must not stop the copying.
+      if (last !== undefined && error instanceof SyncError && error.code === "PEER_BUSY") return undefined;
+      throw error;
+    });
+    if (isCompared === undefined) return { isComplete: false, detectsRollback };
+    if (isCompared) {
       const after = last ?? (await readPages(reading, "changes", signal));
       return { isComplete: true, detectsRollback: after?.detects_rollback };
     }
