@@ -120,6 +120,7 @@ export interface ListedFile
   extends Pick<CatalogBlob, "collection" | "hash" | "filename" | "size" | "format" | "compression"> {
   /** Time of the first record, or else when the file was received; RFC 3339. */
   readonly createdAt: string;
+  readonly fault?: FileFault | undefined;
 }
 
 export interface BlobQueries {

@@ -3,7 +3,9 @@ import { randomBytes } from "node:crypto";
 import { cp, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { EXIT_CODES } from "../../../node/src/contract/exit-codes.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
+import { runNodeCommand } from "../../testkit/node-command.ts";
 import {
   SYNC_TIMEOUT_MS,
   type SyncNode,
@@ -103,8 +105,15 @@ test("lost files are refused, reported and not counted, also after a restart, un
     await using archive = new NodeArchive(b.node);
     expect((await archive.upload(FILES.small.bytes)).status).toBe(200);
     expect((await archive.get("/api/v1/damaged-files")).json).toMatchObject({ count: ALL.length - 1 });
+    const { files } = (await archive.get("/wasapi/v1/webdata")).json as { files: { fault?: string }[] };
+    expect([files.length, files.filter(({ fault }) => fault !== undefined).length]).toEqual([6, 5]);
+    expect((await archive.get("/default/", { accept: "text/html" })).text).toContain("5 files missing or damaged");
     expect((await archive.withToken("none").get("/api/v1/damaged-files")).status).toBe(401);
   }
+  const verified = await runNodeCommand("verify", "--data", b.dataDir);
+  expect(verified.exitCode).toBe(EXIT_CODES.damaged);
+  expect(verified.stdout).toMatch(/^6 files checked, 5 found missing or damaged\nnot repaired yet:\n/);
+  expect(verified.stdout).toMatch(new RegExp(`${FILES.deleted.sha256} +missing`));
   await untilCopied(b, 1);
   await a.start();
   await untilIntact(b, ALL);

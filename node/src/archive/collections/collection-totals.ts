@@ -3,12 +3,16 @@ import type { CatalogTotals } from "../catalog/calls.ts";
 
 export interface CollectionTotals {
   readonly files: number;
+  /** How many of the files are missing or damaged. */
+  readonly lostFiles: number;
   readonly captures: number;
   readonly bytes: number;
   /** Years of the oldest and the newest capture; absent when none has a date. */
   readonly from: string | undefined;
   readonly to: string | undefined;
 }
+
+export type CountedTotals = CatalogTotals & Pick<CollectionTotals, "lostFiles">;
 
 export interface TotalsService {
   /** By the name of the collection; those without a file are missing. Up to a minute old. */
@@ -21,7 +25,7 @@ const KEPT_PER_READ_MS = 100;
 const READ_MS = 20_000;
 
 export function createTotals(
-  read: (signal: AbortSignal) => Promise<readonly CatalogTotals[]>,
+  read: (signal: AbortSignal) => Promise<readonly CountedTotals[]>,
   monotonicMs: () => number,
 ): TotalsService {
   let kept: { readonly answer: ReturnType<TotalsService["totals"]>; untilMs: number } | undefined;
@@ -48,6 +52,6 @@ export function createTotals(
   };
 }
 
-function totalsOf({ files, captures, bytes, firstTime, lastTime }: CatalogTotals): CollectionTotals {
-  return { files, captures, bytes, from: firstTime?.slice(0, 4), to: lastTime?.slice(0, 4) };
+function totalsOf({ files, lostFiles, captures, bytes, firstTime, lastTime }: CountedTotals): CollectionTotals {
+  return { files, lostFiles, captures, bytes, from: firstTime?.slice(0, 4), to: lastTime?.slice(0, 4) };
 }

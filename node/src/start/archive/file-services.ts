@@ -3,6 +3,7 @@ import type { BlobContents, BlobInfo, HoldingQueries, Inventory } from "../../ar
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { FeedEpochs } from "../../archive/catalog/feed-epochs.ts";
+import type { CountedTotals } from "../../archive/collections/collection-totals.ts";
 import type { IngestService } from "../../archive/ingest/ingest-service.ts";
 import type { VolumeWatch } from "../../archive/ingest/volume-watch.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
@@ -62,6 +63,19 @@ export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob):
   if (setAside !== undefined)
     return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };
   return { ...info, state: sequence <= fullText.searchableUpTo() ? "searchable" : "captured" };
+}
+
+const HASHES_PER_CALL = 1_000;
+
+export async function catalogTotals({ index, integrity }: FileEngines, signal: AbortSignal): Promise<CountedTotals[]> {
+  const { hashes } = integrity.damaged;
+  const lost = new Map<string, number>();
+  for (let at = 0; at < hashes.length; at += HASHES_PER_CALL) {
+    const files = await index.read("filesOf", hashes.slice(at, at + HASHES_PER_CALL), signal);
+    for (const { collection } of files) lost.set(collection, (lost.get(collection) ?? 0) + 1);
+  }
+  const totals = await index.read("totals", undefined as never, signal);
+  return totals.map((each) => ({ ...each, lostFiles: lost.get(each.collection) ?? 0 }));
 }
 
 /** Each entry takes about 2 µs, during which lookups wait for the thread. */

@@ -23,7 +23,14 @@ import type { PackageSigner } from "../../protocol/package-signature.ts";
 import { createPackageService } from "../../replay/wacz/wacz-export.ts";
 import { createCaptureRecords } from "../../replay/warc-records.ts";
 import { captureServices } from "./capture-services.ts";
-import { blobContents, type FileEngines, heldFileQueries, infoOf, storedFiles } from "./file-services.ts";
+import {
+  blobContents,
+  catalogTotals,
+  type FileEngines,
+  heldFileQueries,
+  infoOf,
+  storedFiles,
+} from "./file-services.ts";
 import type { FullText } from "./full-text.ts";
 import { sharedJournal } from "./shared-journal.ts";
 
@@ -51,7 +58,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     withdrawnPages: pageWithdrawalService(engines),
     blobs: blobQueries(engines),
     collections: createTotals(
-      (signal) => index.read("totals", undefined as never, signal),
+      (signal) => catalogTotals(engines, signal),
       () => performance.now(),
     ),
     collectionList: engines.collectionList,
@@ -188,7 +195,11 @@ function blobQueries(engines: Engines): BlobQueries {
   return {
     files: async (requested, signal) => {
       const { count, files } = await index.read("filesOfTime", requested, signal);
-      return { count, files: files.map((blob) => ({ ...blob, createdAt: createdAt(blob) })) };
+      const faultOf = (hash: string) => engines.integrity.damaged.find(hash)?.fault;
+      return {
+        count,
+        files: files.map((blob) => ({ ...blob, createdAt: createdAt(blob), fault: faultOf(blob.hash) })),
+      };
     },
     blob: async (collection, hash, signal) => {
       const blob = await index.read("blob", { collection, hash }, signal);

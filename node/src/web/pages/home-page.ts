@@ -61,10 +61,11 @@ export function accessMark(access: ShownCollection["access"], language: Language
   return access === "Public" ? undefined : html` <span class="mark">${TEXTS[language].access[access]}</span>`;
 }
 
-export function summary({ files, captures, bytes, from, to }: CollectionTotals, language: Language): Html {
+export function summary({ files, lostFiles, captures, bytes, from, to }: CollectionTotals, language: Language): Html {
   const t = TEXTS[language];
   if (files === 0) return html`<p class="facts">${t.empty}</p>`;
   const facts = [t.captures(captures), t.files(files), FORMATS[language].size(bytes)];
+  if (lostFiles > 0) facts.push(t.lost(t.files(lostFiles)));
   if (from !== undefined && to !== undefined)
     facts.push(from === to ? t.collectedIn(from) : t.collectedBetween(from, to));
   return html`<p class="facts">${joined(facts)}</p>`;

@@ -15,7 +15,7 @@ import type { CallerOf } from "../requests/authenticate.ts";
 import { originOf } from "../requests/request-origin.ts";
 import { deadlineSignal } from "../requests/request-signal.ts";
 import { periodIn, typedDate } from "../requests/typed-date.ts";
-import { ProblemReplies } from "../responses/schemas.ts";
+import { FileFaultSchema, ProblemReplies } from "../responses/schemas.ts";
 
 export interface WasapiRoutesOptions {
   readonly blobs: Pick<BlobQueries, "files">;
@@ -83,6 +83,7 @@ const Reply = Type.Object({
       "collection-name": Type.String(),
       crawl: Type.Optional(Type.Integer({ minimum: 0, description: "Id of the crawl that the file is named after" })),
       "crawl-time": Type.String({ description: "Time of the first record, or else when the file was received" }),
+      fault: Type.Optional(FileFaultSchema),
     }),
   ),
 });
@@ -167,7 +168,7 @@ function boundsOf(query: Static<typeof Query>): { readonly from?: number; readon
 const PLAIN_NAME = /^[^./\\][^/\\]*\.w?arc(\.gz|\.zst)?$/i;
 
 function shape(file: ListedFile, others: Checksums | undefined, origin: string): Static<typeof Reply>["files"][number] {
-  const { hash, filename = "", size, collection, format, createdAt } = file;
+  const { hash, filename = "", size, collection, format, createdAt, fault } = file;
   const crawl = crawlOf(filename);
   return {
     filename: PLAIN_NAME.test(filename) ? filename : fileName(hash, file),
@@ -178,6 +179,7 @@ function shape(file: ListedFile, others: Checksums | undefined, origin: string):
     collection: wasapiIdOf(collection),
     "collection-name": collection,
     ...(crawl === undefined ? {} : { crawl }),
+    ...(fault === undefined ? {} : { fault }),
     locations: [`${origin}/api/v1/collections/${collection}/warcs/${hash}/content`],
   };
 }

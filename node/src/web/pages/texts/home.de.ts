@@ -18,6 +18,7 @@ export const de: typeof en = {
   empty: "Noch keine Dateien",
   captures: (captures) => count(captures, "Aufnahme", "Aufnahmen"),
   files: (files) => count(files, "Datei", "Dateien"),
+  lost: (files) => `${files} verloren oder beschädigt`,
   collectedIn: (year) => `gesammelt ${year}`,
   collectedBetween: (from, to) => `gesammelt ${from} bis ${to}`,
 };

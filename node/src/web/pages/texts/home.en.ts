@@ -16,6 +16,7 @@ export const en = {
   empty: "No files yet",
   captures: (captures: number) => count(captures, "capture", "captures"),
   files: (files: number) => count(files, "file", "files"),
+  lost: (files: string) => `${files} missing or damaged`,
   collectedIn: (year: string) => `collected in ${year}`,
   collectedBetween: (from: string, to: string) => `collected ${from} to ${to}`,
 };

@@ -94,7 +94,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
   );
 };
 
-const NOTHING = { files: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
+const NOTHING = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined, to: undefined };
 
 /** The target for the input: a search for words, or a URL at the timestamp that the reader was viewing. */
 function placeOf(collection: string, typed: string, at: string | undefined): string {
