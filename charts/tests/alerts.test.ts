@@ -92,6 +92,7 @@ const CASES: Readonly<Record<string, Case>> = {
     after: 16,
   },
   ArchiveSourceFails: over(`archivestream_source_up{source="crawler",${POD}}`, "0x200", "1x200", 121),
+  ArchiveCrawlsFailed: trouble("CrawlsFailed", 16),
   ArchiveOperatorHotLoop: over(controller("archivestream_hotloop_total", "archive-node"), "0 0 1 2 3 4", "0x10", 5),
   // One failure in five minutes: alone, and among many successful reconciles.
   ArchiveOperatorReconcileErrors: {

@@ -49,6 +49,8 @@ export const ANNOTATIONS = {
    * replaced.
    */
   podsHash: `${GROUP}/pods-hash`,
+  /** On a StatefulSet: digest of the restrictions in the configuration that its pod template names. */
+  restrictionsHash: `${GROUP}/restrictions-hash`,
   /** On a StatefulSet whose pod exceeds a quota: when the operator last made Kubernetes try again. */
   retriedAt: `${GROUP}/retried-at`,
   /** On an ArchiveNode and its claims after a promotion, by the operator: which pod is the primary, as JSON. */

@@ -7,11 +7,11 @@ import { LABELS } from "@archivestream/crds";
 import { Cluster, type KubeObject, UserError } from "./cluster.ts";
 import { primaryPod, promote } from "./promote.ts";
 import { type UploadOutcome, type UploadResponse, uploadOutcome } from "./upload-outcome.ts";
-import { linesOf, why } from "./why.ts";
+import { archiveProblems, linesOf, why } from "./why.ts";
 
 const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kubeconfig FILE]
 
-  status [-A]                        archives, peers and policies, and why any of them is not ready
+  status [-A]                        archives, peers and policies, and their problems
   why KIND/NAME                      why an object is not ready, down to the cause, and what to do
   why SHA256                         why a file was not copied
   upload ARCHIVE FILE... [-c NAME]   stores WARC, ARC and WACZ files; -c: the collection, default: the first one
@@ -34,7 +34,7 @@ async function status(cluster: Cluster, allNamespaces: boolean): Promise<number>
     return [
       allNamespaces ? `${object.metadata.namespace}/${name}` : name,
       isReady,
-      isReady === "True" ? "" : `${reason} ${message}`,
+      isReady === "True" ? warningsOf(object) : `${reason} ${message}`,
     ];
   });
   const widths = [0, 1].map((column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
@@ -43,6 +43,11 @@ async function status(cluster: Cluster, allNamespaces: boolean): Promise<number>
     process.stdout.write(`${line.trimEnd()}\n`);
   }
   return 0;
+}
+
+function warningsOf(object: KubeObject): string {
+  const problems = object.kind === "ArchiveNode" ? archiveProblems(object) : [];
+  return problems.map(({ type, reason, message }) => `${type}: ${message || reason}`).join("; ");
 }
 
 function readyOf({ status: { conditions = [] } = {} }: KubeObject) {

@@ -72,6 +72,16 @@ async function explain(cluster: Cluster, kind: Kind, object: KubeObject): Promis
   return { object: name, facts, causes: await kind.causes(cluster, object) };
 }
 
+/** The known problems of an archive, including those that leave it ready, such as a failed crawl or backup. */
+export function archiveProblems({ status }: KubeObject): readonly Condition[] {
+  return (status?.conditions ?? []).filter(
+    (condition) =>
+      condition.type !== "Reconciling" &&
+      condition.status !== "Unknown" &&
+      isUnhealthy(ARCHIVE_NODE_CONDITIONS, condition),
+  );
+}
+
 /** Some conditions are present only while something is wrong. */
 function isUnhealthy(conditions: Conditions, { type, status }: Condition): boolean {
   const isProblemWhenTrue = conditions[type]?.meaning.startsWith("Present and True only") === true;

@@ -17,7 +17,8 @@ let world: OperatorEnv;
 
 beforeAll(async () => {
   world = cleanUp.use(await operatorEnv({ namespace: NAMESPACE, ...WAIT }));
-  await world.startOperator();
+  const { standIn } = await world.startOperator();
+  standIn.objectStore = { isWell: false, message: "the bucket refuses" };
   await world.create("lost", { podTemplate: { nodeSelector: { disk: "sdd" } } });
   await world.ready("library");
 });
@@ -36,6 +37,15 @@ test("status lists all objects, and why they are not ready", async () => {
   const lines = (await archive("status")).split("\n");
   expect(lines).toContainEqual(expect.stringMatching(/^archivenode\/library +True$/));
   expect(lines).toContainEqual(expect.stringMatching(/^archivenode\/lost +False +\w+ /));
+});
+
+test("status shows the problems of an archive that is ready", async () => {
+  await world.create("bucketless", {
+    storage: { objectStore: { endpoint: "https://s3.example.org", bucket: "files" } },
+  });
+  const shows = async () =>
+    /^archivenode\/bucketless +True +ObjectStoreHealthy: .*refuses/m.test(await archive("status"));
+  await waitUntil("the problem", shows, WAIT);
 });
 
 test("why names the pod behind an archive that is not ready, and why it cannot be scheduled", async () => {

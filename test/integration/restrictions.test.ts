@@ -106,6 +106,24 @@ test("so they do if the API server rejects the StatefulSet, as does a block", as
   await world.ready("alpha");
 });
 
+test("a rejected change that restricts nothing restarts no pod, and changes nothing when it is retried", async () => {
+  const pod = (await world.get("Pod", "alpha-0"))?.metadata.uid;
+  await edit({ logLevel: "warn", resources: { requests: { memory: "2Gi" }, limits: { memory: "1Gi" } } });
+  await world.reason("alpha", "ConfigSynced", "SpecNotApplied");
+  // Each reconcile tries the rejected StatefulSet again, so requests cannot be counted.
+  const versions = async () => {
+    await world.quiet();
+    const children = await Promise.all([world.get("StatefulSet", "alpha"), world.get("ConfigMap", "alpha-config")]);
+    return children.map((child) => child?.metadata.resourceVersion);
+  };
+  const before = await versions();
+  await world.nudge("alpha");
+  expect(await versions()).toEqual(before);
+  expect((await world.get("Pod", "alpha-0"))?.metadata.uid).toBe(pod);
+  await edit({ resources: null });
+  await world.ready("alpha");
+});
+
 test("a block applies although an older object approves the same archive", async () => {
   await objects.peer("second", { nodeID: idOf("d"), endpoints: ENDPOINTS, admission: "Blocked" });
   await waitUntil("the block", async () => (await objects.trust("alpha")).revoked.includes(idOf("d")), WAIT);

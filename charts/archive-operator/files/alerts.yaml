@@ -153,6 +153,14 @@
     summary: The source {{ $labels.source }} of {{ $labels.pod }} cannot be read
     description: >-
       Its new files are not imported. The condition Available of the ArchiveNode says why.
+- alert: ArchiveCrawlsFailed
+  expr: max by (node) (archivestream_node_trouble{type="CrawlsFailed"}) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations:
+    summary: The last run of a crawl of ArchiveNode {{ $labels.node }} captured nothing
+    description: >-
+      The condition CrawlsFailed names the crawl and the cause; the archive's page /crawls has its report.
 - alert: ArchiveOperatorHotLoop
   expr: sum by (controller) (increase(archivestream_hotloop_total[1h])) > 0
   labels: { severity: warning }

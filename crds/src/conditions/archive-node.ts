@@ -24,6 +24,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
     reasons: {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
+      CrawlsFailed: "The archive is running, but a crawl captured nothing. See the CrawlsFailed condition.",
       Hibernated: "`spec.replicas` is 0: no pod runs, and the volumes are kept. Raise it to wake the node.",
       AddressPending:
         "`spec.endpoint.service.type` is LoadBalancer and the Service has no address yet. The archive is reachable inside the cluster. If the cluster has no load balancer controller, choose another type.",

@@ -199,6 +199,7 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
 
   const notifications = new Notifications({
     config,
+    state,
     logger,
     now,
     watched: async () => ({

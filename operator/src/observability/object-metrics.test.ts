@@ -111,6 +111,12 @@ test("unhealthy archives are listed by condition type, at most a hundred per typ
   expect(await named()).toHaveLength(100);
 });
 
+test("a ready archive with a failed crawl is listed", async () => {
+  const conditions = ["Ready", "CrawlsFailed"].map((type) => ({ type, status: "True" }));
+  const { lines } = setUp({ nodes: [{ ...node("x", "True"), status: { conditions } } as unknown as ArchiveNode] });
+  expect(await lines()).toContain('archivestream_node_trouble{node="a/x",type="CrawlsFailed"} 1');
+});
+
 test("read replicas that stopped replicating are unhealthy, and those that are catching up are not", async () => {
   const withReplicas = (name: string, reason: string) => {
     const conditions = [

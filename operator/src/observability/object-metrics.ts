@@ -118,6 +118,7 @@ const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> =
   RedisHealthy: ["False"],
   OpenSearchHealthy: ["False"],
   ReplicasSynced: ["False"],
+  CrawlsFailed: ["True"],
 } satisfies Partial<Record<ArchiveNodeConditionType, readonly string[]>>;
 
 function isUnhealthy({ type, status, reason }: ConditionSummary): boolean {

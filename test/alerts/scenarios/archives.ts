@@ -6,6 +6,7 @@ import { SCRUB_PACE } from "../../../node/src/federation/sync/repair/scrub.ts";
 import { testAuthority } from "../../testkit/certificate-authority.ts";
 import { put } from "../../testkit/operator-installation.ts";
 import { sampleFile } from "../../testkit/uploads.ts";
+import { startWebsite } from "../../testkit/website.ts";
 import type { MonitoredCluster } from "../monitored-cluster.ts";
 import type { Scenarios } from "./scenario.ts";
 
@@ -93,6 +94,18 @@ export const ARCHIVE_FAULTS: Scenarios = {
     await volume.fill(0.08 * 2 ** 30);
     await alert.fires({ namespace: place.namespace, pod: "alpha-0" });
     await place.change("alpha", { storage: { size: "2Gi" } });
+    await alert.resolves();
+  },
+
+  ArchiveCrawlsFailed: async ({ alert, place }) => {
+    await using site = await startWebsite({ "/": "<p>a page</p>" });
+    await place.archive("alpha");
+    await alert.isSilent();
+    await place.change("alpha", { crawl: [{ name: "moved", seeds: [`${site.url}/missing`] }] });
+    await place.becomes("alpha", "CrawlsFailed", "True");
+    await alert.fires({ node: `${place.namespace}/alpha` });
+    await place.change("alpha", { crawl: [{ name: "site", seeds: [`${site.url}/`] }] });
+    await place.reason("alpha", "Ready", "Ready");
     await alert.resolves();
   },
 

@@ -8,6 +8,7 @@ import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/config-schema.ts";
+import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { noticesOf, type Watched } from "./notices.ts";
 import { Notifications } from "./notifications.ts";
@@ -107,6 +108,7 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
   await writeFile(webhookFile, `http://127.0.0.1:${await portOf(web)}/hook\n`);
   await writeFile(serverFile, `smtp://127.0.0.1:${await portOf(mail)}\n`);
   let watched = QUIET;
+  const state = new NodeState();
   const notifications = new Notifications({
     config: {
       name: "library",
@@ -114,6 +116,7 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
       notifications: { webhookFile, email: { serverFile, from: "archive@example.org", to: ["ann@example.org"] } },
     },
     watched: async () => watched,
+    state,
     logger: createLogger("error", "test"),
     now: () => new Date(),
   });
@@ -122,7 +125,10 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     const away = { nodeID: "a".repeat(64), state: "dead" } as Watched["peers"]["peers"][number];
     const backup = { begun: "2026-01-01T00:00:00Z", result: "Failed", message: "the bucket is full" } as const;
     watched = { ...QUIET, backup, peers: { peers: [away], addresses: [] } };
-    for (let checks = 0; checks < 9; checks += 1) await notifications.check();
+    await notifications.check();
+    expect(state.message).toMatch(/^the last notification by webhook could not be sent: .* status 503$/);
+    for (let checks = 1; checks < 9; checks += 1) await notifications.check();
+    expect(state.message).toBe("");
     expect(posted).toMatchObject([{ event: "backup-failed", text: "A backup failed: the bucket is full" }]);
     expect(posted[0]).toHaveProperty("url", "https://archive.example.org/state");
     expect(mails).toHaveLength(1);
@@ -137,6 +143,23 @@ test("a failed backup is sent once, by e-mail and by a webhook that fails at fir
     mail.close();
   }
 }, 60_000);
+
+test("the status names a webhook that cannot be reached without its secret URL", async () => {
+  await using folder = await tempDir("notifications");
+  await using web = createServer((socket) => socket.destroy());
+  const webhookFile = join(folder.path, "webhook");
+  await writeFile(webhookFile, `http://127.0.0.1:${await portOf(web)}/hook/TOKEN`);
+  const state = new NodeState();
+  await new Notifications({
+    config: { name: "library", notifications: { webhookFile } },
+    watched: async () => ({ ...QUIET, backup: { problem: "wrong key" } }),
+    state,
+    logger: createLogger("error", "test"),
+    now: () => new Date(),
+  }).check();
+  expect(state.message).toContain("the webhook cannot be reached");
+  expect(state.message).not.toContain("TOKEN");
+});
 
 test.each([
   [{ problem: "wrong key" }, "Backups will fail: wrong key"],

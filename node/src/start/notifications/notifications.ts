@@ -3,7 +3,9 @@ import { readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
+import { PeerError } from "../../platform/outgoing/errors.ts";
 import { WebClient } from "../../platform/outgoing/web-client.ts";
 import { heloNameOf } from "./helo-name.ts";
 import { type Notice, noticesOf, type Watched } from "./notices.ts";
@@ -12,6 +14,7 @@ import { webhookPayload } from "./webhook-payloads.ts";
 export interface NotificationParts {
   readonly config: Pick<NodeConfig, "name" | "notifications" | "publicUrl">;
   readonly watched: () => Promise<Watched>;
+  readonly state: Pick<NodeState, "note">;
   readonly logger: Logger;
   readonly now: () => Date;
 }
@@ -23,11 +26,14 @@ const SEND_MS = 60_000;
 /** Failures in a row after which a channel's queue is dropped: half an hour. */
 const MAX_FAILURES = 60;
 const MAX_QUEUED = 1_000;
+const CAUSE_CHARS = 200;
 
 interface Channel {
   readonly name: "webhook" | "e-mail";
   readonly send: (notice: Notice) => Promise<void>;
   readonly queue: Notice[];
+  /** Shows the last failure in the status, until a notification is sent. */
+  readonly report: ReturnType<NodeState["note"]>;
   failures: number;
 }
 
@@ -46,7 +52,13 @@ export class Notifications implements Component {
     this.#parts = parts;
     this.#createdMs = parts.now().getTime();
     const { webhookFile, email } = parts.config.notifications ?? {};
-    const channel = (name: Channel["name"], send: Channel["send"]): Channel => ({ name, send, queue: [], failures: 0 });
+    const channel = (name: Channel["name"], send: Channel["send"]): Channel => ({
+      name,
+      send,
+      queue: [],
+      report: parts.state.note(),
+      failures: 0,
+    });
     this.#channels = [
       ...(webhookFile === undefined ? [] : [channel("webhook", (notice) => this.#post(webhookFile, notice))]),
       ...(email === undefined ? [] : [channel("e-mail", (notice) => this.#mail(email, notice))]),
@@ -94,11 +106,14 @@ export class Notifications implements Component {
         await channel.send(notice);
         queue.shift();
         channel.failures = 0;
+        channel.report(undefined);
       } catch (error) {
         channel.failures += 1;
         const dropped = channel.failures % MAX_FAILURES === 0 ? queue.splice(0).length : 0;
         const fields = { err: error, channel: name, notice: notice.text, dropped };
         this.#parts.logger.warn(fields, "a notification could not be sent");
+        const cause = (error instanceof Error ? error.message : String(error)).slice(0, CAUSE_CHARS);
+        channel.report(`the last notification by ${name} could not be sent: ${cause}`);
         return;
       }
     }
@@ -121,6 +136,8 @@ export class Notifications implements Component {
       const response = await client.send({ method: "POST", url, headers, body }, signal);
       await response.body.dump();
       if (response.status >= 300) throw new Error(`the webhook responded with status ${response.status}`);
+    } catch (error) {
+      throw withoutUrl(error);
     } finally {
       await client.close();
     }
@@ -150,4 +167,10 @@ export class Notifications implements Component {
     const { publicUrl } = this.#parts.config;
     return publicUrl && `${publicUrl}${event.startsWith("crawl-") ? "/crawls" : "/state"}`;
   }
+}
+
+/** The URL of a webhook is a secret, which must appear neither in the log nor in the status. */
+function withoutUrl(error: unknown): unknown {
+  if (!(error instanceof PeerError)) return error;
+  return new Error(`the webhook cannot be reached: ${"reason" in error.details ? error.details.reason : error.code}`);
 }

@@ -110,6 +110,7 @@ export function observedStatefulSet(object: StatefulSetObject): ObservedStateful
     claim: claimTemplate(spec.volumeClaimTemplates?.[0]?.spec ?? {}),
     image: spec.template?.spec?.containers?.[0]?.image ?? "",
     configDigest: spec.template?.metadata?.annotations?.[ANNOTATIONS.configHash],
+    restrictionsDigest: metadata.annotations?.[ANNOTATIONS.restrictionsHash],
     podsHash: metadata.annotations?.[ANNOTATIONS.podsHash],
     retriedAt: metadata.annotations?.[ANNOTATIONS.retriedAt],
     upToDate: status?.observedGeneration === metadata.generation,

@@ -29,6 +29,8 @@ export interface ObservedStatefulSet {
   readonly image: string;
   /** Digest of the configuration in the pod template. */
   readonly configDigest?: string | undefined;
+  /** Digest of the restrictions in that configuration; absent where an older release applied it. */
+  readonly restrictionsDigest?: string | undefined;
   /** Digest of these pods; absent where an older release applied them. */
   readonly podsHash?: string | undefined;
   /** RFC 3339: when the operator last made the StatefulSet controller retry a pod that exceeded a quota. */

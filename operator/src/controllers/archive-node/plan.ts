@@ -22,11 +22,13 @@ import {
 } from "./resources/browser.ts";
 import { certificate } from "./resources/certificate.ts";
 import { networkPolicy } from "./resources/network-policy.ts";
+import { nodeConfig } from "./resources/node-config.ts";
 import { timeoutsRefusal, withTimeouts } from "./resources/route-timeouts.ts";
 import { httpRoute, isRouted, tlsRoute } from "./resources/routes.ts";
 import { clientService, headlessService, readService, serviceMonitor } from "./resources/services.ts";
 import { podDisruptionBudget, serviceAccount, statefulSet } from "./resources/stateful-set.ts";
 import { configConfigMap, federationConfigMap, trustSecret } from "./resources/stored-documents.ts";
+import { restrictionsDigest } from "./restrictions/restricted-config.ts";
 import { claimTemplateFor, planGrowth, type VolumeGrowth } from "./volumes/volume-growth.ts";
 
 export interface Plan {
@@ -123,7 +125,11 @@ function statefulSetOf({ node, observed, documents }: Omit<PlanInput, "settings"
     replicas: replicasNow(node, observed),
     claim: claimTemplateFor(node.storage, observed, growth),
   });
-  const annotations = { ...set.metadata.annotations, [ANNOTATIONS.podsHash]: documentDigest(set["spec"]) };
+  const annotations = {
+    ...set.metadata.annotations,
+    [ANNOTATIONS.podsHash]: documentDigest(set["spec"]),
+    [ANNOTATIONS.restrictionsHash]: restrictionsDigest(nodeConfig(node)),
+  };
   return { ...set, metadata: { ...set.metadata, annotations } };
 }
 

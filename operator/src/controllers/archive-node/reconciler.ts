@@ -38,6 +38,7 @@ import { type PromotionStep, planPromotion } from "./promotion/promotion.ts";
 import { copyPrimaryToClaims, newerOnClaims, recordPrimary } from "./promotion/promotion-effects.ts";
 import { combinedArchive } from "./readers/combined-archive.ts";
 import { planCacheResize, withReaders } from "./readers/plan.ts";
+import { readersName } from "./readers/reader-names.ts";
 import type { ReferencedSecrets, References } from "./references/references.ts";
 import { missingClaims, withoutSourcesOn } from "./references/source-claims.ts";
 import { requeueMs } from "./requeue.ts";
@@ -280,7 +281,11 @@ async function applyChildren(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { children, caches } = deps;
-  await awaitAll(planned.apply.map((child) => applyChild(children, node, child, signal)));
+  // Readers must not be restarted for a configuration that could not be stored.
+  const isReaders = ({ kind, metadata }: Child) => kind === "StatefulSet" && metadata.name === readersName(node.name);
+  const prerequisites = planned.apply.filter((child) => !isReaders(child));
+  await awaitAll(prerequisites.map((child) => applyChild(children, node, child, signal)));
+  for (const readers of planned.apply.filter(isReaders)) await children.apply(readers, signal);
   // The restart time is read right before the apply, which would otherwise undo a later `kubectl rollout restart`.
   if (planned.pods !== undefined) await children.apply(withRestart(planned.pods, restartedAt(node, caches)), signal);
   await awaitAll(planned.remove.map((child) => children.remove(child, signal)));

@@ -42,7 +42,7 @@ export function readersStatefulSet({ node, primary, claim }: ReadersInput): Chil
     ...primary,
     metadata: {
       ...childMetadata(node, readersName(node.name)),
-      annotations: { [ANNOTATIONS.podsHash]: documentDigest(template) },
+      annotations: { ...primary.metadata.annotations, [ANNOTATIONS.podsHash]: documentDigest(template) },
     },
     spec: {
       ...spec,

@@ -21,7 +21,7 @@ import { nodeConfig } from "../resources/node-config.ts";
 import { configConfigMap, federationConfigMap, trustSecret } from "../resources/stored-documents.ts";
 import type { Restrictions } from "../status/sync-conditions.ts";
 import { schemaProblem } from "../valid-members.ts";
-import { hasRestrictions, invalidExclusions, restrictedConfig } from "./restricted-config.ts";
+import { hasRestrictions, invalidExclusions, restrictedConfig, restrictionsDigest } from "./restricted-config.ts";
 
 interface Deps {
   readonly client: KubeClient;
@@ -51,7 +51,7 @@ export async function enforceRestrictions(
   const wanted = nodeConfig(node);
   const invalid = invalidExclusions(wanted);
   try {
-    return { invalid, configDigest: await restrictPods(deps, archive, wanted, signal) };
+    return { invalid, configDigests: await restrictPods(deps, archive, wanted, signal) };
   } catch (error) {
     return {
       invalid,
@@ -60,13 +60,13 @@ export async function enforceRestrictions(
   }
 }
 
-/** @returns the digest of the configuration that the pods must run; undefined if any will do */
+/** @returns the digests of the configurations that have the restrictions; undefined if any will do */
 async function restrictPods(
   { client, children }: Deps,
   { node, observed }: Archive,
   wanted: NodeConfig,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<readonly string[] | undefined> {
   const { namespace } = node;
   const names = childNames(node.name);
   const map = await client.get<ConfigMapObject>(RESOURCES.ConfigMap, { namespace, name: names.config }, signal);
@@ -78,16 +78,23 @@ async function restrictPods(
     const found = schemaProblem("config", NodeConfigSchema, restricted);
     if (found !== undefined) throw new Error(`${found.path} ${found.problem}`);
     await children.apply(configConfigMap(node, configText), signal);
-  } else if (!hasRestrictions(restricted)) return undefined;
+  }
   const sets = [
     { name: names.statefulSet, set: observed.statefulSet },
     { name: readersName(node.name), set: observed.readers?.statefulSet },
-  ];
+  ].flatMap(({ name, set }) => (set === undefined || set.configDigest === configDigest ? [] : { name, ...set }));
+  // The ConfigMap is applied before the pods, so it may have other changes, for which no pod is restarted.
+  const digest = restrictionsDigest(restricted);
+  const isNeeded = configText !== text || hasRestrictions(restricted);
+  const outdated = sets.filter((set) =>
+    set.restrictionsDigest === undefined ? isNeeded : set.restrictionsDigest !== digest,
+  );
+  const annotations = { [ANNOTATIONS.restrictionsHash]: digest };
   const template = { metadata: { annotations: { [ANNOTATIONS.configHash]: configDigest } } };
-  for (const { name, set } of sets) {
-    if (set === undefined || set.configDigest === configDigest) continue;
-    const body = { metadata: { uid: set.uid }, spec: { template } };
+  for (const { name, uid } of outdated) {
+    const body = { metadata: { uid, annotations }, spec: { template } };
     await client.patch({ resource: RESOURCES.StatefulSet, key: { namespace, name } }, body, MERGE_PATCH, signal);
   }
-  return configDigest;
+  if (!hasRestrictions(restricted) && outdated.length === 0) return undefined;
+  return [configDigest, ...sets.flatMap((set) => (outdated.includes(set) ? [] : (set.configDigest ?? [])))];
 }

@@ -2,6 +2,7 @@
  * Adds the restrictions of a spec that cannot be applied to the last configuration that was. Nothing becomes more
  * accessible that way. Pure.
  */
+import { documentDigest } from "@archivestream/kube-runtime/client/digest.ts";
 import { type CollectionConfig, canonicalJson, exclusionProblem, type NodeConfig } from "@archivestream/node/contract";
 
 /** From the most open to the strictest. */
@@ -25,6 +26,11 @@ export function restrictedConfig(applied: NodeConfig, wanted: NodeConfig): NodeC
 /** Whether pods with another configuration could show more than these. */
 export function hasRestrictions({ collections, login }: NodeConfig): boolean {
   return login !== undefined || collections.some(isRestricted);
+}
+
+/** The same for configurations that differ only in what restricts nothing. */
+export function restrictionsDigest({ collections, login }: NodeConfig): string {
+  return documentDigest({ collections: collections.filter(isRestricted), login: login ?? null });
 }
 
 /** The exclusions that hide nothing, as fields of the spec. */

@@ -160,7 +160,7 @@ function withProblems(
 ): Verdict<"Ready"> {
   const problem = failedCrawls ?? (backup?.status === "False" ? backup : undefined);
   const message = problem === undefined ? ready.message : `the archive is running, but ${problem.message}`;
-  return backupGate(backup) ?? { ...ready, message };
+  return backupGate(backup) ?? { ...ready, message, reason: failedCrawls ? "CrawlsFailed" : ready.reason };
 }
 
 /** For a node that serves, possibly with fewer pods than desired. */

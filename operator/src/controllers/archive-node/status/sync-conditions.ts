@@ -11,8 +11,8 @@ import { type Decision, storedOrPending, verdict } from "./verdict.ts";
 
 /** What became of the restrictions of a spec that could not be applied. */
 export interface Restrictions {
-  /** The pods enforce them when they run this configuration. Absent: there are none, or see `failure`. */
-  readonly configDigest?: string | undefined;
+  /** The pods enforce them when they run one of these. Absent: there are none, or see `failure`. */
+  readonly configDigests?: readonly string[] | undefined;
   /** Why the pods cannot get them. */
   readonly failure?: string;
   /** Fields that restrict nothing, because their values are invalid. */
@@ -99,7 +99,7 @@ export function configCondition(input: SyncInput): Decision {
   if (stale === undefined) return synced;
   if (restrictions !== undefined) {
     const message =
-      restrictions.configDigest === undefined
+      restrictions.configDigests === undefined
         ? `pod ${stale} runs an older configuration, so changes of the spec are not in effect; see the Stalled condition`
         : `pod ${stale} runs the last configuration that could be applied, with the restrictions of spec.collections and spec.login; see the Stalled condition`;
     return verdict("ConfigSynced", "False", "SpecNotApplied", message);
@@ -111,10 +111,10 @@ export function configCondition(input: SyncInput): Decision {
 /** Says which restrictions of a spec that could not be applied are not in effect, and why. */
 export function restrictionsWarning(input: SyncInput): string | undefined {
   if (input.restrictions === undefined) return undefined;
-  const { configDigest, failure, invalid } = input.restrictions;
+  const { configDigests, failure, invalid } = input.restrictions;
   const pending = "new restrictions in spec.collections and spec.login are not in effect";
   if (failure !== undefined) return `${pending}: ${failure}`;
-  const stale = configDigest && podWhere(input, (status) => status.configDigest !== configDigest);
+  const stale = configDigests && podWhere(input, ({ configDigest }) => !configDigests.includes(configDigest));
   if (stale) return `${pending} until pod ${stale} is replaced; with updateStrategy OnDelete, delete it`;
   return invalid.length === 0 ? undefined : `invalid exclusions are not in effect: ${invalid.slice(0, 5).join(", ")}`;
 }

@@ -41,6 +41,8 @@ export function transitionNotes(before: ArchiveNodeStatus | undefined, after: Ar
   const isFirstRollout = before?.version?.current === undefined;
   const isQuiet = (was: Condition | undefined, is: Condition) =>
     (was === undefined && is.status === "False") ||
+    // The condition of that name has its own Event.
+    (was?.status === "True" && is.reason === "CrawlsFailed") ||
     (isFirstRollout && isStep(was, is)) ||
     isWaiting(is, isFirstRollout);
   return notesOf({ types: ANNOUNCED, badWhenTrue: BAD_WHEN_TRUE, isQuiet }, before, after);

@@ -21,6 +21,7 @@ test("a failed crawl is reported with an Event, also while the pod is silent, un
   const message = "the last run of crawl site captured nothing";
   const status = statusOf({ observed: { facts: nodeFacts({ failedCrawls: { count: 1, message } }) } });
   expect(condition(status, "CrawlsFailed")).toMatchObject({ status: "True", message });
+  expect(condition(status, "Ready")).toMatchObject({ status: "True", reason: "CrawlsFailed" });
   expect(condition(status, "Ready")?.message).toContain(message);
   expect(transitionNotes(statusOf(), status)).toMatchObject([{ type: "Warning", reason: "NothingCaptured" }]);
   expect(condition(statusOf({ status, observed: { facts: { pods: new Map() } } }), "CrawlsFailed")?.status).toBe(
