@@ -14,8 +14,8 @@ import type {
 import type { View } from "../archive/services/view.ts";
 import { isFileFault } from "../archive/storage/errors.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
+import { fieldOf } from "../contract/header-field.ts";
 import { ReplayError } from "../replay/errors.ts";
 import { decodeText } from "../search/text/charset.ts";
 import { readHtml, styleLinks } from "./crawl/links.ts";

@@ -20,7 +20,7 @@ interface LastRun {
   readonly state: string;
   readonly pages: number;
   readonly failed: number;
-  readonly settings: Pick<CrawlConfig, "session">;
+  readonly settings: Pick<CrawlConfig, "session" | "schedule">;
 }
 
 /** Whether a run has ended without a page. A run whose saved login was deleted is stopped before it starts. */
@@ -28,4 +28,16 @@ export function hasFailed({ state, pages, failed, settings }: LastRun): boolean 
   if (state === "unreachable") return true;
   if (pages > 0 || state === "running" || state === "paused" || state === "waiting") return false;
   return failed > 0 || (state === "stopped" && settings.session !== undefined);
+}
+
+/** Configured and scheduled crawls whose last run captured nothing. The user who starts a single run sees its result. */
+export function failedCrawls<
+  Configured extends LastRun & { readonly name: string },
+  Started extends LastRun & { readonly seed: string },
+>(all: {
+  readonly configured: readonly Configured[];
+  readonly started: readonly Started[];
+}): readonly (Configured | (Started & { readonly name: string }))[] {
+  const scheduled = all.started.filter(({ settings }) => settings.schedule !== undefined);
+  return [...all.configured, ...scheduled.map((crawl) => ({ ...crawl, name: crawl.seed }))].filter(hasFailed);
 }

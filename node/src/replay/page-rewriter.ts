@@ -6,9 +6,9 @@
 import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
-import { fieldOf } from "../archive/warc/headers.ts";
 import { decodeContent } from "../archive/warc/payload.ts";
 import { prepend } from "../archive/warc/peek.ts";
+import { fieldOf } from "../contract/header-field.ts";
 import type { Purpose } from "../contract/replay-path.ts";
 import type { SiteView } from "../contract/site-host.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";

@@ -9,10 +9,10 @@ import type { AccessScope } from "../archive/catalog/access.ts";
 import type { CaptureReader, StoredCapture } from "../archive/catalog/stored-capture.ts";
 import type { FileSource } from "../archive/warc/byte-source.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
-import { fieldOf } from "../archive/warc/headers.ts";
 import { openPayload } from "../archive/warc/payload.ts";
 import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
+import { fieldOf } from "../contract/header-field.ts";
 import { ReplayError } from "./errors.ts";
 import { bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import type { LeafQuery, LeafSearchService } from "../archive/archive.ts";
-import { timestampText } from "../archive/captures/timestamp.ts";
+import { timestampText } from "../contract/timestamp.ts";
 import { lazyValidator } from "../platform/lazy-validator.ts";
 import { type Clock, Deadline } from "../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../platform/lifecycle/unless-aborted.ts";

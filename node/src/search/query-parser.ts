@@ -5,8 +5,8 @@
  * of this syntax are rewritten first (`protocol/canonical-query.ts`).
  */
 import { surt } from "../archive/captures/surt.ts";
-import { earliestTimestamp, latestTimestamp } from "../archive/captures/timestamp.ts";
 import { parsePeriod } from "../contract/date-input.ts";
+import { earliestTimestamp, latestTimestamp } from "../contract/timestamp.ts";
 import { canonicalQuery } from "../protocol/canonical-query.ts";
 import type { SearchFilters } from "../protocol/search-messages.ts";
 import { badQuery } from "./errors.ts";

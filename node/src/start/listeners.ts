@@ -1,5 +1,4 @@
 /** Creates the listeners that the primary and the read replicas have in common. */
-import type { FastifyInstance } from "fastify";
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import { siteOf } from "../collect/crawl/scope.ts";
@@ -64,7 +63,7 @@ export function admission(
 export function publicListener(
   { ports }: LoadedConfig & { readonly ports?: KeptPorts },
   port: PublicPort,
-  app: FastifyInstance,
+  app: Parameters<KeptPorts["listener"]>[1],
 ): PublicListener {
   return ports?.listener(port, app) ?? new Listener(port.name, app, port.address);
 }

@@ -8,9 +8,8 @@ import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { Consortium } from "./consortium.ts";
 import { holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
-import { COLLECTIONS } from "./model.ts";
 import { leaks, unsettledResults } from "./readers.ts";
-import { randomRounds, type Step } from "./steps.ts";
+import { COLLECTIONS, randomRounds, type Step } from "./steps.ts";
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** One search returns at most 100 pages, which limits the number of rounds. */

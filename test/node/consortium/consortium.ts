@@ -156,7 +156,8 @@ export class Consortium implements AsyncDisposable {
     };
     const { path, options, allowed } = requests[kind];
     const { status, body } = await this.member(at).call("staff", `/api/v1/collections/${collection}/${path}`, options);
-    if (!allowed.includes(status)) throw new Error(`${kind} returned ${status}, not one of ${allowed}: ${body}`);
+    if (!allowed.includes(status))
+      throw new Error(`${kind} returned ${status}, not one of ${allowed.join()}: ${String(body)}`);
     return status < 300;
   }
 }

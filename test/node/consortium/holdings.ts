@@ -3,8 +3,8 @@ import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
 import { sendNodeCommand } from "../../testkit/running-node.ts";
 import { bodyOf, type Consortium, urlOf } from "./consortium.ts";
 import type { OnDisk } from "./member.ts";
-import { COLLECTIONS, type Collection, PAGES } from "./model.ts";
-import type { Place } from "./steps.ts";
+import { PAGES } from "./model.ts";
+import { COLLECTIONS, type Collection, type Place } from "./steps.ts";
 
 interface Listed {
   readonly hash: string;
@@ -150,11 +150,11 @@ function policyProblem(
   );
   const missing = offered.filter((file) => !isIntact(all, { at, collection: "news", file }));
   const held = offered.length - missing.length;
-  const hashes = missing.map((file) => files[file]?.sha256).toSorted();
+  const hashes = missing.map((file) => files[file]?.sha256 ?? "").toSorted();
   // A copy of a file that the peer has withdrawn since may still be counted.
   const onDisk = [...files.keys()].filter((file) => isIntact(all, { at, collection: "news", file })).length;
   const isHeldRight = (row?.held ?? -1) >= held && (row?.held ?? 0) <= onDisk;
   const isMissingRight = String(row?.missing.map(({ hash }) => hash).toSorted()) === String(hashes);
   const isRight = isHeldRight && isMissingRight && row?.problem === undefined;
-  return isRight ? undefined : `${held} are held, and [${missing}] are missing`;
+  return isRight ? undefined : `${held} are held, and [${missing.join()}] are missing`;
 }

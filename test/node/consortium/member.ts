@@ -5,12 +5,19 @@ import { join } from "node:path";
 import { type ArchiveNodeProcess, startArchiveNode } from "../../testkit/archive-node-process.ts";
 import { type LoggedIn, logIn } from "../../testkit/logged-in.ts";
 import { type SampleFile, sha256Of } from "../../testkit/uploads.ts";
-import type { Access, Audience, Collection } from "./model.ts";
+import type { Audience } from "./model.ts";
+import type { Access, Collection } from "./steps.ts";
 
 export interface Reply {
   readonly status: number;
   /** Absent: the response was cut off. */
   readonly body?: Buffer;
+}
+
+interface Request {
+  readonly method?: string;
+  readonly body?: string | Uint8Array;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 export type OnDisk = "intact" | "damaged" | "absent";
@@ -68,7 +75,7 @@ export class Member {
     this.#person = undefined;
   }
 
-  async call(audience: Audience, path: string, options: RequestInit = {}): Promise<Reply> {
+  async call(audience: Audience, path: string, options: Request = {}): Promise<Reply> {
     const { webUrl, token } = await this.start();
     const headers = { ...options.headers, ...(audience === "staff" && { authorization: `Bearer ${token}` }) };
     const response = await fetch(`${webUrl}${path}`, { ...options, headers }).catch(() => undefined);
@@ -78,7 +85,7 @@ export class Member {
 
   async json<T>(audience: Audience, path: string): Promise<T> {
     const { status, body } = await this.call(audience, path);
-    if (status !== 200) throw new Error(`GET ${path} returned ${status}: ${body}`);
+    if (status !== 200) throw new Error(`GET ${path} returned ${status}: ${String(body)}`);
     return JSON.parse(String(body)) as T;
   }
 

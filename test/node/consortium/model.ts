@@ -4,13 +4,8 @@
  * Each archive has two collections. Policies copy `news` between all archives. Each `own` is created in the browser and
  * is not copied, but may hold the same file as another collection.
  */
-import type { Place, Step } from "./steps.ts";
+import { type Access, COLLECTIONS, type Collection, LEVELS, type Place, type Step } from "./steps.ts";
 
-export const COLLECTIONS = ["news", "own"] as const;
-export type Collection = (typeof COLLECTIONS)[number];
-/** From the most open to the most restricted. */
-const LEVELS = ["Public", "Federation", "Private"] as const;
-export type Access = (typeof LEVELS)[number];
 export type Audience = "public" | "staff";
 /** Each file has two pages. Only the first one is ever withdrawn. */
 export const PAGES = [0, 1] as const;
@@ -82,7 +77,8 @@ export class Model {
     const isOffered = source.access !== "Private" && !source.withWithdrawnPage.has(file);
     const { own } = this.of(to);
     const isWiderThan = ({ access }: CollectionState) => LEVELS.indexOf(target.access) < LEVELS.indexOf(access);
-    const wouldOpen = isWiderThan(source) || (own.mustHold.has(file) && isWiderThan(own)) || own.withdrawn.has(file);
+    const isRestrictedHere = own.mustHold.has(file) && (isWiderThan(own) || own.withWithdrawnPage.has(file));
+    const wouldOpen = isWiderThan(source) || isRestrictedHere || own.withdrawn.has(file);
     return this.arePeers(from, to) && isOffered && !wouldOpen && !target.withdrawn.has(file);
   }
 

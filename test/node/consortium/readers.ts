@@ -1,7 +1,8 @@
 /** Compares what readers get from an archive, on every path, with the rules of the model. Each function returns the differences. */
 import { COMMON_WORD, type Consortium, SITE, urlOf } from "./consortium.ts";
 import { type Holdings, isIntact } from "./holdings.ts";
-import { type Audience, COLLECTIONS, PAGES, type Page } from "./model.ts";
+import { type Audience, PAGES, type Page } from "./model.ts";
+import { COLLECTIONS } from "./steps.ts";
 
 const SEARCH = `/api/v1/search?q=${COMMON_WORD}&limit=100&collapse=none&timeout_ms=10000`;
 /** Each returns many captures. */

@@ -1,5 +1,10 @@
 /** Seeded sequences of what happens to the archives of a consortium. Pure: a sequence does not depend on what the nodes do. */
-import type { Access, Collection } from "./model.ts";
+
+export const COLLECTIONS = ["news", "own"] as const;
+export type Collection = (typeof COLLECTIONS)[number];
+/** From the most open to the most restricted. */
+export const LEVELS = ["Public", "Federation", "Private"] as const;
+export type Access = (typeof LEVELS)[number];
 
 /** A file in a collection of an archive. Archives and files are numbered from 0. */
 export interface Place {

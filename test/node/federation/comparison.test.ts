@@ -56,7 +56,7 @@ test("a file that arrives during a comparison is counted as held", async () => {
   let address = a.url;
   const b = await puller({ address: () => address });
   await untilPolicyLine(b, ({ held }) => held === 0);
-  const { stream } = b.calls;
+  const stream = b.calls.stream.bind(b.calls);
   vi.spyOn(b.calls, "stream").mockImplementation(async (...request) => {
     if (request[1].path.startsWith("/sync/reconcile")) await storeFile(b.archive, "default", bytes);
     return stream(...request);

@@ -447,7 +447,9 @@ describe.skipIf(!hasBrowser())("archived sites", { timeout: 60_000 }, () => {
     const { origin, pathname, search } = new URL(tab.url());
     await tab.goto(`${origin}/.archivestream/missing?page=${encodeURIComponent(pathname + search)}`);
     await textOf(tab, "li", "/failed-data");
-    await tab.goto(`${node.webUrl}/check?${new URLSearchParams({ collection: "default", timestamp: TIME, url: far })}`);
+    await tab.goto(
+      `${node.webUrl}/check?${new URLSearchParams({ collection: "default", timestamp: TIME, url: far }).toString()}`,
+    );
     await textOf(tab, "li", /failed\.png.*Recorded with status 500/);
     await textOf(tab, "li", /app\.js\?v=2.*The page shows https:\/\/spelled\.example\/app\.js,/);
     await tab.close();

@@ -1,5 +1,7 @@
 /** The report on an archive file: counts and remarks that are collected while it is read. */
-import { fieldOf, NO_VERSION } from "../warc/headers.ts";
+
+import { fieldOf } from "../../contract/header-field.ts";
+import { NO_VERSION } from "../warc/headers.ts";
 import type { ArchiveRecord, ByteSource, Compression, DamagedRange, InspectedRecord } from "../warc/record.ts";
 import { recordTimestamp } from "./record-date.ts";
 

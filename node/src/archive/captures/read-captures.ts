@@ -5,8 +5,9 @@
  * Rows are those of pywb's indexer (responses, revisits, resources and metadata that are not crawl metadata) and
  * conversions: files of extracted text (WET) hold nothing else.
  */
+
+import { fieldOf } from "../../contract/header-field.ts";
 import { WarcError } from "../warc/errors.ts";
-import { fieldOf } from "../warc/headers.ts";
 import { inspectRecord } from "../warc/inspect-record.ts";
 import type {
   ArchiveEntry,

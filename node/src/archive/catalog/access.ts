@@ -1,8 +1,8 @@
 /** Decides which captures of a collection are visible at a given time. Every read path uses this rule. Pure. */
 
 import type { CollectionConfig } from "../../contract/config-schema.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
 import { surt } from "../captures/surt.ts";
-import { timestampOf } from "../captures/timestamp.ts";
 import { type HiddenCaptures, isHidden } from "../withdrawals/hidden-captures.ts";
 import { allExcludedPrefixes } from "./exclusion.ts";
 

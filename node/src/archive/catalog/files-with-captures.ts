@@ -1,6 +1,6 @@
 /** Finds the files that have captures in certain ranges of keys and times. Uses SQL on an open database. */
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../captures/timestamp.ts";
+import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { isVisible } from "./access.ts";

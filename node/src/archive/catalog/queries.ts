@@ -1,7 +1,7 @@
 /** The catalog's read queries, used by the reader threads and the full-text indexer. */
 import type { DatabaseSync, SQLInputValue, SQLOutputValue } from "node:sqlite";
 import { fileName, type StoredForm } from "../../contract/file-name.ts";
-import { timestampText } from "../captures/timestamp.ts";
+import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { BLOB_COLUMNS, LISTED_COLUMNS, textOf, toBlob } from "./blob-row.ts";
 import type {

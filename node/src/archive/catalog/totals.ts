@@ -1,6 +1,6 @@
 /** SQL queries for the totals of each collection. */
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
-import { timestampText } from "../captures/timestamp.ts";
+import { timestampText } from "../../contract/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import type { CatalogTotals, FileCount } from "./calls.ts";
 

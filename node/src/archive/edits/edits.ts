@@ -14,9 +14,11 @@
  * Only the primary writes. A read replica forwards every request that is not a GET, and those for pages that must show
  * a change immediately (`web/requests/primary-forwarding.ts`). Other pages show it after a short replication delay.
  */
+
 import type { EditsInput } from "../catalog/calls.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { EditError } from "../errors.ts";
+import { mergeReturned } from "./merge-edits.ts";
 
 export type { Edit, EditsInput };
 
@@ -41,6 +43,8 @@ export interface EditService {
    * @throws {StorageError}
    */
   write(...edits: readonly NewEdit[]): Promise<void>;
+  /** Stores the edits that only a former primary has. Where this archive has a value too, the stricter one wins. */
+  writeReturned(edits: readonly Edit[]): Promise<void>;
   get(kind: string, key: string, signal?: AbortSignal): Promise<Edit | undefined>;
   /** Lists one page of a kind, sorted by key. `after` is the last key of the previous page. */
   list(input: EditsInput, signal?: AbortSignal): Promise<readonly Edit[]>;
@@ -73,6 +77,15 @@ export class Edits implements EditService {
 
   constructor(parts: EditsParts) {
     this.#parts = parts;
+  }
+
+  async writeReturned(edits: readonly Edit[]): Promise<void> {
+    const changes: Edit[] = [];
+    for (const edit of edits) {
+      const merged = mergeReturned(await this.get(edit.kind, edit.key), edit);
+      if (merged !== undefined) changes.push(merged);
+    }
+    if (changes.length > 0) await this.write(...changes);
   }
 
   get(...query: Parameters<EditService["get"]>): Promise<Edit | undefined> {

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey } from "../catalog/journal-state.ts";
 import { areAsStrict, areCollectionRules, stricterRules } from "../collections/stricter-rules.ts";
-import { FREED_COPY } from "../withdrawals/freed-copies.ts";
+import { FREED_COPY } from "../withdrawals/freed-copy-edit.ts";
 
 /** @returns the preferred value, with the restrictions of the other one */
 type Merge = (preferred: unknown, other: unknown) => unknown;

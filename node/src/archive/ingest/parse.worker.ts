@@ -1,10 +1,10 @@
 /** A parser thread. It keeps untrusted files out of the main thread and has a memory limit. */
 
 import { workerData } from "node:worker_threads";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import type { ArchiveReport } from "../captures/archive-report.ts";
 import { readCaptures } from "../captures/read-captures.ts";
-import { epochSecondsOf } from "../captures/timestamp.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
 import { StoredFileOpener } from "../s3/stored-file-opener.ts";

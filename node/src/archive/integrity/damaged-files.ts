@@ -25,10 +25,14 @@ export interface DamagedFile {
 }
 
 /** What other components may know about the list. */
-export type DamageList = Pick<DamagedFiles, "has" | "find" | "size" | "hashes" | "status" | "snapshot" | "nextChange">;
+export type DamageList = Pick<
+  DamagedFiles,
+  "has" | "find" | "size" | "hashes" | "listed" | "status" | "snapshot" | "nextChange"
+>;
 
 /** A list is copied and written again after this time per entry, so that a mass loss or repair costs linear time. */
 const PAUSE_MS_PER_FILE = 10;
+const MAX_LISTED = 1_000;
 const MAX_PAUSE_MS = 60_000;
 /** Matches no version, so that a file that was listed before the start is checked again. */
 const UNCHECKED = "unchecked";
@@ -88,6 +92,11 @@ export class DamagedFiles {
   }
 
   /** In the order in which they were found. */
+  /** The first thousand, for reports. */
+  get listed(): readonly DamagedFile[] {
+    return this.hashes.slice(0, MAX_LISTED).flatMap((hash) => this.find(hash) ?? []);
+  }
+
   get hashes(): readonly string[] {
     return [...this.#entries.keys()];
   }

@@ -1,13 +1,6 @@
-/** Reports the missing and damaged files, and verifies all files on request. */
+/** Verifies all files on request. */
 import type { StoredFiles } from "../services/stored-files.ts";
-import type { DamagedFile, DamageList } from "./damaged-files.ts";
-
-export interface DamageReport {
-  /** Number of missing and damaged files. */
-  readonly count: number;
-  /** The first thousand. */
-  readonly files: readonly DamagedFile[];
-}
+import type { DamagedFile } from "./damaged-files.ts";
 
 export interface Verification {
   /** Number of files that were checked; one that is in two collections counts twice. */
@@ -16,15 +9,6 @@ export interface Verification {
   readonly found: number;
   /** The files that are not repaired yet; at most a thousand. */
   readonly damaged: readonly DamagedFile[];
-}
-
-const MAX_LISTED = 1_000;
-
-export function damageReport(damaged: DamageList): DamageReport {
-  return {
-    count: damaged.size,
-    files: damaged.hashes.slice(0, MAX_LISTED).flatMap((hash) => damaged.find(hash) ?? []),
-  };
 }
 
 /** Reads every file at full speed. @throws {StorageError} if a file cannot be checked; the signal's reason */
@@ -38,5 +22,5 @@ export async function verifyAll(
     if (!(await stored.check(hash, signal))) found.add(hash);
     checked += 1;
   }
-  return { checked, found: found.size, damaged: damageReport(stored.damaged).files };
+  return { checked, found: found.size, damaged: stored.damaged.listed };
 }

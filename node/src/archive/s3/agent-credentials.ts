@@ -43,7 +43,9 @@ export function agentCredentials(agent: CredentialAgent): () => Promise<Temporar
       keys = await requestKeys(agent);
       return keys;
     } catch (error) {
-      return validFor(0) ?? Promise.reject(error);
+      const stillValid = validFor(0);
+      if (stillValid === undefined) throw error;
+      return stillValid;
     } finally {
       renewal = undefined;
     }

@@ -3,9 +3,11 @@
  * characters instead of bytes, some include the end mark (the empty lines after every record), and some write no
  * length. A record that is complete is kept and gets its real length.
  */
+
+import { fieldOf } from "../../contract/header-field.ts";
 import type { DecodedStream, Steps } from "./decoded-stream.ts";
 import { digestOf, parseDigest } from "./digest.ts";
-import { fieldOf, headerLength, parseLength, type RecordHead } from "./headers.ts";
+import { headerLength, parseLength, type RecordHead } from "./headers.ts";
 import { httpHeadLength, parseHttpHead } from "./http-head.ts";
 import { recordStartAhead, START_BYTES, startsRecord } from "./record-head.ts";
 

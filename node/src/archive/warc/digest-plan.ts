@@ -3,8 +3,9 @@
  * wrong only if it matches neither the payload, nor the payload in chunked form, nor the whole block: writers differ in
  * what they hash.
  */
+
+import { fieldOf } from "../../contract/header-field.ts";
 import { type ParsedDigest, parseDigest } from "./digest.ts";
-import { fieldOf } from "./headers.ts";
 import type { ArchiveRecord, DigestForm, DigestOutcome } from "./record.ts";
 
 export interface DigestPlan {

@@ -6,6 +6,7 @@
  * @see https://iipc.github.io/warc-specifications/specifications/warc-format/warc-1.1/
  */
 import { isIP } from "node:net";
+import { fieldOf } from "../../contract/header-field.ts";
 import type { HeaderField } from "./record.ts";
 
 /** Maximum header length, bytes. Real ones stay below 64 KiB; longer ones are hostile or not headers. */
@@ -107,14 +108,6 @@ function isFold(code: number): boolean {
 
 function isBlank(code: number): boolean {
   return isFold(code) || code === CR;
-}
-
-/** First field of that name, in any case. */
-export function fieldOf(fields: readonly HeaderField[], name: string): string | undefined {
-  for (const [key, value] of fields) {
-    if (key.length === name.length && key.toLowerCase() === name) return value;
-  }
-  return undefined;
 }
 
 /** Reads a length from a header field. It is `undefined` when missing, signed, fractional, or 2^53 and more. */

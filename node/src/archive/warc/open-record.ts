@@ -1,9 +1,11 @@
 /** Creates a record from a header and the stream after it. The block is held in memory when it fits, else streamed. */
+
+import { fieldOf } from "../../contract/header-field.ts";
 import { type BlockLength, blockLength, MAX_MEMORY_BLOCK, SHORT_BYTES } from "./block-length.ts";
 import { STREAM_BYTES } from "./byte-source.ts";
 import type { DecodedStream, Steps } from "./decoded-stream.ts";
 import { WarcError } from "./errors.ts";
-import { fieldOf, type RecordHead } from "./headers.ts";
+import type { RecordHead } from "./headers.ts";
 import { MemberDamage } from "./members.ts";
 import type { ArchiveRecord, HeaderField, RecordBlock } from "./record.ts";
 

@@ -2,8 +2,8 @@ import { buffer } from "node:stream/consumers";
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { memorySource } from "./byte-source.ts";
-import { fieldOf } from "./headers.ts";
 import { decodeContent, openPayload } from "./payload.ts";
 import { readRecordAt } from "./record-reader.ts";
 

@@ -10,10 +10,11 @@ import {
   createInflateRaw,
   createZstdDecompress,
 } from "node:zlib";
+import { fieldOf } from "../../contract/header-field.ts";
 import { dechunk } from "./chunked.ts";
 import { lacksCoding, PROBE_BYTES } from "./content-codings.ts";
 import { WarcError } from "./errors.ts";
-import { fieldOf, MAX_HEADER_BYTES } from "./headers.ts";
+import { MAX_HEADER_BYTES } from "./headers.ts";
 import { holdsHttp, httpHeadOf, isChunked } from "./http-block.ts";
 import { httpHeadLength } from "./http-head.ts";
 import { peek, prepend } from "./peek.ts";

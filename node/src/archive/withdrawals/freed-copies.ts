@@ -4,6 +4,7 @@
  */
 import type { JournalState } from "../catalog/journal-state.ts";
 import type { Edit, EditService } from "../edits/edits.ts";
+import { FREED_COPY } from "./freed-copy-edit.ts";
 
 type Edits = Pick<EditService, "get" | "write">;
 
@@ -11,8 +12,6 @@ interface FileName {
   readonly collection: string;
   readonly hash: string;
 }
-
-export const FREED_COPY = "freed-copy";
 
 export const freedKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
 

@@ -99,7 +99,10 @@ export async function prepareCollection(
   if (current === undefined) return `the archive has no collection "${name}": add it and restore again`;
   const rules = neededRules(current, required);
   if (rules === undefined) return undefined;
-  if (!collectionList.isDeclared(name)) return void (await collectionList.save(name, rules, ""));
+  if (!collectionList.isDeclared(name)) {
+    await collectionList.save(name, rules, "");
+    return undefined;
+  }
   return messageOf(new BackupError("LESS_RESTRICTED", { collection: name, rules }));
 }
 

@@ -13,7 +13,7 @@ const line = (value: object) => `${JSON.stringify(value)}\n`;
 const streamOf = (text: string) => Readable.from([Buffer.from(text)], { objectMode: false });
 /** Each digit is a file. */
 const files = (digits: string, day = 1) =>
-  [...digits].map((digit) => line({ collection: "web", hash: id(digit), size: 1, receivedAt: time(day) })).join("");
+  Array.from(digits, (digit) => line({ collection: "web", hash: id(digit), size: 1, receivedAt: time(day) })).join("");
 const withdrawn = (digit: string) => line({ collection: "web", hash: id(digit), withdrawnAt: time(2) });
 const edit = (kind: string, key: string, value: unknown) => line({ kind, key, value, author: "", editedAt: time(2) });
 

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
-import { fieldOf } from "../../archive/warc/headers.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { urlMatcher } from "../../platform/config/url-patterns.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { configuredSites } from "../../platform/outgoing/web-client.ts";

@@ -1,6 +1,6 @@
-/** Finds the crawls that fail unattended, for the status page and the operator. Pure. */
+/** Describes the crawls that fail unattended, for the operator. Pure. */
 import type { AdminFailedCrawls } from "../../contract/admin-api.ts";
-import { hasFailed } from "../../contract/crawl-requests.ts";
+import { failedCrawls } from "../../contract/crawl-requests.ts";
 import type { AllCrawls, CrawlStatus } from "./crawl-service.ts";
 
 type FailedCrawl = Pick<CrawlStatus, "report" | "trouble"> & { readonly name: string };
@@ -8,12 +8,6 @@ type FailedCrawl = Pick<CrawlStatus, "report" | "trouble"> & { readonly name: st
 const CRAWLS_NAMED = 3;
 const NAME_CHARS = 100;
 const CAUSE_CHARS = 150;
-
-/** Configured and scheduled crawls whose last run captured nothing. The user who starts a single run sees its result. */
-export function failedCrawls({ configured, started }: AllCrawls): readonly FailedCrawl[] {
-  const scheduled = started.filter(({ settings }) => settings.schedule !== undefined);
-  return [...configured, ...scheduled.map((crawl) => ({ ...crawl, name: crawl.seed }))].filter(hasFailed);
-}
 
 export function failedCrawlsReport(all: AllCrawls): AdminFailedCrawls {
   const failed = failedCrawls(all);

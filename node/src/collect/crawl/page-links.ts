@@ -1,7 +1,7 @@
 /** Extracts the links and redirects of a fetched page. */
 import { createReadStream } from "node:fs";
-import { fieldOf } from "../../archive/warc/headers.ts";
 import { decodeContent } from "../../archive/warc/payload.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { asciiLocation } from "../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../search/text/charset.ts";
 import type { FetchedPage } from "./fetched-page.ts";

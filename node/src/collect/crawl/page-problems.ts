@@ -1,8 +1,9 @@
 /**
  * Distinguishes real pages from login forms, cookie prompts, bot checks, errors, and shells that scripts fill. Pure.
  */
-import { fieldOf } from "../../archive/warc/headers.ts";
+
 import type { HeaderField } from "../../archive/warc/record.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import type { ProblemKind } from "./crawl-report.ts";
 import type { PageContent } from "./page-content.ts";
 

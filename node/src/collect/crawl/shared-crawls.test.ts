@@ -136,7 +136,7 @@ test("the unfinished sites of a lost node are crawled by the others", async () =
   expect(unfinished.length).toBeGreaterThan(0);
   await federation.pass(300_000);
   expect(unfinished.filter((site) => federation.crawled.includes(site))).toEqual([]);
-  expect(federation.shownBy("b")).toMatchObject({ state: "elsewhere", sitesLeft: expect.any(Number) });
+  expect(federation.shownBy("b")).toMatchObject({ state: "elsewhere", sitesLeft: expect.any(Number) as number });
   await federation.pass(600_000);
   expect(federation.shownBy("b")?.state).toBe("finished");
   expect(federation.held).toEqual(SITES.toSorted());

@@ -13,11 +13,11 @@ import type {
   ListedCapture,
   RawCaptureService,
 } from "../../archive/archive.ts";
-import { epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
 import type { View } from "../../archive/services/view.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
 import { siteOrigin } from "../../contract/site-host.ts";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -4,8 +4,8 @@ import { rm } from "node:fs/promises";
 import { STATUS_CODES } from "node:http";
 import { join } from "node:path";
 import type { RawCapture } from "../../archive/archive.ts";
-import { epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import { replayPath } from "../../contract/replay-path.ts";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { type Allowance, headOf, receive } from "../crawl/fetched-page.ts";
 import { type NewRecord, sha1Field } from "../crawl/warc-writer.ts";
 

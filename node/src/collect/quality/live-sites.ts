@@ -1,7 +1,7 @@
 /** Fetches single resources from live sites, one at a time per host, and obeys robots.txt. */
 import { setTimeout as delay } from "node:timers/promises";
 import { storageErrorOf } from "../../archive/storage/errors.ts";
-import { fieldOf } from "../../archive/warc/headers.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { configuredSites } from "../../platform/outgoing/web-client.ts";
 import type { FetchedPage } from "../crawl/fetched-page.ts";

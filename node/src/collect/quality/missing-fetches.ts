@@ -6,7 +6,6 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { Audience, IntakeService, RawCapture } from "../../archive/archive.ts";
 import { surt } from "../../archive/captures/surt.ts";
-import { timestampOf } from "../../archive/captures/timestamp.ts";
 import { allExcludedPrefixes } from "../../archive/catalog/exclusion.ts";
 import type {
   MissingResource,
@@ -17,6 +16,7 @@ import type { PageWithdrawalService } from "../../archive/services/withdrawal-se
 import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { isHidden } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig, NodeConfig } from "../../contract/config-schema.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";

@@ -34,7 +34,7 @@ export function cookieOfJson(exported: unknown, site: string | undefined): Cooki
     names.map((name) => members.get(name)).find((value) => value !== undefined && value !== null);
   const domain = member("domain", "host raw", "host", "url") ?? site;
   const hostOnly = member("hostonly", "this domain only raw");
-  const sameSite = SAME_SITE.get(String(member("samesite", "samesite raw")).toLowerCase());
+  const sameSite = sameSiteOf(member("samesite", "samesite raw"));
   const secure = isTrue(member("secure", "issecure", "send for raw"));
   const expires = member("expires", "expirationdate", "expiry", "expires raw");
   return {
@@ -164,3 +164,9 @@ function secondsOf(time: unknown): number {
 }
 
 const isTrue = (value: unknown): boolean => /^(?:true|1|✓)$/i.test(String(value).trim());
+
+function sameSiteOf(value: unknown): Cookie["sameSite"] {
+  return typeof value === "string" || typeof value === "number"
+    ? SAME_SITE.get(String(value).toLowerCase())
+    : undefined;
+}

@@ -1,7 +1,7 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
 import { getDomain } from "tldts";
-import { fieldOf } from "../../archive/warc/headers.ts";
 import type { HeaderField } from "../../archive/warc/record.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import {
   asciiLocation,
   configuredSites,

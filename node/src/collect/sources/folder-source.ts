@@ -7,7 +7,7 @@ import { type FileSource, isArchiveFile, type SkippedEntry, type SourceFile } fr
 /** A file modified more recently than this may still be being written. */
 const SETTLED_MS = 60_000;
 
-type Listing = AsyncGenerator<SourceFile | SkippedEntry, void>;
+type Listing = AsyncGenerator<SourceFile | SkippedEntry, void, undefined>;
 
 export function folderSource(root: string, nowMs: () => number): FileSource {
   /** @param folder - relative to the root */

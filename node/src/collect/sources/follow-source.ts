@@ -1,11 +1,11 @@
 /** Follows one source: polls it for new files on its schedule, and stores them one by one. */
 import { join } from "node:path";
 import type { IntakeService, UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
-import { warningsOf } from "../../archive/ingest/upload-warnings.ts";
 import { isZipFile } from "../../archive/ingest/uploads.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { NodeConfig, SourceConfig } from "../../contract/config-schema.ts";
+import { warningsOf } from "../../contract/upload-warnings.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { nextTimeMs, scheduleProblem } from "../../platform/config/schedule.ts";
 import { LONGEST_TIMER_MS } from "../../platform/lifecycle/longest-timer.ts";

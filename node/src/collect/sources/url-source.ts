@@ -1,6 +1,7 @@
 /** Archive files at URLs that a user specified. */
 import { basename } from "node:path";
-import { fieldOf, parseLength } from "../../archive/warc/headers.ts";
+import { parseLength } from "../../archive/warc/headers.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { candidatesOf, type ListedUrl, SKIP_REASONS, type UrlList } from "../../platform/url-lists/url-list.ts";
 import type { Downloads } from "./download.ts";

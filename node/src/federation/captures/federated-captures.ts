@@ -22,8 +22,8 @@ import {
   replacesError,
   spelledLike,
 } from "../../archive/captures/capture-choice.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import { CodedError } from "../../contract/coded-error.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
 import { mergeLists, withUntrusted } from "./merge-lists.ts";
 import type { PeerCaptures } from "./peer-capture.ts";
 import type { PeerCaptureList, PeerCaptureQueries, PeerQuery } from "./query-peers.ts";

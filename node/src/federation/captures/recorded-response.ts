@@ -3,8 +3,8 @@
  * describe the body, and use the recorded status as the response status. Pure.
  */
 import type { RawCapture } from "../../archive/archive.ts";
-import { timestampOf } from "../../archive/captures/timestamp.ts";
 import { headerText } from "../../archive/warc/headers.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
 import type { PeerResponse } from "../peers/peer-calls.ts";
 
 const PREFIX = "x-archive-orig-";

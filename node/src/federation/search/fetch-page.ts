@@ -1,9 +1,9 @@
 /** Fetches a page from the peer that returned it as a hit, as that peer recorded it. */
 
-import { timestampOf } from "../../archive/captures/timestamp.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
 import { decodeContent } from "../../archive/warc/payload.ts";
 import { replayPath } from "../../contract/replay-path.ts";
+import { timestampOf } from "../../contract/timestamp.ts";
 import { CAPTURES_PATH } from "../../protocol/search-messages.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
 import type { LeafPresentation } from "./leaf-response.ts";

@@ -53,7 +53,7 @@ export interface SyncParts extends FederationSource {
     readonly holdings: HoldingQueries;
     readonly intake: IntakeService;
     readonly stored: StoredFiles;
-    readonly offloads: Pick<OffloadService, "filesAfter">;
+    readonly offloads: Pick<OffloadService, "filesAfter" | "withdrawnAfter">;
     readonly contents: BlobContents;
     readonly withdrawals: WithdrawalService;
     readonly edits: EditService;

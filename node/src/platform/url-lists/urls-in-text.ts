@@ -140,7 +140,7 @@ function urlInWord(word: string, isProse: boolean, expectsUrl: boolean): Found |
 function trimmed(word: string, opener: string, isProse: boolean): string {
   const closers = CLOSERS[opener] ?? "";
   // An apostrophe may also be part of the address.
-  const ends = [...closers].map((one) => ("'’".includes(one) ? word.lastIndexOf(one) : word.indexOf(one)));
+  const ends = Array.from(closers, (one) => ("'’".includes(one) ? word.lastIndexOf(one) : word.indexOf(one)));
   const closed = ends.filter((at) => at !== -1);
   if (closed.length > 0) return word.slice(0, Math.min(...closed));
   const text = /^(?:[a-z]+:\/\/)?[^/?#,;|@]+(?=[,;|])/i.exec(word)?.[0] ?? word;

@@ -40,7 +40,10 @@ export class KeptDigests implements Disposable {
   /** Passes on the content of a file. Its digests are kept if there is memory for them, and it is read to its end. */
   async *noting(file: FileWithRecords, content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
     const bytes = TABLE_BYTES + file.captures * ROW_BYTES;
-    if (file.captures === 0 || bytes > this.#memory.leftBytes) return yield* content;
+    if (file.captures === 0 || bytes > this.#memory.leftBytes) {
+      yield* content;
+      return;
+    }
     this.#memory.leftBytes -= bytes;
     this.#usedBytes += bytes;
     const table = await tableOf(file);

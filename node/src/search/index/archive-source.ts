@@ -20,11 +20,11 @@ import { storageErrorOf } from "../../archive/storage/errors.ts";
 import { chunksFrom, type FileSource } from "../../archive/warc/byte-source.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
-import { fieldOf } from "../../archive/warc/headers.ts";
 import { decodeContent, openPayload } from "../../archive/warc/payload.ts";
 import type { ArchiveRecord, RecordPlace } from "../../archive/warc/record.ts";
 import { readArchive, readRecordAt } from "../../archive/warc/record-reader.ts";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { blobPath } from "../../platform/config/data-files.ts";
 import type { CaptureKey, IndexSource, LongPayload, SourceBlob, SourceCapture, SourcePayload } from "./source.ts";
 

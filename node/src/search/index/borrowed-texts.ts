@@ -4,7 +4,7 @@
  * original's text (`resolve-revisits.ts`). That document is hidden and removed together with the original.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { timestampText } from "../../archive/captures/timestamp.ts";
+import { timestampText } from "../../contract/timestamp.ts";
 import type { SourceBlob } from "./source.ts";
 
 /** One text of one page. */

@@ -69,7 +69,7 @@ async function entryOf(
   const { toEntry } = await import("./index-batch.ts");
   for await (const capture of source.captures(original.blob, signal, original)) {
     if (capture.revisit || capture.urlkey !== original.urlkey || capture.digest !== digest) continue;
-    return await toEntry({ ...capture, url, urlkey, timestamp }, original.blob, extractionOf(original.blob));
+    return toEntry({ ...capture, url, urlkey, timestamp }, original.blob, extractionOf(original.blob));
   }
   return undefined;
 }

@@ -3,7 +3,7 @@
  * only splits at spaces and adds up stored impacts. That gives the same matches and scores as the embedded index. Pure.
  */
 import { surt } from "../../archive/captures/surt.ts";
-import { timestampText } from "../../archive/captures/timestamp.ts";
+import { timestampText } from "../../contract/timestamp.ts";
 import type { IndexDocument } from "../index/document.ts";
 import { CHECKSUM_MODULUS, type Change, type LedgerDocument } from "../index/ledger.ts";
 import { POSITIONS } from "../index/postings.ts";

@@ -82,7 +82,7 @@ afterAll(async () => {
 
 const host = `${TIME}---town-example.localhost`;
 const atSite = (kind: string, path: string) =>
-  `/.archivestream/capture?${new URLSearchParams({ for: kind, url: SITE + path })}`;
+  `/.archivestream/capture?${new URLSearchParams({ for: kind, url: SITE + path }).toString()}`;
 
 /** `undefined` if no capture was sent. */
 const MODES: Readonly<Record<string, (kind: string, path: string) => Promise<string | undefined>>> = {

@@ -1,13 +1,13 @@
 /**
  * Finds the capture for a request of a browser, in every replay mode. A page is shown only for its own URL and request
- * body. A resource may also get the response to an equivalent request (`replay/equivalent-urls.ts`).
+ * body. A resource may also get the response to an equivalent request (`web/responses/equivalent-urls.ts`).
  */
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
-import { earliestTimestamp, epochSecondsOf } from "../../archive/captures/timestamp.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import { isEquivalent, mayBeVolatile, plainUrl } from "../../replay/equivalent-urls.ts";
+import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { isEquivalent, mayBeVolatile, plainUrl } from "./equivalent-urls.ts";
 import { capturesOf } from "./listed-captures.ts";
 
 interface Wanted {

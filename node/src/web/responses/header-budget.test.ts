@@ -80,7 +80,7 @@ async function fetched(path: string, headers: Readonly<Record<string, string>> =
 }
 
 const atSite = (url: string) =>
-  fetched(`/.archivestream/capture?${new URLSearchParams({ for: "page", url })}`, { host: SITE_HOST });
+  fetched(`/.archivestream/capture?${new URLSearchParams({ for: "page", url }).toString()}`, { host: SITE_HOST });
 
 test.each(CAPTURES.slice(0, -1).map(([url, status], index) => ({ index, url, status })))(
   "capture $index is sent in every mode, with its policies",

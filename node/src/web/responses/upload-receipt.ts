@@ -1,7 +1,7 @@
 /** The response to an accepted upload, in one request or resumable. Pure. */
 import Type from "typebox";
 import type { UploadReceipt, WaczReceipt } from "../../archive/archive.ts";
-import { warningsOf } from "../../archive/ingest/upload-warnings.ts";
+import { warningsOf } from "../../contract/upload-warnings.ts";
 import { UploadReceiptSchema } from "./schemas.ts";
 
 const SIGNATURE = {

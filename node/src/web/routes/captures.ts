@@ -14,7 +14,7 @@ import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
-import { fieldOf } from "../../archive/warc/headers.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
 import type { Purpose } from "../../contract/replay-path.ts";
 import { takeSlot } from "../limits/caller-slots.ts";

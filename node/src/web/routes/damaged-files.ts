@@ -3,7 +3,6 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import type { StoredFiles } from "../../archive/archive.ts";
 import { hasRole } from "../../archive/caller.ts";
-import { damageReport } from "../../archive/integrity/verify-all.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { HttpProblem } from "../responses/problem.ts";
 import { FileFaultSchema, Hash, ProblemReplies } from "../responses/schemas.ts";
@@ -36,8 +35,8 @@ export const damagedFileRoutes: FastifyPluginAsyncTypebox<DamagedFileRoutesOptio
       if (!hasRole(options.callerOf(request), "administrator")) {
         throw new HttpProblem("auth-required", "only administrators may list damaged files: send the access token");
       }
-      const { count, files } = damageReport(options.stored.damaged);
-      return { count, files: [...files] };
+      const { size, listed } = options.stored.damaged;
+      return { count: size, files: [...listed] };
     },
   );
 };

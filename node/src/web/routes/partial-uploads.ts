@@ -10,7 +10,7 @@ import Type from "typebox";
 import type { AccessPolicy } from "../../archive/access.ts";
 import { authorOf } from "../../archive/caller.ts";
 import type { PartialUploadService } from "../../archive/ingest/partial-uploads.ts";
-import { warningsOf } from "../../archive/ingest/upload-warnings.ts";
+import { warningsOf } from "../../contract/upload-warnings.ts";
 import type { UploadSlots } from "../limits/upload-slots.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { withoutIdleLimit } from "../requests/idle-limit.ts";
@@ -132,7 +132,8 @@ export const partialUploadRoutes: FastifyPluginAsyncTypebox<PartialUploadRoutesO
       bodyLimit: UNLIMITED,
       // tus asks for 415, whereas the schema would give 400.
       preValidation: async ({ headers }) => {
-        if (headers["content-type"] === PART_TYPE) return;
+        const type: unknown = headers["content-type"];
+        if (type === PART_TYPE) return;
         throw new HttpProblem("media-type-unsupported", `send Content-Type: ${PART_TYPE}`);
       },
       schema: {

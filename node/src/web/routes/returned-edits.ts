@@ -1,14 +1,13 @@
 /** Receives the edits that a former primary stored and a promoted one lacks (`archive/promotion/hand-over.ts`). */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { Edit, EditService } from "../../archive/edits/edits.ts";
-import { mergeReturned } from "../../archive/edits/merge-edits.ts";
+import type { EditService } from "../../archive/edits/edits.ts";
 import { RETURNED_EDITS_PATH } from "../../contract/primary-assignment.ts";
 import type { CallerOf } from "../requests/authenticate.ts";
 import { onlyMembers } from "./members.ts";
 
 interface ReturnedEditsOptions {
-  readonly edits: Pick<EditService, "get" | "write">;
+  readonly edits: Pick<EditService, "writeReturned">;
   readonly callerOf: CallerOf;
 }
 
@@ -32,12 +31,16 @@ export const returnedEditRoutes: FastifyPluginAsyncTypebox<ReturnedEditsOptions>
       onRequest: onlyMembers(callerOf),
     },
     async (request, reply) => {
-      const changes: Edit[] = [];
-      for (const { kind, key, value, collection, author, editedAt } of request.body) {
-        const merged = mergeReturned(await edits.get(kind, key), { kind, key, value, collection, author, editedAt });
-        if (merged !== undefined) changes.push(merged);
-      }
-      if (changes.length > 0) await edits.write(...changes);
+      await edits.writeReturned(
+        request.body.map(({ kind, key, value, collection, author, editedAt }) => ({
+          kind,
+          key,
+          value,
+          collection,
+          author,
+          editedAt,
+        })),
+      );
       return reply.code(204).send();
     },
   );

@@ -10,7 +10,7 @@ import { ANONYMOUS } from "../../archive/caller.ts";
 import type { OriginService } from "../../archive/captures/captured-origins.ts";
 import type { PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { fieldOf } from "../../archive/warc/headers.ts";
+import { fieldOf } from "../../contract/header-field.ts";
 import { COSTLY } from "../limits/limit-untrusted.ts";
 import { PRIVATE } from "../login/private-responses.ts";
 import { checkPath } from "../pages/paths.ts";

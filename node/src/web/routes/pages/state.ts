@@ -1,8 +1,8 @@
 /** `/state`: the status of the archive, and everything that needs action. */
 import type { FastifyPluginAsync } from "fastify";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { failedCrawls } from "../../../collect/crawl/failed-crawls.ts";
 import { hasInvalidDate } from "../../../contract/address-in-time.ts";
+import { failedCrawls } from "../../../contract/crawl-requests.ts";
 import type { Logins } from "../../login/logins.ts";
 import type { CollectionOwner } from "../../pages/collection-settings-page.ts";
 import type { ArchiveState, DamagedFile, StatePage } from "../../pages/state/archive-state.ts";

@@ -2,7 +2,7 @@
  * Decides whether two URLs of a resource can only mean the same: they differ in nothing but what scripts add to defeat
  * caches. A name or a long number alone proves nothing, since `t=13` is a topic and `ean=4000000000017` a product. Pure.
  */
-import { epochSecondsOf } from "../archive/captures/timestamp.ts";
+import { epochSecondsOf } from "../../contract/timestamp.ts";
 
 /** A parameter without `=` has an empty name. */
 type Parameter = readonly [name: string, value: string];

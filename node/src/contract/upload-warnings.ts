@@ -1,6 +1,16 @@
 /** What the sender of an accepted file must be told, however it was sent. Pure. */
-import type { IngestReceipt } from "./ingest-service.ts";
-import type { WaczReceipt } from "./ingest-wacz.ts";
+
+/** The parts of the receipts of `archive/ingest` that can cause a warning. */
+interface FileReceipt {
+  readonly damaged: readonly { readonly offset: number; readonly length: number; readonly reason: string }[];
+  readonly digests?: { readonly mismatched: number } | undefined;
+}
+
+interface PackageReceipt {
+  readonly files: readonly (FileReceipt & { readonly filename: string })[];
+  readonly refused: readonly { readonly filename: string; readonly error: Error }[];
+  readonly signature?: { readonly isValid: boolean; readonly reason?: string } | undefined;
+}
 
 export interface UploadWarnings {
   /** False if a part of the file was rejected or cannot be read. */
@@ -13,7 +23,7 @@ const MAX_WARNINGS = 20;
 /** They quote names from the package. */
 const MAX_WARNING_CHARS = 600;
 
-export function warningsOf(receipt: IngestReceipt | WaczReceipt): UploadWarnings {
+export function warningsOf(receipt: FileReceipt | PackageReceipt): UploadWarnings {
   const isPackage = "files" in receipt;
   const all = isPackage ? packageWarnings(receipt) : fileWarnings(receipt);
   const warnings = all.slice(0, MAX_WARNINGS).map((text) => text.slice(0, MAX_WARNING_CHARS).replace(/\p{Cc}/gu, " "));
@@ -22,7 +32,7 @@ export function warningsOf(receipt: IngestReceipt | WaczReceipt): UploadWarnings
   return { isComplete: isReadable && (!isPackage || receipt.refused.length === 0), warnings };
 }
 
-function packageWarnings({ files, refused, signature }: WaczReceipt): readonly string[] {
+function packageWarnings({ files, refused, signature }: PackageReceipt): readonly string[] {
   return [
     ...(signature?.isValid === false ? [`the signature is not valid: ${signature.reason}`] : []),
     ...refused.map(({ filename, error }) => `${filename} was not stored: ${error.message}`),
@@ -30,7 +40,7 @@ function packageWarnings({ files, refused, signature }: WaczReceipt): readonly s
   ];
 }
 
-function fileWarnings({ damaged, digests }: IngestReceipt): readonly string[] {
+function fileWarnings({ damaged, digests }: FileReceipt): readonly string[] {
   const [first] = damaged;
   const bytes = damaged.reduce((sum, { length }) => sum + length, 0);
   const mismatched = digests?.mismatched ?? 0;
