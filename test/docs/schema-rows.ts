@@ -34,7 +34,8 @@ export function schemaRows(schema: DescribedSchema, prefix = ""): readonly Schem
     const row: SchemaRow = {
       path,
       type: typeName(member),
-      isRequired: schema.required?.includes(name) === true && member.default === undefined,
+      isRequired:
+        schema.required?.includes(name) === true && member.default === undefined && member["x-absent"] === undefined,
       absent: member["x-absent"] ?? (member.default === undefined ? "" : `\`${JSON.stringify(member.default)}\``),
       description: member.description ?? "",
     };

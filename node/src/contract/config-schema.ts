@@ -38,11 +38,13 @@ export const CollectionConfigSchema = Type.Object({
   }),
   embargoSeconds: Type.Integer({
     minimum: 0,
+    "x-absent": "0",
     description:
       "Captures younger than this are hidden, and only token holders can download whole files. 0: no embargo.",
   }),
   exclude: Type.Array(Type.String({ minLength: 1, maxLength: 2048 }), {
     maxItems: 1000,
+    "x-absent": "none",
     description:
       "URLs to hide: a URL or URL prefix, a host, `*.example.org`, or a SURT prefix. If there are any, only " +
       "token holders can download whole files.",

@@ -20,7 +20,7 @@ export const COMMAND_HELP: Readonly<Record<string, CommandHelp>> = {
       "folder. Options override the configuration file.",
     options: {
       "--data DIR": "The data folder. Optional if the configuration file names one.",
-      "--config FILE": "Configuration file (JSON).",
+      "--config FILE": "Configuration file (JSON or YAML).",
       "--listen HOST:PORT": "HTTPS with the node's own certificate, for readers and peers. Default: 127.0.0.1:8443.",
       "--web HOST:PORT":
         "The same pages and API over plain HTTP, without federation. Default: 127.0.0.1:8480 or a free port, for " +
