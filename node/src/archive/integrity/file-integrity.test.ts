@@ -26,7 +26,7 @@ async function storedFile({ isDamaged }: { readonly isDamaged: boolean }) {
   const path = blobs.pathOf(file.hash);
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, bytes);
-  const open = vi.fn(blobs.open);
+  const open = vi.fn(blobs.open.bind(blobs));
   const integrity = new FileIntegrity({
     blobs: { ...blobs, open },
     damaged: new DamagedFiles(join(dir.path, "damaged.txt"), () => 0, vi.fn()),

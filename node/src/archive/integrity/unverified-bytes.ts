@@ -2,7 +2,6 @@
  * Counts the bytes of each file that were sent without being verified: as ranges, or in downloads that did not reach
  * the end. A file is verified only in proportion to them, so that small ranges cannot cause large reads.
  */
-import type { CatalogFile } from "./file-integrity.ts";
 
 /** `soon`: half of the file's size is reached. `now`: a reader could have all of the file with the next bytes. */
 export type VerificationNeed = "none" | "soon" | "now";
@@ -14,7 +13,7 @@ export class UnverifiedBytes {
   readonly #sent = new Map<string, number>();
 
   /** Call before the bytes are sent. */
-  add({ hash, size }: CatalogFile, bytes: number): VerificationNeed {
+  add({ hash, size }: { readonly hash: string; readonly size: number }, bytes: number): VerificationNeed {
     const before = this.#sent.get(hash) ?? 0;
     const sent = before + bytes;
     this.#sent.delete(hash);

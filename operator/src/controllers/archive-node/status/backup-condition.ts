@@ -42,7 +42,8 @@ export function backupCondition(input: BackupInput): Decision | undefined {
  * @returns undefined if they do not gate it
  */
 export function backupGate(healthy: Condition | undefined): Verdict<"Ready"> | undefined {
-  switch (healthy?.reason) {
+  if (healthy === undefined) return undefined;
+  switch (healthy.reason) {
     case "Checking":
       return verdict("Ready", "Unknown", "Pending", healthy.message);
     case "NotContinued":
