@@ -16,5 +16,11 @@ export function hostFilterOf(hosts: Iterable<string>): NameFilterMessage | undef
 
 /** @param host - a host or parent domain, as written after `host:` in a query */
 export function mayHold(filter: NameFilter, host: string): boolean {
-  return filter.has(host.replace(/^\*?\./, "").toLowerCase());
+  // A host with `www.` also finds the pages without it.
+  return filter.has(
+    host
+      .toLowerCase()
+      .replace(/^\*?\./, "")
+      .replace(/^www\d*\./, ""),
+  );
 }

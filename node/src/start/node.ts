@@ -305,17 +305,28 @@ export async function createNode(loaded: LoadedConfig, logger: Logger): Promise<
       free: (...call) => sync.keeping.free(...call),
       verify: (signal) => verifyAll(services.stored, signal),
       freed: async (signal) => freedRows(await sync.keeping.freed(signal)),
-      withdraw: (...call) => sync.keeping.withdraw(...call),
+      withdraw: async (collection, hash, signal) => {
+        const stillIn = await services.withdrawals.stillHeldIn(collection, hash, services.collectionList.all(), signal);
+        const withdrawn = await sync.keeping.withdraw(collection, hash, signal);
+        return withdrawn && { ...withdrawn, stillIn };
+      },
       withdrawPage: async (collection, page, signal) => {
         if (!routes.access.has(collection)) throw new ControlError("COLLECTION_UNKNOWN", { collection });
         await services.withdrawnPages.withdraw(collection, page, "");
-        return services.withdrawnPages.covered(collection, page, signal);
+        const stillIn = await services.withdrawnPages.stillShownIn(
+          collection,
+          page,
+          services.collectionList.all(),
+          signal,
+        );
+        return { ...(await services.withdrawnPages.covered(collection, page, signal)), stillIn };
       },
       identify: async (endpoint, signal) => (await peers.links.identify(endpoint, true, signal)).nodeId,
       crawls: crawls.service,
       tokens: logins.tokens,
       record: (subject) => changes.record("", { action: "command", subject }),
       webUrl: () => {
+        if (config.publicUrl !== undefined) return config.publicUrl;
         const web = readers.find(({ name, isOpen }) => name === "web" && isOpen);
         return web === undefined
           ? `https://${displayAddress(federation.boundTo)}`

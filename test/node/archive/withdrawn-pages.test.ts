@@ -157,3 +157,41 @@ test(
   },
   DEADLINE_MS,
 );
+
+test(
+  "command, API and page name the other collections that still have a withdrawn page or file",
+  async () => {
+    await using dir = await tempDir("withdrawn-pages");
+    const rules = { access: "Public" as const, embargoSeconds: 0, exclude: [] };
+    const earlier = await startedArchive(configOf(dir.path, [{ name: "default", ...rules }]));
+    await earlier.services.collectionList.save("news", rules, "");
+    await earlier.services.collectionList.save("staff", { ...rules, access: "Private" }, "");
+    await earlier.services.collectionList.save("trimmed", { ...rules, exclude: ["example.org/people"] }, "");
+    for (const name of ["default", "news", "staff", "trimmed"]) await storeFile(earlier, name, FILE);
+    await earlier.stop(AbortSignal.timeout(DEADLINE_MS));
+    const run = (...args: string[]) => runCommandInProcess(...args, "--data", dir.path);
+    const named = async (...args: string[]) => (await run(...args)).stderr.match(/(?<=--collection )\w+/g)?.toSorted();
+    expect(await named("withdraw-page", PERSON, "--reason", "a test")).toEqual(["news", "staff"]);
+
+    await using node = await startArchiveNode({ dataDir: dir.path });
+    const created = await run("token", "create", "ann", "--role", "administrator", "--collection", "default");
+    const authorization = `Bearer ${created.stdout.trim()}`;
+    const headers = { authorization, "content-type": "application/json" };
+    const body = JSON.stringify({ address: PERSON, reason: "a test" });
+    const response = await fetch(`${node.webUrl}${PAGES}`, { method: "POST", headers, body });
+    const { id, stillIn } = (await response.json()) as { readonly id: string; readonly stillIn: unknown };
+    expect(stillIn).toEqual(["news"]);
+    const person = await logIn(node);
+    const done = await person.get(`/withdraw-page?collection=default&done=${id}`);
+    expect(done.text).toMatch(/still show captures.*news.*staff/);
+    expect(await named("withdraw-page", PERSON, "--reason", "a test", "--collection", "news")).toEqual(["staff"]);
+
+    const hash = sha256Of(FILE);
+    expect((await person.get(`/withdraw?collection=default&hash=${hash}`)).text).toMatch(/stays in other.*news/);
+    const file = `${node.webUrl}/api/v1/collections/default/warcs/${hash}`;
+    const removed = await fetch(file, { method: "DELETE", headers: { authorization } });
+    expect(removed.headers.get("archive-still-in")).toBe("news, trimmed");
+    expect(await named("withdraw", hash, "--collection", "news")).toEqual(["staff", "trimmed"]);
+  },
+  DEADLINE_MS,
+);

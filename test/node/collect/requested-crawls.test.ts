@@ -100,7 +100,7 @@ test("what cannot be crawled is refused with a reason", async () => {
 
 test("the command and the API read a list as a spreadsheet saves it, and say what they skipped", async () => {
   await using site = await herbarium();
-  await using node = await startArchiveNode();
+  await using node = await startArchiveNode({ args: ["--public-url", "https://archive.localhost"] });
   await using folder = await tempDir("listed-crawl");
   const file = join(folder.path, "sites.csv");
   const rows = [
@@ -112,6 +112,8 @@ test("the command and the API read a list as a spreadsheet saves it, and say wha
   await writeFile(file, `\ufeff${rows.join("\r\n")}`, "utf16le");
   const ended = await runNodeCommand("crawl", "--list", file, "--data", node.dataDir);
   expect(ended.stderr).toMatch(/2 URLs understood, 1 skipped.*line 4: "Lichen;soon" \(not a URL\).*finished: 2 pages/s);
+  expect(ended.stderr.match(/^ {2}line /gm)).toHaveLength(1);
+  expect(ended.stdout).toMatch(/^https:\/\/archive\.localhost\/default\//);
   expect(ended.stdout).toContain(`${site.url}/ferns.html`);
   expect(ended.exitCode).toBe(0);
   const body = await readFile(file);

@@ -174,6 +174,21 @@ test("a collection is exported as a package that other tools read and another ar
   expect((await exportedPackage(node.webUrl)).verifiedRecords).toBeGreaterThanOrEqual(4);
 });
 
+test("a signed package whose only archive file was edited is rejected as changed, not as badly transferred", async () => {
+  await using signer = await startArchiveNode({ web: true });
+  await using files = new NodeArchive(signer);
+  await files.upload(sampleFile({ name: "edited", pages: 1 }).bytes);
+  await using folder = await tempDir("wacz");
+  const path = join(folder.path, "signed.wacz");
+  const exported = await fetch(`${signer.webUrl}/api/v1/collections/default/wacz`);
+  await writeFile(path, Buffer.from(await exported.arrayBuffer()));
+  const detail = expect.stringMatching(/differs from what the package lists.*signature is not valid/) as string;
+  expect(await archive.uploadWacz(await changed(path, "swapped"))).toMatchObject({
+    status: 422,
+    json: { code: "digest-mismatch", detail },
+  });
+});
+
 const CHANGES = {
   title: /datapackage\.json was changed after it was signed/,
   added: /archive\/added\.warc\.gz is not among the signed files/,

@@ -11,6 +11,13 @@ export interface IngestErrorDetails {
   readonly NOT_A_WACZ: { readonly reason: string };
   /** The description of a WACZ file lists an archive file that is not in it. */
   readonly MISSING_IN_WACZ: { readonly path: string };
+  /** A file of a WACZ file lacks the hash that its description lists. */
+  readonly CHANGED_IN_WACZ: {
+    readonly filename: string;
+    readonly expected: string;
+    readonly actual: string;
+    readonly isSigned: boolean;
+  };
   /** An archive file is not where a WACZ file has its content, so it may be unrelated. */
   readonly MISPLACED_IN_WACZ: { readonly path: string };
   /** Only sound files are accepted, and this one has damaged ranges or mismatched digests. */
@@ -31,6 +38,8 @@ const MESSAGES: { readonly [C in IngestErrorCode]: (details: IngestErrorDetails[
   NOT_A_WACZ: ({ reason }) =>
     `not a readable WACZ file: ${reason}. Send the WACZ file again, or the WARC files that are in it`,
   MISSING_IN_WACZ: ({ path }) => `datapackage.json lists ${path}, but the package lacks it: ask for a complete package`,
+  CHANGED_IN_WACZ: ({ filename, expected, actual, isSigned }) =>
+    `${filename} differs from what the package lists${isSigned ? ", and the package's signature is not valid" : ""} (listed SHA-256 ${expected}, received ${actual}): ask for an unchanged package, or upload the file by itself if you trust it`,
   MISPLACED_IN_WACZ: ({ path }) => `${path} is not directly in the folder archive/: upload it by itself if you need it`,
   UNSOUND: ({ damaged, mismatched }) =>
     `${damaged} damaged ranges, ${mismatched} digests that do not match: ask the holder for an intact file, or set the policy's spec.verification.mode to Digest`,

@@ -89,10 +89,19 @@ async function unpack(
   const nested = outcomes.flatMap((outcome) => outcome.nested ?? []);
   return {
     files: outcomes.flatMap(({ files }) => files),
-    refused: [...outcomes.flatMap(({ refused }) => refused), ...wacz.omitted],
+    refused: [...outcomes.flatMap(({ refused }) => refused).map((each) => explained(each, own)), ...wacz.omitted],
     signature: own?.isValid === false ? own : (firstInvalid(nested) ?? own),
     nested,
   };
+}
+
+type Refusal = Unpacked["refused"][number];
+
+/** The expected hash of a packed file comes from the package, so sending it again does not help. */
+function explained({ filename, error }: Refusal, signature: PackageSignature | undefined): Refusal {
+  if (error.code !== "DIGEST_MISMATCH") return { filename, error };
+  const details = { ...error.details, filename, isSigned: signature !== undefined };
+  return { filename, error: new IngestError("CHANGED_IN_WACZ", details, { cause: error }) };
 }
 
 function firstInvalid(nested: NonNullable<Unpacked["nested"]>): PackageSignature | undefined {

@@ -2,6 +2,7 @@
 import type { AddressInTime } from "../../contract/address-in-time.ts";
 import type { PageWithdrawal } from "../../contract/page-withdrawal.ts";
 import type { HiddenPreview } from "../withdrawals/hidden-preview.ts";
+import type { OtherCollections } from "../withdrawals/other-collections.ts";
 import type { WithdrawnPage, WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 
 export type { AddressInTime, HiddenPreview, PageWithdrawal, WithdrawnPage };
@@ -12,6 +13,7 @@ export interface PageWithdrawalService
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
+  readonly stillShownIn: OtherCollections["showing"];
   /** What exclusions would hide. */
   previewExcluded(collection: string, exclude: readonly string[], signal: AbortSignal): Promise<HiddenPreview>;
   /**
@@ -47,6 +49,7 @@ export interface WithdrawalService {
     signal: AbortSignal,
     options?: WithdrawOptions,
   ): Promise<WithdrawnBlob | undefined>;
+  readonly stillHeldIn: OtherCollections["holding"];
   /** Position in the commit order up to which the text of withdrawn files is removed from the search index. */
   textRemovedUpTo(): number;
 }

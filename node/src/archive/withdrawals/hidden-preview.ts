@@ -49,6 +49,14 @@ export async function previewHidden(
   };
 }
 
+/** Whether the ranges have a capture that is not hidden already. */
+export async function showsAny(captures: CaptureReader, hidden: HiddenRanges, signal: AbortSignal): Promise<boolean> {
+  const shown = shownCaptures(captures, hidden, signal);
+  const { done } = await shown.next();
+  await shown.return();
+  return done !== true;
+}
+
 async function* shownCaptures(
   captures: CaptureReader,
   { collection, ranges, before }: HiddenRanges,

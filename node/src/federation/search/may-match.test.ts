@@ -44,6 +44,7 @@ test.each([
   ["har*", 1],
   ["mountain -harbour", 1],
   ["host:alps.example", 1],
+  ["host:www.alps.example", 1],
   ["host:sea.example", 0],
   ["url:https://www.alps.example/a", 1],
   ["url:https://sea.example/a mountain", 0],

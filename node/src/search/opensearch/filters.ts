@@ -1,5 +1,5 @@
 /** Turns access rules and the filters of a query into queries of OpenSearch, and applies the same rules to capture times. Pure. */
-import { domainOf } from "../query/doc-filter.ts";
+import { domainOf, withoutWww } from "../query/doc-filter.ts";
 import type { CollectionScope, FacetFilter, HiddenRange, IndexQuery } from "../query/index-query.ts";
 import { FORM_MARK, KEY_CHARS, keyOf, keywordOf, PAYLOAD_MARK, payloadAt } from "./documents.ts";
 import { all, any, type Query } from "./requests.ts";
@@ -113,8 +113,18 @@ export function visibleTimes(
   return (time) => spans.some(([first, last]) => time >= first && time <= last);
 }
 
+/** A host with `www.` is also found without it, by the start of its keys. */
+function ofHosts(hosts: readonly string[]): Query {
+  const below = { terms: { domains: hosts.map((host) => keywordOf(host)) } };
+  const bare = hosts
+    .filter((host) => withoutWww(host) !== host)
+    .map((host) => withoutWww(host).split(".").reverse().join(","))
+    .flatMap((key) => [`${key})`, `${key}:`].map((start) => ({ prefix: { urlkey: start } })));
+  return bare.length === 0 ? below : { bool: { should: [below, ...bare], minimum_should_match: 1 } };
+}
+
 const FILTERS: Readonly<Record<FacetFilter["field"], (values: readonly string[]) => Query>> = {
-  host: (values) => ({ terms: { domains: values.map((value) => keywordOf(domainOf(value.toLowerCase()))) } }),
+  host: (values) => ofHosts(values.map((value) => domainOf(value.toLowerCase()))),
   type: (values) => ({ terms: { types: values.map((value) => keywordOf(value.toLowerCase())) } }),
   language: (values) => ({ terms: { language: values.map((value) => keywordOf(value.toLowerCase())) } }),
   urlkey: (values) => ({ terms: { urlkey: values.map(keyOf) } }),

@@ -11,10 +11,15 @@ export type DocFilter = (doc: number) => boolean;
 /** The domain that the value of a host filter stands for. */
 export const domainOf = (wanted: string): string => wanted.replace(/^\*?\./, "");
 
-/** `host:example.org` also finds `www.example.org`. */
+const WWW = /^www\d*\./;
+
+/** The host without its `www.`, as in the keys of captures. */
+export const withoutWww = (host: string): string => host.replace(WWW, "");
+
+/** `host:example.org` also finds `www.example.org`, and the reverse. */
 function isHost(host: string, wanted: string): boolean {
   const parent = domainOf(wanted);
-  return host === parent || host.endsWith(`.${parent}`);
+  return withoutWww(host) === withoutWww(parent) || host === parent || host.endsWith(`.${parent}`);
 }
 
 /** `application/pdf` is found by `pdf`, `application` and its full name; XHTML also by `html`. */

@@ -17,6 +17,7 @@ import type { FileEvents } from "../../archive/storage/file-events.ts";
 import type { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { excludedCaptures, hiddenCaptures } from "../../archive/withdrawals/hidden-captures.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
+import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { PackageSigner } from "../../protocol/package-signature.ts";
@@ -52,10 +53,15 @@ type ScopeOf = (collection: string) => AccessScope | undefined;
 export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServices {
   const { index, fullText } = engines;
   const stored = storedFiles(engines);
+  const others = otherCollections({
+    captures: index,
+    withdrawnIn: (collection) => engines.withdrawnPages.hiddenIn(collection),
+    holds: async (collection, hash, signal) => (await index.read("blob", { collection, hash }, signal)) !== undefined,
+  });
   return {
     ...createUploads(engines),
-    withdrawals: withdrawalService(engines),
-    withdrawnPages: pageWithdrawalService(engines),
+    withdrawals: withdrawalService(engines, others),
+    withdrawnPages: pageWithdrawalService(engines, others),
     blobs: blobQueries(engines),
     collections: createTotals(
       (signal) => catalogTotals(engines, signal),
@@ -91,7 +97,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
  */
 const TEXT_REMOVAL_MS = 20_000;
 
-function withdrawalService(engines: Engines): WithdrawalService {
+function withdrawalService(engines: Engines, others: OtherCollections): WithdrawalService {
   const { index, ingest, fullText } = engines;
   return {
     withdrawnAt: async (collection, hash, signal) =>
@@ -105,11 +111,15 @@ function withdrawalService(engines: Engines): WithdrawalService {
         const { sequence, withdrawnAt } = withdrawn;
         return { withdrawnAt, isTextOut: await isTextOut(fullText, sequence, signal) };
       }),
+    stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
   };
 }
 
-function pageWithdrawalService({ index, withdrawnPages: pages }: Engines): PageWithdrawalService {
+function pageWithdrawalService(
+  { index, withdrawnPages: pages }: Engines,
+  others: OtherCollections,
+): PageWithdrawalService {
   return {
     of: (collection) => pages.of(collection),
     withdraw: (...withdrawn) => pages.withdraw(...withdrawn),
@@ -127,6 +137,7 @@ function pageWithdrawalService({ index, withdrawnPages: pages }: Engines): PageW
     },
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
+    stillShownIn: others.showing,
     previewExcluded: (collection, exclude, signal) => {
       const ranges = excludedCaptures(exclude);
       return previewHidden(index, { collection, ranges, before: pages.hiddenIn(collection) }, signal);

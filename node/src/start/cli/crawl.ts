@@ -85,7 +85,10 @@ async function listIn(file: string): Promise<UrlList> {
 
 function listSummary({ urls, skipped, problems }: UrlList): string {
   const counts = `${urls.length} ${urls.length === 1 ? "URL" : "URLs"} understood, ${problems} skipped`;
-  return `${[counts, ...skipped.map((entry) => `  ${skippedText(entry)}`)].join("\n")}\n`;
+  const listed = skipped.filter(({ reason }) => reason !== "header").map((entry) => `  ${skippedText(entry)}`);
+  const header = listed.length < skipped.length ? ", not counting the header" : "";
+  const more = problems > listed.length ? [`  and ${problems - listed.length} more`] : [];
+  return `${[counts + header, ...listed, ...more].join("\n")}\n`;
 }
 
 function optionsOf(args: readonly string[]) {

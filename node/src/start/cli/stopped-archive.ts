@@ -3,6 +3,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { HiddenPreview, PageWithdrawal, WithdrawnBlob } from "../../archive/services/withdrawal-service.ts";
 import { revokeFreed } from "../../archive/withdrawals/freed-copies.ts";
+import type { Candidate } from "../../archive/withdrawals/other-collections.ts";
 import { WantedStore } from "../../federation/sync/wanted/store.ts";
 import { embeddedConfig } from "../../platform/config/config.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -10,20 +11,24 @@ import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
 import { createRegistry } from "../../platform/observability/registry.ts";
 import { openArchive } from "../archive/open-archive.ts";
+import type { Elsewhere } from "../control/commands.ts";
 
 /** The caller must hold the folder's lock. */
 export async function withdrawFromStopped(
   dataDir: string,
   { collection, hash }: { readonly collection: string; readonly hash: string },
   signal: AbortSignal,
-): Promise<WithdrawnBlob | undefined> {
-  return withStoppedArchive(dataDir, async ({ withdrawals, edits }) => {
+): Promise<(WithdrawnBlob & Elsewhere) | undefined> {
+  return withStoppedArchive(dataDir, async (services) => {
+    const { withdrawals, edits } = services;
+    const stillIn = await withdrawals.stillHeldIn(collection, hash, await collectionsOf(services), signal);
     const wanted = new WantedStore(dataFiles(dataDir).wanted, () => undefined);
     try {
       // Otherwise a freed copy could be fetched again.
       if (wanted.exists) await wanted.call("forgetFreed", { collection, hash });
       await revokeFreed(edits, { collection, hash });
-      return await withdrawals.withdraw(collection, hash, signal);
+      const withdrawn = await withdrawals.withdraw(collection, hash, signal);
+      return withdrawn && { ...withdrawn, stillIn };
     } finally {
       await wanted.close();
     }
@@ -36,11 +41,19 @@ export async function withdrawPageFromStopped(
   collection: string,
   page: PageWithdrawal,
   signal: AbortSignal,
-): Promise<HiddenPreview> {
-  return withStoppedArchive(dataDir, async ({ withdrawnPages }) => {
+): Promise<HiddenPreview & Elsewhere> {
+  return withStoppedArchive(dataDir, async (services) => {
+    const { withdrawnPages } = services;
     await withdrawnPages.withdraw(collection, page, "");
-    return withdrawnPages.covered(collection, page, signal);
+    const stillIn = await withdrawnPages.stillShownIn(collection, page, await collectionsOf(services), signal);
+    return { ...(await withdrawnPages.covered(collection, page, signal)), stillIn };
   });
+}
+
+/** All collections with files. The exclusions of those in a configuration file are unknown here. */
+async function collectionsOf({ collections, collectionList }: ArchiveServices): Promise<readonly Candidate[]> {
+  const known = new Map(collectionList.all().map(({ name, exclude }) => [name, exclude]));
+  return [...(await collections.totals()).keys()].map((name) => ({ name, exclude: known.get(name) ?? [] }));
 }
 
 /** Opening the archive runs the same recovery as a normal start. */

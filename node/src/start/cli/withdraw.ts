@@ -16,8 +16,9 @@ const DEFAULT_COLLECTION = "default";
 export async function withdraw(args: readonly string[]): Promise<number> {
   const { values, operands } = parseCommandArgs(args, { values: ["data", "collection"], operands: ["HASH"] });
   const { hash, collection } = fileOf(operands[0], values.collection);
-  const { isTextOut } = await commandOn(dataFolderOf(values.data), "withdraw", { collection, hash });
+  const { isTextOut, stillIn } = await commandOn(dataFolderOf(values.data), "withdraw", { collection, hash });
   process.stdout.write(`${hash} withdrawn from collection ${collection}\n`);
+  warnOfOthers("still holds this file", stillIn);
   if (isTextOut) return EXIT_CODES.ok;
   process.stderr.write(
     "archive-node: searches may find its text until the indexer has removed it: repeat the command to wait for " +
@@ -47,7 +48,14 @@ export async function withdrawPage(args: readonly string[]): Promise<number> {
   if (hidden.captures === 0) {
     process.stderr.write("archive-node: the collection has no such capture: check the address and the period\n");
   }
+  warnOfOthers("still shows captures of this address", hidden.stillIn);
   return EXIT_CODES.ok;
+}
+
+function warnOfOthers(fact: string, collections: readonly string[] = []): void {
+  for (const name of collections) {
+    process.stderr.write(`archive-node: collection ${name} ${fact}: repeat the command with --collection ${name}\n`);
+  }
 }
 
 function periodText({ from, to }: Bounds): string {

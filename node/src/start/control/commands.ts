@@ -37,6 +37,11 @@ export interface EditableDocuments extends Documents {
   removePolicy(name: string): Promise<void>;
 }
 
+export interface Elsewhere {
+  /** Other collections that still have what was withdrawn. Absent from a node of an earlier release. */
+  readonly stillIn?: readonly string[];
+}
+
 export interface CommandContext extends BackupContext {
   readonly nodeId: () => string;
   readonly documents: EditableDocuments;
@@ -46,9 +51,17 @@ export interface CommandContext extends BackupContext {
   /** Deletes what the node has learned about a removed peer, including on disk. */
   readonly forget: (nodeId: string) => Promise<void>;
   /** Removes a file from a collection; `undefined` if the collection never held it. Throws `StorageError`. */
-  readonly withdraw: (collection: string, hash: string, signal: AbortSignal) => Promise<WithdrawnBlob | undefined>;
+  readonly withdraw: (
+    collection: string,
+    hash: string,
+    signal: AbortSignal,
+  ) => Promise<(WithdrawnBlob & Elsewhere) | undefined>;
   /** Hides the captures of an address, and returns them. Throws `StorageError`. */
-  readonly withdrawPage: (collection: string, page: PageWithdrawal, signal: AbortSignal) => Promise<HiddenPreview>;
+  readonly withdrawPage: (
+    collection: string,
+    page: PageWithdrawal,
+    signal: AbortSignal,
+  ) => Promise<HiddenPreview & Elsewhere>;
   /** Deletes a copy that enough peers keep. Returns those peers, or `undefined` if the collection lacks the file. */
   readonly free: (collection: string, hash: string, signal: AbortSignal) => Promise<readonly string[] | undefined>;
   /** Copies that `free` deleted. */
@@ -153,9 +166,9 @@ export interface CommandResults extends BackupResults {
   readonly "policy-add": null;
   readonly "policy-list": readonly PolicyRow[];
   readonly "policy-remove": null;
-  readonly withdraw: WithdrawnBlob;
+  readonly withdraw: WithdrawnBlob & Elsewhere;
   /** `null` from a node of an earlier release. */
-  readonly "withdraw-page": Pick<HiddenPreview, "captures" | "isCut"> | null;
+  readonly "withdraw-page": (Pick<HiddenPreview, "captures" | "isCut"> & Elsewhere) | null;
   readonly free: readonly string[];
   readonly freed: readonly FreedRow[];
   readonly verify: Verification;
@@ -211,8 +224,8 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   "withdraw-page": async ({ withdrawPage }, { collection, ...page }, signal) => {
     const problem = addressProblem(page);
     if (problem !== undefined) throw new ControlError("BAD_ADDRESS", { problem });
-    const { captures, isCut } = await withdrawPage(collection, page, signal);
-    return { captures, isCut };
+    const { captures, isCut, stillIn = [] } = await withdrawPage(collection, page, signal);
+    return { captures, isCut, stillIn };
   },
   free: async (context, { collection, hash }, signal) => {
     const holders = await context.free(collection, hash, signal);

@@ -12,7 +12,7 @@ const TEXTS: Catalog<typeof en> = { en, de };
 
 export function changesPage(changes: readonly Change[], language: Language): string {
   const t = TEXTS[language];
-  const list = html`<p><a href="/changes.csv" download>${t.download}</a></p>
+  const list = html`<p><a href="/changes.csv">${t.download}</a></p>
 <ul class="plain changes">${changes.map((change) => item(change, language))}</ul>`;
   const main = html`<h1>${t.title}</h1>${changes.length === 0 ? html`<p class="empty">${t.empty}</p>` : list}`;
   return pageOf({ language, title: t.title, main, query: "" });

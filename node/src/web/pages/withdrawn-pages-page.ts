@@ -15,7 +15,7 @@ import type { Language } from "./language.ts";
 import { pageOf, unsavedInputGuard } from "./layout.ts";
 import { formTokenField } from "./manage-page.ts";
 import { calendarPath, viewLink } from "./paths.ts";
-import { askPeersField, reasonField, WITHDRAW_TEXTS } from "./withdraw-page.ts";
+import { askPeersField, othersNotice, reasonField, WITHDRAW_TEXTS } from "./withdraw-page.ts";
 
 /** As typed. */
 export interface TypedAddress {
@@ -32,6 +32,8 @@ export interface WithdrawnPagesPage {
   readonly refusal: "url" | BoundsProblem | undefined;
   /** The captures of the withdrawal that was just made. */
   readonly hidden: HiddenPreview | undefined;
+  /** Other collections that show captures of that withdrawal, or of the previewed one. */
+  readonly stillIn: readonly string[];
   readonly withdrawn: readonly WithdrawnPage[];
   readonly mayAskPeers: boolean;
   readonly formToken: string;
@@ -49,6 +51,7 @@ export function withdrawnPagesPage(page: WithdrawnPagesPage, language: Language)
   const { collection, typed, refusal, preview, hidden } = page;
   const main = html`<h1>${t.heading(viewLink(collection, language))}</h1>
 ${errorNotice(refusal && refusalText(refusal, language))}${hidden && doneNotice(hidden, language)}
+${othersNotice(t.stillIn, page.stillIn, language)}
 <form class="fields" action="${WITHDRAWN_PAGES_PATH}"><input type="hidden" name="collection" value="${collection}">
 <label for="address">${t.url}</label>
 <input id="address" name="address" value="${typed.address}" required maxlength="2048" inputmode="url" autocapitalize="none" spellcheck="false" aria-describedby="address-hint">

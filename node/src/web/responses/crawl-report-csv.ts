@@ -14,8 +14,9 @@ const lineOf = (line: Line): string => csvLine(COLUMNS.map((column) => String(li
 export async function* crawlReportCsv(
   list: (query: UrlQuery) => Promise<UrlListing | undefined>,
   report: CrawlReport | undefined,
+  start = "",
 ): AsyncGenerator<string, void> {
-  yield csvLine(COLUMNS);
+  yield start + csvLine(COLUMNS);
   let urls: readonly CrawledUrl[] | undefined;
   do {
     urls = (await list({ list: "all", after: urls?.at(-1)?.id, limit: BATCH_SIZE }))?.urls;

@@ -3,9 +3,20 @@
  *
  * @see https://owasp.org/www-community/attacks/CSV_Injection
  */
+import type { IncomingHttpHeaders } from "node:http";
+
 const FORMULA = /^[=+\-@\t\r]/;
 
 export function csvLine(cells: readonly string[]): string {
   const written = cells.map((cell) => `"${(FORMULA.test(cell) ? `'${cell}` : cell).replaceAll('"', '""')}"`);
   return `${written.join(",")}\r\n`;
+}
+
+/**
+ * What precedes the first line. Excel needs a byte order mark to read UTF-8, but many programs take it for a part of the
+ * first column's name, so only browser navigations get one. `Accept` does not identify them: Java asks for HTML too.
+ */
+export function csvStart(headers: IncomingHttpHeaders): string {
+  // Browsers send `Sec-Fetch-Mode` only over HTTPS and to localhost.
+  return headers["sec-fetch-mode"] === "navigate" || headers["upgrade-insecure-requests"] === "1" ? "\ufeff" : "";
 }

@@ -21,6 +21,7 @@ import type { ReplayErrorCode } from "../../replay/errors.ts";
 import type { SearchErrorCode } from "../../search/errors.ts";
 import type { FullTextErrorCode } from "../../search/index/errors.ts";
 import { HttpProblem, type ProblemCode, type ProblemOptions } from "./problem.ts";
+import { COLLECTION_NAME_PATTERN } from "./schemas.ts";
 
 /** The codes of each kind of error that can end a request. */
 interface Codes {
@@ -80,6 +81,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     NOT_A_WACZ: "not-an-archive",
     MISSING_IN_WACZ: "not-an-archive",
     MISPLACED_IN_WACZ: "not-an-archive",
+    CHANGED_IN_WACZ: "digest-mismatch",
     UNSOUND: "digest-mismatch",
     SIZE_MISMATCH: "upload-incomplete",
     OFFSET_MISMATCH: "upload-offset",
@@ -147,8 +149,17 @@ export function toProblem(error: unknown): HttpProblem {
     return new HttpProblem("deadline-exceeded", "try a narrower query", { cause: error });
   if (error instanceof CodedError) return fromCodedError(error);
   const code = "code" in error ? FRAMEWORK[String(error.code)] : undefined;
-  if (code !== undefined) return new HttpProblem(code, error.message, { cause: error });
+  if (code !== undefined) return new HttpProblem(code, withoutPatterns(error.message), { cause: error });
   return isClientFault(error) ? new HttpProblem("bad-request", error.message) : internal(error);
+}
+
+/** The validator quotes the regular expression of a schema, which does not tell people what to change. */
+function withoutPatterns(message: string): string {
+  return message.replace(/must match pattern "(.*)"$/, (_all, pattern: string) =>
+    pattern === COLLECTION_NAME_PATTERN
+      ? 'must be a collection name: lowercase letters and digits, with "-" or "_" between them'
+      : "is not in the format that the API reference describes",
+  );
 }
 
 function fromCodedError(error: CodedError): HttpProblem {

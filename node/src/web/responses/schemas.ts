@@ -2,8 +2,9 @@
 import Type from "typebox";
 import { PROBLEM_TYPE, PROBLEMS } from "./problem.ts";
 
+export const COLLECTION_NAME_PATTERN = "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 export const CollectionName = Type.String({
-  pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$",
+  pattern: COLLECTION_NAME_PATTERN,
   maxLength: 63,
   description: "Name of a collection",
 });

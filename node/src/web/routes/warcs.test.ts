@@ -25,7 +25,13 @@ function optionsOf(upload: WarcRoutesOptions["uploads"]["upload"]): WarcRoutesOp
   const unasked = async () => undefined;
   return {
     uploads: { upload },
-    withdrawals: { withdraw: unasked, withdrawnAt: unasked, urlWithdrawnAt: unasked, textRemovedUpTo: () => 0 },
+    withdrawals: {
+      withdraw: unasked,
+      withdrawnAt: unasked,
+      stillHeldIn: async () => [],
+      urlWithdrawnAt: unasked,
+      textRemovedUpTo: () => 0,
+    },
     withdrawnPages: { of: () => [], restrictedOf: async () => new Set() },
     blobs: { blob: unasked, blobs: async () => ({ blobs: [], next: undefined }) },
     stored: {

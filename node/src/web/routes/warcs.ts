@@ -174,7 +174,8 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
         description:
           "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
           "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
-          "upload does only with `again`. The request is idempotent.",
+          "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
+          "other collections that the caller may read and that hold the file.",
         security: [{ token: [] }],
         params: BlobParams,
         response: {
@@ -188,12 +189,15 @@ const withdrawRoute: FastifyPluginAsyncTypebox<WarcRoutesOptions> = async (app, 
       const hash = request.params.hash.toLowerCase();
       const { name } = options.access.manageable(options.callerOf(request), request.params.name);
       if (options.isDraining()) throw new HttpProblem("draining", "the node is shutting down; try again later");
+      const readable = options.access.allReadable(options.callerOf(request));
+      const stillIn = await options.withdrawals.stillHeldIn(name, hash, readable, requestSignal(request));
       const withdrawn = await withoutIdleLimit(request, () =>
         options.withdrawals.withdraw(name, hash, requestSignal(request)),
       );
       if (withdrawn === undefined) throw unknownBlob(name);
       const change = { action: "withdraw", collection: name, subject: hash } as const;
       await options.changes?.record(authorOf(options.callerOf(request)), change);
+      if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
       if (withdrawn.isTextOut) return reply.code(204).send(null);
       const detail = "searches may find its text until the indexer has removed it: repeat the request to wait for that";
       return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });

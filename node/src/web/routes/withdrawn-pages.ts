@@ -47,6 +47,9 @@ const Withdrawn = Type.Object({
   ...WithdrawnPageSchema.properties,
   captures: Type.Integer({ minimum: 0, description: "Captures in the collection that it hides" }),
   isCut: Type.Boolean({ description: "Whether there are more than were counted" }),
+  stillIn: Type.Array(Type.String(), {
+    description: "Other collections that the caller may read and that still show such captures",
+  }),
 });
 const INVALID_DATE =
   "a date is impossible or ambiguous, so its whole year is hidden, or all times if the year is unclear: withdraw " +
@@ -162,7 +165,8 @@ export const withdrawnPageRoutes: FastifyPluginAsyncTypebox<WithdrawnPageRoutesO
       });
       if (request.query.askPeers) await sentRequests?.send(requestFor(page), authorOf(caller));
       const { captures, isCut } = await withdrawnPages.covered(name, page, requestSignal(request));
-      return { ...pageReply(page), captures, isCut };
+      const stillIn = await withdrawnPages.stillShownIn(name, page, access.allReadable(caller), requestSignal(request));
+      return { ...pageReply(page), captures, isCut, stillIn };
     },
   );
 

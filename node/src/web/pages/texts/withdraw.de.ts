@@ -16,6 +16,8 @@ export const de: typeof en = {
     heading: (file) => html`${file} zurückziehen`,
     effect: (captures, size, collection) =>
       html`Die Datei (${captures}, ${size}) verschwindet aus Listen, Suchergebnissen und der Wiedergabe von ${collection}. Sie wird gelöscht, sofern keine andere Sammlung sie enthält. Kopien in anderen Archiven bleiben bestehen.`,
+    stillIn: (collections) =>
+      html`Die Datei bleibt in anderen Sammlungen, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Wird im Änderungsprotokoll festgehalten.",
   },
   pages: {
@@ -31,6 +33,8 @@ export const de: typeof en = {
     understood: (url, period) => html`URL: <span class="url">${url}</span>. Zeitraum (UTC): ${period}.`,
     effect:
       "Sie verschwinden aus Listen, Suchergebnissen und der Wiedergabe. Die gespeicherten Dateien enthalten sie weiterhin, daher können nur angemeldete Personen diese Dateien herunterladen. Kopien in anderen Archiven bleiben bestehen.",
+    stillIn: (collections) =>
+      html`Andere Sammlungen zeigen weiterhin Aufnahmen dieser URL, bis Sie sie auch dort zurückziehen: ${collections}`,
     reasonHint: "Für die Mitarbeitenden des Archivs. Nicht öffentlich sichtbar.",
     notifyReaders: "Beim Aufruf darauf hinweisen, dass die Seite zurückgezogen wurde",
   },

@@ -15,6 +15,8 @@ export const en = {
     heading: (file: Html) => html`Withdraw ${file}`,
     effect: (captures: string, size: string, collection: Html) =>
       html`This removes the file (${captures}, ${size}) from lists, search results and replay in ${collection}. The file is deleted unless another collection contains it. Copies in other archives are not affected.`,
+    stillIn: (collections: Html) =>
+      html`The file stays in other collections until you withdraw it there too: ${collections}`,
     reasonHint: "Recorded in the audit log.",
   },
   pages: {
@@ -30,6 +32,8 @@ export const en = {
     understood: (url: string, period: string) => html`URL: <span class="url">${url}</span>. Period (UTC): ${period}.`,
     effect:
       "They are removed from lists, search results and replay. The stored files still contain them, so only logged-in users can download these files. Copies in other archives are not affected.",
+    stillIn: (collections: Html) =>
+      html`Other collections still show captures of this URL until you withdraw it there too: ${collections}`,
     reasonHint: "For the staff of this archive. Readers do not see it.",
     notifyReaders: "Show readers a notice that the page was withdrawn",
   },

@@ -4,7 +4,7 @@ import type { FastifyPluginAsync } from "fastify";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Logins } from "../../login/logins.ts";
 import { changesPage } from "../../pages/changes-page.ts";
-import { csvLine } from "../../responses/csv.ts";
+import { csvLine, csvStart } from "../../responses/csv.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 import { withSession } from "./with-session.ts";
 
@@ -36,14 +36,14 @@ export const changePageRoutes: FastifyPluginAsync<ChangePagesOptions> = async (a
         reply
           .type("text/csv; charset=utf-8")
           .headers({ "content-disposition": 'attachment; filename="changes.csv"', "cache-control": "no-store" })
-          .send(Readable.from(csvOf(changes))),
+          .send(Readable.from(csvOf(changes, csvStart(request.headers)))),
       "administrator",
     ),
   );
 };
 
-async function* csvOf(changes: AuditLogService): AsyncGenerator<string, void> {
-  yield csvLine(["time", "author", "action", "collection", "subject"]);
+async function* csvOf(changes: AuditLogService, start: string): AsyncGenerator<string, void> {
+  yield start + csvLine(["time", "author", "action", "collection", "subject"]);
   for await (const { at, author, action, collection = "", subject } of changes.all()) {
     yield csvLine([at, author, action, collection, subject]);
   }

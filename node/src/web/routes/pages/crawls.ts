@@ -11,6 +11,7 @@ import { type CrawlPage, crawlPage, type ShownList } from "../../pages/crawl-pag
 import { type AnyCrawl, crawlPath, crawlsPage } from "../../pages/crawls-page.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { crawlReportCsv } from "../../responses/crawl-report-csv.ts";
+import { csvStart } from "../../responses/csv.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { PAGE_ROUTE, sendPage } from "../../responses/send-page.ts";
 import { sendText } from "../../responses/stream-reply.ts";
@@ -98,7 +99,7 @@ export const crawlPageRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asy
     const signal = requestSignal(request);
     return sendText(
       reply,
-      crawlReportCsv((query) => crawls.urls(settings.name, query, signal), report),
+      crawlReportCsv((query) => crawls.urls(settings.name, query, signal), report, csvStart(request.headers)),
     );
   });
 

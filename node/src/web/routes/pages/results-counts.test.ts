@@ -50,7 +50,7 @@ const peerWith =
   };
 
 async function get(
-  path: string,
+  path: string | { readonly url: string; readonly headers: Record<string, string> },
   peers: Readonly<Record<string, PeerHandler>> = { peer: peerWith("web") },
   more: object = {},
 ) {
@@ -173,4 +173,24 @@ test.each([
 
 test("the CSV links a page that only a peer has to the view of all archives", async () => {
   expect((await get("/search.csv?q=w1200")).body).toContain("/memento/20200101000000/https://b.example/1200");
+});
+
+test.each([
+  [{ "sec-fetch-mode": "navigate" }, true],
+  [{ "upgrade-insecure-requests": "1" }, true],
+  [{ "sec-fetch-mode": "cors", accept: "text/html, */*" }, false],
+])("only a browser navigation gets a CSV with a byte order mark: %o", async (headers, hasMark) => {
+  const { body } = await get({ url: "/search.csv?q=w1200", headers });
+  expect(body.startsWith(hasMark ? '\ufeff"time"' : '"time"')).toBe(true);
+});
+
+test("an invalid collection name is explained in words", async () => {
+  const { detail } = (await get("/api/v1/search?q=ivy&collection=News")).json<{ detail: string }>();
+  expect(detail).toContain("must be a collection name: lowercase letters");
+});
+
+test("a host with www. also finds the pages without it, but not those of other subdomains", async () => {
+  const total = async (q: string) => (await search(`w1200 ${q}`)).total;
+  expect(await total("site:https://www.b.example/")).toBe(1);
+  expect(await total("site:www.example")).toBe(0);
 });

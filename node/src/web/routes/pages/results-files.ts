@@ -11,7 +11,7 @@ import { pagePath } from "../../pages/paths.ts";
 import { originOf } from "../../requests/request-origin.ts";
 import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
 import { SearchQuery, searchArchives, searchRequestOf } from "../../requests/search-request.ts";
-import { csvLine } from "../../responses/csv.ts";
+import { csvLine, csvStart } from "../../responses/csv.ts";
 import { downloadHeaders, MAX_LOCAL_HITS, maxHitsOf } from "../../responses/download-extent.ts";
 import { PAGE_ROUTE } from "../../responses/send-page.ts";
 import { sendStream } from "../../responses/stream-reply.ts";
@@ -37,7 +37,7 @@ export const resultsFilesRoutes: FastifyPluginAsyncTypebox<ResultsFilesOptions> 
     return reply
       .type("text/csv; charset=utf-8")
       .headers(downloadHeaders(response, hits.length, "csv"))
-      .send([csvLine(COLUMNS), ...lines].join(""));
+      .send([csvStart(request.headers), csvLine(COLUMNS), ...lines].join(""));
   });
 
   app.get("/search.warc.gz", route, async (request, reply) => {

@@ -48,7 +48,10 @@ export const withdrawPageRoutes: FastifyPluginAsyncTypebox<WithdrawPagesOptions>
         const file = await services.blobs.blob(collection, hash, requestSignal(request));
         if (file === undefined) throw new HttpProblem("blob-unknown", `${collection} does not have this file`);
         const mayAskPeers = hasRole(caller, "administrator");
-        return sendPage(reply, (language) => withdrawPage({ collection, file, mayAskPeers, formToken }, language));
+        const readable = access.allReadable(caller);
+        const stillIn = await services.withdrawals.stillHeldIn(collection, hash, readable, requestSignal(request));
+        const page = { collection, file, stillIn, mayAskPeers, formToken };
+        return sendPage(reply, (language) => withdrawPage(page, language));
       }),
   );
 

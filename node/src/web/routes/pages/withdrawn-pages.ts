@@ -5,7 +5,7 @@ import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { PageWithdrawalService } from "../../../archive/services/withdrawal-service.ts";
-import { addressProblem } from "../../../contract/address-in-time.ts";
+import { type AddressInTime, addressProblem } from "../../../contract/address-in-time.ts";
 import { MAX_DATE_CHARS, parseBounds } from "../../../contract/date-input.ts";
 import type { Logins } from "../../login/logins.ts";
 import {
@@ -63,16 +63,16 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
         const { name: collection } = access.manageable(caller, request.query.collection);
         const typed = request.query;
         const signal = requestSignal(request);
-        const refusal = typed.address === "" ? undefined : refusalOf(typed);
-        const preview =
-          typed.address === "" || refusal !== undefined
-            ? undefined
-            : await withdrawnPages.preview(collection, withdrawnBy(typed), signal);
+        const { refusal, asked } = readTyped(typed);
+        const preview = asked && (await withdrawnPages.preview(collection, asked, signal));
         const withdrawn = withdrawnPages.of(collection);
         const done = withdrawn.find(({ id }) => id === typed.done);
         const hidden = done && (await withdrawnPages.covered(collection, done, signal));
+        const subject = done ?? asked;
+        const readable = access.allReadable(caller);
+        const stillIn = subject ? await withdrawnPages.stillShownIn(collection, subject, readable, signal) : [];
         const mayAskPeers = hasRole(caller, "administrator");
-        const page = { collection, typed, preview, refusal, hidden, withdrawn, mayAskPeers, formToken };
+        const page = { collection, typed, preview, refusal, hidden, stillIn, withdrawn, mayAskPeers, formToken };
         return sendPage(reply, (language) => withdrawnPagesPage(page, language));
       }),
   );
@@ -112,6 +112,13 @@ export const withdrawnPagesRoutes: FastifyPluginAsyncTypebox<WithdrawnPagesOptio
     },
   );
 };
+
+/** Neither is set until an address is typed. */
+function readTyped(typed: TypedAddress): { refusal?: WithdrawnPagesPage["refusal"]; asked?: AddressInTime } {
+  if (typed.address === "") return {};
+  const refusal = refusalOf(typed);
+  return refusal === undefined ? { asked: withdrawnBy(typed) } : { refusal };
+}
 
 function refusalOf(typed: TypedAddress): WithdrawnPagesPage["refusal"] {
   const period = parseBounds(typed);
