@@ -112,6 +112,7 @@ export function createPeering(parts: PeeringParts): Peering {
     sessions,
     follows: (record) => successions.learn(record),
     isListed: (id) => isListed(id, document()?.discovery, loaded.embedded),
+    isRetired: (id) => revocations.isRevoked(id) || successions.isFormer(id),
     admitted: (id) => links.resetBackoff(id),
     proxyKey: () => proxyKey(parts),
     ended: (result) => metrics.handshake("in", result),

@@ -1,13 +1,15 @@
 /** `peer` and `policy` commands on the folder of a running and of a stopped node. */
-import { mkdir, readFile, stat } from "node:fs/promises";
+import { mkdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { FederationDocument, TrustDocument } from "../../../node/src/contract/documents.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import type { PolicyRow } from "../../../node/src/start/control/reports.ts";
 import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { logIn } from "../../testkit/logged-in.ts";
 import { nodeCommandJson, runCommandInProcess, runNodeCommand } from "../../testkit/node-command.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
+import { NodeArchive, sampleFile } from "../../testkit/uploads.ts";
 
 const PEER = "ab".repeat(32);
 const OTHER = "cd".repeat(32);
@@ -124,4 +126,28 @@ test.each([
   const ended = await runCommandInProcess(...args, "--data", folder.path);
   expect([ended.exitCode, ended.stdout]).toEqual([2, ""]);
   expect(ended.stderr).toContain(said);
+});
+
+test("the status page and the policy list name a blocked peer, an unknown collection and a deleted file", async () => {
+  await using node = await startArchiveNode();
+  const on = ["--data", node.dataDir];
+  for (const args of [
+    ["peer", "add", ADDRESS, "--node-id", PEER],
+    ["policy", "add", "copies"],
+    ["policy", "add", "oops", "--collection", "nwes"],
+    ["peer", "block", PEER],
+  ]) {
+    expect(await runCommandInProcess(...args, ...on)).toMatchObject({ exitCode: 0 });
+  }
+  await using archive = new NodeArchive(node);
+  const { bytes, sha256 } = sampleFile({ name: "lost", pages: 1 });
+  await archive.upload(bytes);
+  await rm(join(node.dataDir, "blobs", "sha256", sha256.slice(0, 2), sha256.slice(2, 4), sha256));
+  await runCommandInProcess("verify", ...on);
+  const person = await logIn(node);
+  const page = async () => (await person.get("/state")).text;
+  for (const text of ["The peer 127.0.0.1:9 is blocked.", "this archive lacks: nwes.", "The stored file is missing,"]) {
+    await expect.poll(page, { timeout: 20_000 }).toContain(text);
+  }
+  expect((await runCommandInProcess("policy", "list", ...on)).stdout).toContain("the peer is blocked");
 });

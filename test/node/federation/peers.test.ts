@@ -54,6 +54,9 @@ test("two Private nodes that added each other see each other alive; a killed one
     await tell(a, "peer", "block", b.nodeId);
     await sees(a, b, { state: "unknown", admission: "blocked" }, MEET_MS);
     await sees(b, a, { state: "suspect" }, FIND_OUT_MS);
+    await expect
+      .poll(async () => (await peersOf(b))[0]?.failure?.message, { timeout: FIND_OUT_MS, interval: 1_000 })
+      .toBe("the peer refuses this node: the node is blocked; ask its operator to add or approve this node");
     await tell(a, "peer", "approve", b.nodeId);
     await sees(b, a, { state: "alive" }, FIND_OUT_MS);
     await tell(a, "peer", "remove", b.nodeId);

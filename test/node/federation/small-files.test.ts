@@ -8,6 +8,7 @@ import { CALLERS, storeFile } from "../../testkit/archive-in-process.ts";
 import {
   DEADLINE_MS,
   holder,
+  missingFor,
   puller,
   scriptedServer,
   sendJson,
@@ -137,4 +138,16 @@ test("a receiver that is killed right after receiving small files has them all a
     expect(await archive.cdx(urls[0] ?? "")).toHaveLength(1);
     expect((await archive.content(sha256)).status).toBe(200);
   }
+});
+
+test("a file with a withdrawn page is reported as refused, and stays unknown to strangers", async () => {
+  const a = await holder();
+  const [restricted] = FILES as [(typeof FILES)[number]];
+  for (const { bytes } of FILES.slice(0, 3)) await storeFile(a.archive, "default", bytes);
+  const page = { address: restricted.urls[0] ?? "", reason: "asked", tellReaders: true };
+  await a.archive.services.withdrawnPages.withdraw("default", page, "");
+  const b = await puller({ address: () => a.url });
+  const line = await untilPolicyLine(b, (row) => row.held === 2 && missingFor("refused")(row));
+  expect(line.missing).toEqual([{ hash: restricted.sha256, reason: "refused" }]);
+  expect((await fetch(`${a.url}/api/v1/federation/blob/${restricted.sha256}`)).status).toBe(404);
 });

@@ -27,7 +27,7 @@ import { HandshakeLimits } from "./handshake-limits.ts";
 import type { OwnRecord } from "./own-record.ts";
 import type { PeerTable } from "./peer-table.ts";
 import type { PeerSessions } from "./sessions.ts";
-import { needsCertificate, REFUSALS, type Trust } from "./trust.ts";
+import { needsCertificate, REFUSALS, type Refusal, type Trust } from "./trust.ts";
 
 export interface HandshakeCall {
   readonly body: unknown;
@@ -55,6 +55,8 @@ export interface HandshakeServiceParts {
   readonly follows: (record: PeerRecord) => boolean;
   /** Whether an unknown node that proved its key is listed for approval. */
   readonly isListed: (nodeId: string) => boolean;
+  /** Whether the owner revoked or replaced the identity. Other ids that the trust document revokes are blocked. */
+  readonly isRetired?: (nodeId: string) => boolean;
   /** Called after a successful handshake with an admitted peer. */
   readonly admitted: (nodeId: string) => void;
   /** `sha256:<hex>` of the certificate key presented by a TLS-terminating proxy; undefined if there is none. */
@@ -84,6 +86,11 @@ export class HandshakeService {
     }
   }
 
+  #refusal(nodeId: string, refusal: Refusal): HandshakeError {
+    const isBlocked = refusal === "revoked" && this.#parts.isRetired?.(nodeId) !== true;
+    return new HandshakeError("NOT_WHITELISTED", { reason: isBlocked ? "the node is blocked" : REFUSALS[refusal] });
+  }
+
   async #answer(call: HandshakeCall): Promise<HandshakeReply> {
     const round = parse(call.body);
     const { node_id: nodeId } = round.message;
@@ -95,7 +102,7 @@ export class HandshakeService {
     // A certificate counts only once the key is proven, which is in the second round.
     const isToShow = round.kind !== "document" && needsCertificate(admission);
     if (admission.kind === "refused" && !isToShow) {
-      throw new HandshakeError("NOT_WHITELISTED", { reason: REFUSALS[admission.reason] });
+      throw this.#refusal(nodeId, admission.reason);
     }
     const claimsTrustedId = round.kind !== "document" && this.#parts.trust.isNamed(nodeId);
     const nowMs = this.#parts.nowMs();
@@ -150,7 +157,7 @@ export class HandshakeService {
     const chain = certificate && (provenChain(certificate, nodeId, record.tls_spki) ?? []);
     const admission = await trust.admitVerified(record, chain);
     if (admission.kind === "refused") {
-      throw new HandshakeError("NOT_WHITELISTED", { reason: REFUSALS[admission.reason] });
+      throw this.#refusal(nodeId, admission.reason);
     }
     if (admission.kind !== "trusted") allow(this.#limits.proven(nodeId, nowMs));
     if (admission.kind === "pending") {

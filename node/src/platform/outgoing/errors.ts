@@ -31,6 +31,9 @@ export interface PeerErrorDetails {
 }
 export type PeerErrorCode = keyof PeerErrorDetails;
 
+/** Ends the refusal of a handshake. The refused node replaces it with advice from its own point of view. */
+const ADMISSION_ADVICE = "; ask this node's operator to add yours";
+
 const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) => string } = {
   UNREACHABLE: ({ endpoint, reason }) => `${endpoint} cannot be reached: ${reason}; check address and firewall`,
   TLS_FAILED: ({ endpoint, reason }) => `${endpoint}: ${reason}; TLS 1.3 must end at the node itself`,
@@ -48,7 +51,7 @@ const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) 
   NOT_ADMITTED: ({ status, reason }) =>
     status === "pending"
       ? `the peer has not admitted this node yet: ${reason}; its operator must add or approve this node`
-      : `the peer refuses this node: ${reason}; ask its operator to add this node`,
+      : `the peer refuses this node: ${reason.replace(ADMISSION_ADVICE, "")}; ask its operator to add or approve this node`,
   NOT_TRUSTED: ({ nodeId, reason }) => `node ${nodeId} is not trusted here: ${reason}; add or approve it first`,
   NO_ENDPOINT: ({ nodeId }) => `no endpoint of node ${nodeId} is known; name one in its entry`,
   OWN_NODE: ({ endpoint }) => `${endpoint} is this node itself; remove it`,
@@ -141,7 +144,7 @@ export type HandshakeErrorCode = keyof HandshakeErrorDetails;
 
 const REFUSALS: { readonly [C in HandshakeErrorCode]: (details: HandshakeErrorDetails[C]) => string } = {
   BAD_ROUND: ({ reason }) => reason,
-  NOT_WHITELISTED: ({ reason }) => `${reason}; ask this node's operator to add yours`,
+  NOT_WHITELISTED: ({ reason }) => `${reason}${ADMISSION_ADVICE}`,
   UNPROVEN_KEY: () => "this node admits only peers that prove their key; handshake with a record and a proof",
   BAD_PROOF: ({ reason }) => `${reason}; begin the handshake again, on one connection`,
   CHALLENGE_EXPIRED: () => "the challenge is older than a minute; begin the handshake again",

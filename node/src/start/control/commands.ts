@@ -209,7 +209,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   },
   "policy-add": addPolicy,
   "policy-list": async ({ documents, progress, collections }) =>
-    policyRows(documents.federation?.policies ?? [], await progress(), collections),
+    policyRows(documents.federation?.policies ?? [], await progress(), collections, documents),
   "policy-remove": async (context, { name }) => {
     editable(context);
     if (policyOf(context, name) === undefined) throw new ControlError("POLICY_UNKNOWN", { name });

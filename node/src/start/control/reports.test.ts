@@ -66,3 +66,14 @@ test("a policy says so when this archive lacks a collection that it names", () =
     ["tonw", lacks],
   ]);
 });
+
+test("a blocked peer is named as the cause, and its earlier failure is not shown", () => {
+  const documents = { trust: revoked(blocked)(firstTrustDocument("n", NOW)), federation: undefined };
+  const failure = { reason: "DialFailed", message: "ECONNREFUSED" } as const;
+  const [row] = peerRows(documents, [{ nodeId: blocked, endpoints: [], state: "dead", trust: "unknown", failure }]);
+  expect([row?.admission, row?.failure]).toEqual(["blocked", undefined]);
+  const run = { name: "a", peer: blocked, collection: "c", wanted: null, held: null, missing: [] };
+  const policies = [{ name: "a" }, { name: "b", peers: [blocked, approved] }];
+  const problems = policyRows(policies, [run], ["c"], documents).map(({ problem }) => problem);
+  expect(problems).toEqual(["the peer is blocked", "the peer is blocked", undefined]);
+});

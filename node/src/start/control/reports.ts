@@ -12,7 +12,7 @@ export interface PeerRow {
   readonly admission: "approved" | "pending" | "blocked";
   readonly state: PeerState;
   readonly trust: TrustLevel;
-  /** Why communication with it fails; absent while it is alive or its state is unknown. */
+  /** Why communication with it fails; absent while it is alive, blocked or suspended, or its state is unknown. */
   readonly failure?: PeerFailure;
 }
 
@@ -76,6 +76,7 @@ export function peerRows({ trust, federation }: Documents, seen: readonly SeenPe
     if (!authored.has(nodeID)) authored.set(nodeID, []);
   for (const nodeID of trust?.revoked ?? []) if (!authored.has(nodeID)) authored.set(nodeID, []);
   const discovered = seen.map(({ nodeId }) => nodeId).filter((nodeId) => !authored.has(nodeId));
+  const paused = pausedPeers({ trust, federation });
   const ids = [...authored.keys(), ...discovered.toSorted()];
   return ids.map((nodeId) => {
     const known = seenById.get(nodeId);
@@ -86,9 +87,18 @@ export function peerRows({ trust, federation }: Documents, seen: readonly SeenPe
       admission: admissionOf(nodeId, trust),
       state: known?.state ?? "unknown",
       trust: known?.trust ?? "unknown",
-      ...(known?.failure === undefined ? {} : { failure: known.failure }),
+      ...(known?.failure === undefined || paused.has(nodeId) ? {} : { failure: known.failure }),
     };
   });
+}
+
+/** The peers that this node does not contact, by node id. Failures from before the pause no longer apply. */
+function pausedPeers({ trust, federation }: Documents): ReadonlyMap<string, "blocked" | "suspended"> {
+  const suspended = (federation?.peers ?? []).filter(({ suspend }) => suspend === true);
+  return new Map<string, "blocked" | "suspended">([
+    ...suspended.map(({ nodeID }) => [nodeID, "suspended"] as const),
+    ...(trust?.revoked ?? []).map((nodeId) => [nodeId, "blocked"] as const),
+  ]);
 }
 
 function admissionOf(nodeId: string, trust: TrustDocument | undefined): PeerRow["admission"] {
@@ -106,18 +116,26 @@ export function policyRows(
   policies: readonly PolicyEntry[],
   running: readonly PolicyRow[],
   collections?: readonly string[],
+  documents: Documents = { trust: undefined, federation: undefined },
 ): readonly PolicyRow[] {
   const nothing = { wanted: null, held: null, missing: [] };
+  const paused = pausedPeers(documents);
+  const configured = (documents.federation?.peers ?? []).map(({ nodeID }) => nodeID);
+  // If no peer is contacted, each gets a row that says why.
+  const everyone = configured.length > 0 && configured.every((peer) => paused.has(peer)) ? configured : ["all"];
+  const explained = (row: PolicyRow): PolicyRow => {
+    const pause = paused.get(row.peer);
+    return pause === undefined ? row : { ...row, problem: `the peer is ${pause}` };
+  };
   return policies.flatMap((policy) => {
-    const { name, peers = ["all"], include = ["*"] } = policy;
+    const { name, peers = everyone, include = ["*"] } = policy;
     const rows = running.filter((row) => row.name === name);
     const lacking = collections === undefined ? [] : include.filter((one) => one !== "*" && !collections.includes(one));
     const planned = rows.length > 0 ? [] : include.filter((collection) => !lacking.includes(collection));
     const rowsOf = (wanted: readonly string[], rest: Partial<PolicyRow>): readonly PolicyRow[] =>
       peers.flatMap((peer) => wanted.map((collection) => ({ name, peer, collection, ...nothing, ...rest })));
     return [
-      ...rows,
-      ...rowsOf(planned, {}),
+      ...[...rows, ...rowsOf(planned, {})].map(explained),
       ...rowsOf(lacking, { problem: "this archive has no collection of this name" }),
     ];
   });

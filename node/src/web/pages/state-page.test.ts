@@ -15,13 +15,14 @@ const HEALTHY: StatePage = {
     delegationNotAfter: "2030-03-01T00:00:00Z",
   },
   trust: { mode: "Private", revoked: [] },
-  federation: { peers: [{ nodeID: PEER, endpoints: ["https://peer.example/api/v1/federation"] }] },
+  federation: { peers: [{ nodeID: PEER, endpoints: ["https://peer.example/api/v1/federation"] }], policies: [] },
   peers: { peers: [{ nodeID: PEER, state: "alive", trust: "verified" }], addresses: [] },
   discoveries: { discoveries: [], overBudget: false },
   policies: { policies: [] },
   copies: [],
   damaged: [],
   damagedFiles: [],
+  collections: ["web"],
   owner: { kind: "file", archive: "library" },
   undecidedRequests: 0,
   failedCrawls: [],
@@ -42,6 +43,18 @@ const APPLICANT: Partial<StatePage> = {
   },
 };
 
+const FILE = { hash: PEER, filename: "a.warc", collections: ["web"] };
+
+function idlePolicy(collection: string, suspend = false): Partial<StatePage> {
+  return {
+    federation: {
+      peers: [{ nodeID: PEER, endpoints: ["https://peer.example"], suspend }],
+      policies: [{ name: "copies", include: [collection] }],
+    },
+    policies: { policies: [{ name: "copies", targets: [], targetsOmitted: 0 }] },
+  };
+}
+
 function copyingWith(reason: MissingReason): Partial<StatePage> {
   const target = { peer: PEER, collection: "web", state: "Incomplete", reason } as const;
   return {
@@ -57,7 +70,9 @@ test.each<[string, Partial<StatePage>]>([
     "Policy copies: web from peer.example: Incomplete",
     copyingWith(reason),
   ]),
-  ["a.warc: Damaged", { damaged: [PEER], damagedFiles: [{ hash: PEER, filename: "a.warc", collections: ["web"] }] }],
+  ["a.warc: Damaged", { damaged: [PEER], damagedFiles: [{ ...FILE, isMissing: false }] }],
+  ["a.warc: Missing", { damaged: [PEER], damagedFiles: [{ ...FILE, isMissing: true }] }],
+  ["Policy copies: Unknown collection", idlePolicy("wbe")],
   ["Bucket for backups: Cannot be used", { status: { ...HEALTHY.status, backup: { problem: "wrong key" } } }],
   [
     "2026-12-20T02:30:00Z: Not continued",
@@ -89,10 +104,23 @@ test.each<[string, Partial<StatePage>]>([
   ["a healthy archive", {}],
   ["a queued copy", copyingWith("queued")],
   ["a blocked peer", { ...DEAD, trust: { mode: "Private", revoked: [PEER] } }],
-  ["a suspended peer", { ...DEAD, federation: { peers: [{ nodeID: PEER, endpoints: [], suspend: true }] } }],
+  [
+    "a suspended peer",
+    { ...DEAD, federation: { peers: [{ nodeID: PEER, endpoints: [], suspend: true }], policies: [] } },
+  ],
   ["a visitor of a public archive", { ...APPLICANT, trust: { mode: "Public", revoked: [] } }],
 ])("%s needs no attention", (_name, change) => {
   expect(statePage({ ...HEALTHY, ...change }, "en")).toContain("Nothing needs your attention");
+});
+
+test.each<[string, Partial<StatePage>]>([
+  ["The peer peer.example is blocked.", { ...idlePolicy("web", true), trust: { mode: "Private", revoked: [PEER] } }],
+  ["The peer peer.example is suspended.", idlePolicy("web", true)],
+  ["collections that this archive lacks: wbe.", idlePolicy("wbe")],
+])("a policy without targets names the cause: %s", (cause, change) => {
+  const page = statePage({ ...HEALTHY, ...change }, "en");
+  expect(page).toContain(cause);
+  expect(page).not.toContain("No peer that the policy selects");
 });
 
 test("a delayed copy shows its progress and the reason", () => {

@@ -19,7 +19,7 @@ export interface ArchiveState {
     "nodeID" | "version" | "phase" | "message" | "certificate" | "delegationNotAfter" | "backup" | "objectStore"
   >;
   readonly trust: Pick<TrustDocument, "mode" | "revoked"> | undefined;
-  readonly federation: Pick<FederationDocument, "peers" | "discovery"> | undefined;
+  readonly federation: Pick<FederationDocument, "peers" | "discovery" | "policies"> | undefined;
   readonly peers: AdminPeers;
   readonly discoveries: AdminDiscoveries;
   readonly policies: AdminPolicies;
@@ -31,6 +31,8 @@ export interface ArchiveState {
 
 export interface StatePage extends ArchiveState {
   readonly owner: CollectionOwner;
+  /** Names of the collections of this archive. */
+  readonly collections: readonly string[];
   /** The first of `damaged`. */
   readonly damagedFiles: readonly DamagedFile[];
   readonly undecidedRequests: number;
@@ -46,6 +48,7 @@ export interface StatePage extends ArchiveState {
 export interface DamagedFile {
   readonly hash: string;
   readonly filename: string | undefined;
+  readonly isMissing: boolean;
   readonly collections: readonly string[];
 }
 

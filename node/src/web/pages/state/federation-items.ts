@@ -95,13 +95,14 @@ export function copyItems(page: StatePage, language: Language): readonly StateIt
   const { policies, dryRuns = [] } = page.policies;
   const active = policies.flatMap(({ name, targets, targetsOmitted }): readonly StateItem[] => {
     const policy = { name: t.policy(name), level: "waiting" } as const;
-    if (targets.length === 0) return [{ ...policy, state: t.idle, reason: t.idleReason }];
+    const obstacles = obstacleItems(name, targets, page, language);
+    if (targets.length + obstacles.length === 0) return [{ ...policy, state: t.idle, reason: t.idleReason }];
     // A policy that both copies and announces reports each target twice, the worse state first.
     const distinct = Map.groupBy(targets, ({ peer, collection }) => `${peer}/${collection}`);
     const items = [...distinct.values()].flatMap(([target]) =>
       target ? targetItem(name, target, page, language) : [],
     );
-    return targetsOmitted === 0 ? items : [...items, { ...policy, state: more(targetsOmitted) }];
+    return [...obstacles, ...items, ...(targetsOmitted === 0 ? [] : [{ ...policy, state: more(targetsOmitted) }])];
   });
   const tried = dryRuns.map(
     ({ name, files, bytes, isComplete }): StateItem => ({
@@ -113,6 +114,46 @@ export function copyItems(page: StatePage, language: Language): readonly StateIt
     }),
   );
   return [...active, ...tried];
+}
+
+const SHOWN_PAUSED_PEERS = 10;
+
+/** Causes in this archive for which a policy has no targets: unknown collections, and blocked or suspended peers. */
+function obstacleItems(
+  policy: string,
+  targets: readonly SyncTarget[],
+  page: StatePage,
+  language: Language,
+): readonly StateItem[] {
+  const { copies: t, more } = STATE_TEXTS[language];
+  const { peers = [], policies = [] } = page.federation ?? {};
+  const entry = policies.find(({ name }) => name === policy);
+  if (entry === undefined) return [];
+  const name = t.policy(policy);
+  const unknown = (entry.include ?? []).filter((collection) => !page.collections.includes(collection));
+  const lacking: StateItem = {
+    name,
+    state: t.unknownCollection,
+    level: "attention",
+    reason: t.unknownCollectionReason(unknown.join(", ")),
+    nextStep: t.unknownCollectionStep,
+    command: commandsFor(page.owner).diagnosePolicy(policy),
+  };
+  const blocked = new Set(page.trust?.revoked);
+  const suspended = new Set(peers.filter(({ suspend }) => suspend === true).map(({ nodeID }) => nodeID));
+  const reported = new Set(targets.map(({ peer }) => peer));
+  const selected = entry.peers ?? peers.map(({ nodeID }) => nodeID);
+  const paused = selected.filter((peer) => !reported.has(peer) && (blocked.has(peer) || suspended.has(peer)));
+  const shown = paused.slice(0, SHOWN_PAUSED_PEERS).map((peer): StateItem => {
+    const reason = blocked.has(peer) ? t.peerBlocked : t.peerSuspended;
+    return { name, state: t.paused, level: "waiting", reason: reason(peerName(page, peer)) };
+  });
+  const omitted = paused.length - shown.length;
+  return [
+    ...(unknown.length === 0 ? [] : [lacking]),
+    ...shown,
+    ...(omitted === 0 ? [] : [{ name, state: more(omitted), level: "waiting" } as const]),
+  ];
 }
 
 /** Copies stay missing for these reasons until an administrator acts. The others are temporary or intended. */

@@ -38,15 +38,18 @@ function problemOf(message = ""): Pick<StateItem, "level" | "reason"> | undefine
 export function damagedItems({ damaged, damagedFiles }: StatePage, language: Language): readonly StateItem[] {
   const { damaged: t, more } = STATE_TEXTS[language];
   const attention = { state: t.state, level: "attention" } as const;
-  const items = damagedFiles.map(({ hash, filename, collections }) => ({
+  const items = damagedFiles.map(({ hash, filename, isMissing, collections }) => ({
     ...attention,
+    state: isMissing ? t.missing : t.state,
     name: filename ?? `${hash.slice(0, 16)}…`,
     facts: [...collections.map((name) => viewLink(name, language)), joined(["SHA-256", urlText(hash)], " ")],
-    reason: t.reason,
+    reason: isMissing ? t.missingReason : t.reason,
     nextStep: t.step,
   }));
   const omitted = damaged.length - damagedFiles.length;
-  return omitted === 0 ? items : [...items, { ...attention, name: more(omitted), nextStep: t.moreStep }];
+  return omitted === 0
+    ? items
+    : [...items, { ...attention, name: more(omitted), state: t.either, nextStep: t.moreStep }];
 }
 
 export function backupItems(page: StatePage, language: Language): readonly StateItem[] {

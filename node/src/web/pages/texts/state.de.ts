@@ -75,6 +75,14 @@ export const de: typeof en = {
     target: (policy, collection, peer) => `Richtlinie ${policy}: ${collection} von ${peer}`,
     idle: "Nichts zu kopieren",
     idleReason: "Kein von der Richtlinie erfasstes Partnerarchiv hat bisher eine passende Sammlung angeboten.",
+    paused: "Angehalten",
+    peerBlocked: (peer) => `Das Partnerarchiv ${peer} ist gesperrt.`,
+    peerSuspended: (peer) => `Das Partnerarchiv ${peer} ist ausgesetzt.`,
+    unknownCollection: "Unbekannte Sammlung",
+    unknownCollectionReason: (names) =>
+      `Die Richtlinie nennt Sammlungen, die es in diesem Archiv nicht gibt: ${names}.`,
+    unknownCollectionStep:
+      "Korrigieren Sie den Namen in der Richtlinie oder legen Sie die Sammlung in diesem Archiv an.",
     progress: (held, wanted) => `${number(held)} von ${count(wanted, "Datei", "Dateien")} kopiert`,
     remaining: (size) => `noch ${size}`,
     dryRun: "Probelauf",
@@ -114,7 +122,8 @@ export const de: typeof en = {
     steps: {
       "holder-offline": "Prüfen Sie die Verbindung zum Partnerarchiv. Das Kopieren geht automatisch weiter.",
       "no-holder": "Fragen Sie die Betreiber, ob sie die Datei zurückgezogen haben.",
-      refused: "Bitten Sie die Betreiber, diesem Archiv zu vertrauen und die Sammlung freizugeben.",
+      refused:
+        "Bitten Sie die Betreiber, diesem Archiv zu vertrauen und die Sammlung freizugeben. Dateien mit zurückgezogenen Seiten werden nie gesendet.",
       "too-large": "Erhöhen Sie die Grenze, wenn Sie diese Datei benötigen.",
       "disk-reserve": "Vergrößern Sie das Volume oder geben Sie Speicherplatz frei.",
       "access-wider": "Beschränken Sie den Zugriff auf die lokale Sammlung oder nehmen Sie sie aus der Richtlinie aus.",
@@ -125,11 +134,16 @@ export const de: typeof en = {
     },
   },
   damaged: {
-    heading: "Beschädigte Dateien",
-    empty: "Es wurden keine beschädigten Dateien gefunden. Gespeicherte Dateien werden im Hintergrund geprüft.",
+    heading: "Fehlende und beschädigte Dateien",
+    empty:
+      "Es wurden keine fehlenden oder beschädigten Dateien gefunden. Gespeicherte Dateien werden im Hintergrund geprüft.",
     state: "Beschädigt",
+    missing: "Fehlt",
+    either: "Fehlend oder beschädigt",
+    missingReason:
+      "Die gespeicherte Datei fehlt, und weder ein Partnerarchiv noch ein Bucket hat bisher eine Kopie geliefert.",
     reason:
-      "Die gespeicherte Datei fehlt oder passt nicht zu ihrem Hash, und weder ein Partnerarchiv noch ein Bucket hat bisher eine intakte Kopie geliefert.",
+      "Die gespeicherte Datei passt nicht zu ihrem Hash, und weder ein Partnerarchiv noch ein Bucket hat bisher eine intakte Kopie geliefert.",
     step: "Laden Sie eine intakte Kopie hoch oder stellen Sie die Datei aus einer Sicherung wieder her. Die Reparatur wird mindestens stündlich erneut versucht.",
     moreStep: html`Die Datei <code>damaged-files.txt</code> im Datenordner nennt alle.`,
   },

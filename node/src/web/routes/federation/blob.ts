@@ -63,7 +63,7 @@ export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (ap
         takeSlot(request, reply, caller, slots);
         return sendPart(request, reply, part, options);
       }
-      const { collection, blob } = held ?? unknownBlob();
+      const { collection, blob } = held ?? (await refuseBlob(request, request.params.hash, caller, options));
       takeSlot(request, reply, caller, slots);
       // A caller that knows the file from an offer, not from a list, learns its name only from this header.
       if (blob.filename !== undefined) reply.header(BLOB_NAME_HEADER, encodeURIComponent(blob.filename));
@@ -138,10 +138,9 @@ async function readableBlob(
   caller: Caller,
   options: SyncRoutesOptions,
 ): Promise<HeldFile> {
-  return (await downloadableBlob(request, hash, caller, options)) ?? unknownBlob();
+  return (await downloadableBlob(request, hash, caller, options)) ?? refuseBlob(request, hash, caller, options);
 }
 
-/** A file that the caller may not read gets the same response as one that does not exist. */
 async function downloadableBlob(
   request: FastifyRequest,
   hash: string,
@@ -174,6 +173,19 @@ async function heldBlobs(
   return holders.filter(({ collection, blob }) => readable.has(collection) && blob.fault === undefined);
 }
 
-function unknownBlob(): never {
+/**
+ * A file that the caller may not read gets the same response as one that does not exist. The exception is a peer that
+ * may copy the collection: it finds the file in the list, and would otherwise report it as lost.
+ */
+async function refuseBlob(
+  request: FastifyRequest,
+  hash: string,
+  caller: Caller,
+  options: SyncRoutesOptions,
+): Promise<never> {
+  if (caller.kind === "peer" && (await heldBlob(request, hash, caller, options)) !== undefined) {
+    // Not `content-restricted`: after a 401, the peer would repeat the handshake.
+    throw new HttpProblem("role-too-low", "this file is restricted: downloading it needs the role contributor");
+  }
   throw new HttpProblem("blob-unknown", "no collection that you may copy holds this file");
 }

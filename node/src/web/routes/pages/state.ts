@@ -45,6 +45,7 @@ export async function readState(options: StatePageOptions, signal: AbortSignal):
   return {
     ...state,
     owner,
+    collections: options.services.collectionList.all().map(({ name }) => name),
     damagedFiles: await Promise.all(damaged.map((hash) => locate(hash, options, signal))),
     undecidedRequests: withdrawalRequests.received.all().filter((request) => request.state === "received").length,
     failedCrawls: failedCrawls(allCrawls).map(({ name }) => name),
@@ -59,11 +60,13 @@ export async function readState(options: StatePageOptions, signal: AbortSignal):
 async function locate(hash: string, { services }: StatePageOptions, signal: AbortSignal): Promise<DamagedFile> {
   const collections: string[] = [];
   let filename: string | undefined;
+  let isMissing = false;
   for (const { name } of services.collectionList.all()) {
     const file = await services.blobs.blob(name, hash, signal);
     if (file === undefined) continue;
     collections.push(name);
     filename ??= file.filename;
+    isMissing = file.fault === "missing";
   }
-  return { hash, filename, collections };
+  return { hash, filename, isMissing, collections };
 }
