@@ -162,6 +162,10 @@ test("no copy lands in a collection with wider access than the peer's", async ()
   // A policy for shared collections ignores those that the peer does not list.
   expect((await b.sync.list()).map(({ collection }) => collection)).toEqual(["default", "narrow"]);
   expect(b.calls.made.filter((call) => call.startsWith("GET /blob"))).toHaveLength(1);
+  // Once it is here by another way, it is no longer reported as missing.
+  await storeFile(b.archive, "default", sample.bytes);
+  const line = await untilPolicyLine(b, ({ collection, held }) => collection === "default" && held === 1);
+  expect(line.missing).toEqual([]);
 });
 
 test.each([

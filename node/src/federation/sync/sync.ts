@@ -127,6 +127,7 @@ export function createSync(parts: SyncParts): Sync {
     isAnyMissing: () => puller.targets.some(({ counts }) => counts.total > 0),
     wake: () => puller.wake(),
     compare: () => puller.compare(),
+    arrived: () => puller.filesArrived(),
     logger: parts.logger,
   });
   const { puller, items } = createPuller({

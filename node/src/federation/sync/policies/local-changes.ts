@@ -19,6 +19,8 @@ export interface LocalChangesParts {
   readonly wake: () => void;
   /** Makes the targets compare their collections with the peers' at their next run. */
   readonly compare: () => void;
+  /** Tells the targets that files were added. */
+  readonly arrived: () => void;
   readonly logger: Pick<Logger, "error">;
 }
 
@@ -80,6 +82,7 @@ export class LocalChanges {
   async #followArrivals(signal: AbortSignal): Promise<void> {
     const { holdings, offloads, store, isAnyMissing, wake } = this.#parts;
     const last = await holdings.lastSequence(signal);
+    if (last !== this.#sequence) this.#parts.arrived();
     while (isAnyMissing() && this.#sequence !== undefined && this.#sequence < last) {
       const files = await offloads.filesAfter(this.#sequence, FILES_PER_CALL, signal);
       const hashes = files.map(({ hash }) => hash);

@@ -77,6 +77,10 @@ export class Puller implements PolicyRunner {
     }
   }
 
+  filesArrived(): void {
+    for (const target of this.#current?.targets.values() ?? []) target.filesArrived();
+  }
+
   find(peer: string, collection: string): Target | undefined {
     return this.#current?.targets.get(targetKey(peer, collection));
   }

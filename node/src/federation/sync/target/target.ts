@@ -175,6 +175,11 @@ export class Target implements ReportedTarget {
     this.#deps.comparisons.request();
   }
 
+  /** A target that may not fetch cannot notice that a missing file has arrived by another way, so it compares. */
+  filesArrived(): void {
+    if (this.#blocked === "access-wider") this.compareSoon();
+  }
+
   /** Sets the reason that is reported while the target does not run. */
   halt(reason: MissingReason): void {
     this.#halted = reason;
@@ -314,8 +319,10 @@ export class Target implements ReportedTarget {
     // A peer without the list API serves the same files to every node that it admits.
     this.#hasFeed = offered !== undefined;
     this.#isOffered = !this.#hasFeed || access !== undefined;
+    const before = this.#blocked;
     if (access !== undefined) this.#blocked = isWider(accessOf(collection), access) ? "access-wider" : undefined;
     else this.#blocked = this.#hasFeed && isMissed ? "refused" : undefined;
+    if (this.#blocked !== before && this.#files.missing > 0) this.filesArrived();
   }
 
   async #readList(signal: AbortSignal): Promise<void> {
