@@ -1,5 +1,4 @@
 /** Finds the addresses in exports of browsers and feed readers: bookmarks as HTML or JSON, OPML, and sitemaps. Pure. */
-import { Parser } from "htmlparser2";
 
 export interface Bookmark {
   /** From 1; absent in JSON. */
@@ -8,8 +7,11 @@ export interface Bookmark {
 }
 
 const MARKUP = /^\s*<(?:[!?]|(?:html|head|meta|body|dl|dt|ul|ol|table|p|a|opml|xbel|urlset)[\s>])/i;
-/** The parser scans all open elements for each end tag, and bookmark files never close `DT` and `P`. */
+/** No HTML parser is used: bookmark files never close `DT` and `P`, and an idle node would have to load it. */
 const TAGS = /<(?:a|bookmark|outline)\s[^<>]*>|<loc>(?:<!\[CDATA\[)?[^<]*<\/loc>/gi;
+const ATTRIBUTE = /\s([\w:-]{1,32})\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/g;
+const URL_ATTRIBUTES = ["href", "xmlurl", "htmlurl", "url"];
+const ENTITIES = new Map(Object.entries({ amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" }));
 const URL_MEMBER = /^(?:ur[li]|href|link)$/i;
 const MAX_JSON_CHARS = 32 * 1024 ** 2;
 
@@ -23,20 +25,28 @@ function* inMarkup(text: string): Generator<Bookmark, void> {
   let counted = 0;
   for (const { 0: tag, index } of text.matchAll(TAGS)) {
     for (; counted < index; counted += 1) if (text[counted] === "\n") line += 1;
-    let address = "";
-    new Parser(
-      {
-        onopentag: (_name, { href, xmlurl, htmlurl, url }) => {
-          address = href ?? xmlurl ?? htmlurl ?? url ?? "";
-        },
-        ontext: (part) => {
-          address += part;
-        },
-      },
-      { recognizeCDATA: true },
-    ).end(tag);
-    if (address.trim() !== "") yield { line, address: address.trim() };
+    const address = addressIn(tag).trim();
+    if (address !== "") yield { line, address };
   }
+}
+
+function addressIn(tag: string): string {
+  const text = /^<loc>(.*)<\/loc>$/is.exec(tag)?.[1];
+  if (text !== undefined) return /^<!\[CDATA\[(.*)\]\]>\s*$/s.exec(text)?.[1] ?? decoded(text);
+  const values = new Map<string, string | undefined>();
+  for (const [, name = "", ...value] of tag.matchAll(ATTRIBUTE)) values.set(name.toLowerCase(), value.find(Boolean));
+  return decoded(URL_ATTRIBUTES.map((name) => values.get(name)).find(Boolean) ?? "");
+}
+
+/** Exports escape only the characters that XML requires. */
+function decoded(text: string): string {
+  return text.replace(
+    /&(?:#(\d{1,6})|#x([\da-f]{1,5})|([a-z]{2,4}));/gi,
+    (entity, decimal?: string, hex?: string, name?: string) =>
+      name === undefined
+        ? String.fromCodePoint(hex === undefined ? Number(decimal) : Number.parseInt(hex, 16))
+        : (ENTITIES.get(name.toLowerCase()) ?? entity),
+  );
 }
 
 /** Members such as `url`, and the texts of a plain list. */
