@@ -1,5 +1,6 @@
 import { hash as digestOf, randomBytes } from "node:crypto";
-import { mkdir, stat, writeFile } from "node:fs/promises";
+import fs, { mkdir, writeFile } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, expect, test, vi } from "vitest";
@@ -8,11 +9,10 @@ import { createFileBlobStore } from "../storage/file-blob-store.ts";
 import { DamagedFiles } from "./damaged-files.ts";
 import { FileIntegrity } from "./file-integrity.ts";
 
-vi.mock("node:fs/promises", async (original) => {
-  const real = await original<typeof import("node:fs/promises")>();
-  return { ...real, stat: vi.fn(real.stat) };
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
 });
-afterEach(() => void vi.mocked(stat).mockReset());
 
 const MIB = 1024 ** 2;
 
@@ -77,16 +77,16 @@ test.each(["EIO", "EACCES"])("%s is the fault of a file only if the rest of the 
   await using stored = await storedFile({ isDamaged: false });
   const { integrity, file } = stored;
   const error = Object.assign(new Error(code), { code });
-  vi.mocked(stat).mockRejectedValue(error);
+  const folder = await fs.stat(dirname(stored.path));
+  // Unlike `vi.mock`, this also reaches modules that an earlier test file has loaded.
+  const stat = vi.spyOn(fs, "stat").mockRejectedValue(error);
+  syncBuiltinESMExports();
   await expect(integrity.checkPresence(file)).rejects.toThrow("volume");
   await expect(integrity.check(file.hash)).rejects.toThrow("volume");
   await expect(stored.range(0, 10)).rejects.toThrow("volume");
   expect(integrity.damaged.size).toBe(0);
 
-  const folder = await vi.mocked(stat).mockReset()(dirname(stored.path));
-  vi.mocked(stat).mockImplementation((path) =>
-    path === stored.path ? Promise.reject(error) : Promise.resolve(folder),
-  );
+  stat.mockImplementation((path) => (path === stored.path ? Promise.reject(error) : Promise.resolve(folder)));
   await integrity.checkPresence(file);
   expect(integrity.damaged.size).toBe(1);
 });

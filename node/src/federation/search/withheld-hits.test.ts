@@ -14,6 +14,7 @@ test("with restrictions, the matches that a peer does not send are estimated, an
     const counted = levels.map(({ facets, ...level }) => ({
       ...level,
       total,
+      urls: total.value,
       facets: {
         ...facets,
         host: [
