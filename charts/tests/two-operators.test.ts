@@ -8,7 +8,7 @@ import { output } from "../../test/run/command.mjs";
 import { type Manifest, renderRelease } from "../../test/testkit/chart.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-const ACCOUNTS = ["archive-operator", "archive-blue"].map(
+const ACCOUNTS = ["archive-system", "archive-blue"].map(
   (namespace) => `system:serviceaccount:${namespace}:archive-operator`,
 );
 let server: ApiServer;
@@ -35,7 +35,7 @@ it("the guide's commands install both; each lets the other write discovered peer
   const commands = await guideCommands();
   expect(commands.match(/^helm install/gm)).toHaveLength(2);
   await shell(commands);
-  for (const namespace of ["archive-operator", "archive-blue"]) {
+  for (const namespace of ["archive-system", "archive-blue"]) {
     expect(await shell(`helm list -n ${namespace} --short`)).toBe("archive-operator");
     const policy = `validatingadmissionpolicy/${namespace}-archive-operator-discovered-peers`;
     const conditions = await shell(`kubectl get ${policy} -o jsonpath='{.spec.matchConditions}'`);
