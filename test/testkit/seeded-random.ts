@@ -16,10 +16,13 @@ let seed: number | undefined;
 /**
  * `ARCHIVE_TEST_SEED`, or a new seed for each run; it is printed at each use so that it can be set. There is one per worker: a
  * retried test gets the same numbers, so that the retry cannot hide a failure that they cause.
+ *
+ * @param fixed - used instead of a new seed
  */
-export function testSeed(): number {
-  seed ??= Number(process.env["ARCHIVE_TEST_SEED"] ?? Math.floor(Math.random() * 2 ** 31));
+export function testSeed(fixed?: number): number {
+  seed ??= Math.floor(Math.random() * 2 ** 31);
+  const chosen = Number(process.env["ARCHIVE_TEST_SEED"] ?? fixed ?? seed);
   // Vitest prints this below the name of the test.
-  console.log(`ARCHIVE_TEST_SEED=${seed}`);
-  return seed;
+  console.log(`ARCHIVE_TEST_SEED=${chosen}`);
+  return chosen;
 }

@@ -7,23 +7,28 @@ import { expect, test } from "vitest";
 import { randomFrom, testSeed } from "../../testkit/seeded-random.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { Consortium } from "./consortium.ts";
-import { holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
+import { type Holdings, holdingsOf, unsettledHoldings, wrongHoldings } from "./holdings.ts";
 import { leaks, unsettledResults } from "./readers.ts";
 import { COLLECTIONS, randomRounds, type Step } from "./steps.ts";
 
 const IS_FULL = process.env["ARCHIVE_TEST_FULL"] === "1";
 /** One search returns at most 100 pages, which limits the number of rounds. */
 const { archives, rounds } = IS_FULL ? { archives: 5, rounds: 12 } : { archives: 4, rounds: 1 };
-const SETTLE = { deadlineMs: 180_000, everyMs: 1_000 };
+/** The short run is a regression test. The long one searches for new faults, with a new seed each time. */
+const SHORT_SEED = 5;
+const SETTLE = { deadlineMs: 180_000, everyMs: 3_000 };
 const RESTRICTIONS: ReadonlySet<Step["kind"]> = new Set(["withdraw-file", "withdraw-page", "set-access"]);
+
+/** A copy that was listed once must stay listed, and the rules of its collection apply to it. */
+function noteListed({ model }: Consortium, at: number, holdings: Holdings): void {
+  for (const name of COLLECTIONS) for (const file of holdings[name].keys()) model.of(at)[name].mustHold.add(file);
+}
 
 /** What must be true of an archive at any time. */
 async function violationsAt(consortium: Consortium, at: number): Promise<readonly string[]> {
   const holdings = await holdingsOf(consortium, at);
   const wrong = await wrongHoldings(consortium, at, holdings);
-  // A file that was listed once must stay listed.
-  for (const name of COLLECTIONS)
-    for (const file of holdings[name].keys()) consortium.model.of(at)[name].mustHold.add(file);
+  noteListed(consortium, at, holdings);
   return [...wrong, ...(await leaks(consortium, at, "own"))];
 }
 
@@ -36,6 +41,7 @@ async function violations(consortium: Consortium): Promise<readonly string[]> {
 async function unsettled(consortium: Consortium): Promise<readonly string[]> {
   const each = async <T>(check: (at: number) => Promise<T>) => Promise.all([...consortium.members.keys()].map(check));
   const all = await each((at) => holdingsOf(consortium, at));
+  for (const [at, holdings] of all.entries()) noteListed(consortium, at, holdings);
   const ofHoldings = (await each((at) => unsettledHoldings(consortium, at, all))).flat();
   if (ofHoldings.length > 0) return ofHoldings;
   const ofReaders = await each(async (at) => [
@@ -62,8 +68,8 @@ test("every claim of a consortium agrees with the model and the disks", {
   await consortium.start();
   const history: string[] = [];
   const expectNone = (differences: readonly string[]) =>
-    expect(differences, `after\n${history.join("\n")}\n`).toEqual([]);
-  for (const round of randomRounds(randomFrom(testSeed()), archives, rounds)) {
+    expect(differences, `${differences[0]}, after\n${history.join("\n")}\n`).toEqual([]);
+  for (const round of randomRounds(randomFrom(testSeed(IS_FULL ? undefined : SHORT_SEED)), archives, rounds)) {
     for (const step of round) {
       history.push(JSON.stringify(step));
       await consortium.run(step).catch((error: unknown) => expectNone([String(error)]));
