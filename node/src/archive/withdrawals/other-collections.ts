@@ -10,8 +10,18 @@ export type Candidate = Pick<CollectionConfig, "name" | "exclude">;
 /** Both return the names of those candidates, other than `collection`, in their order. */
 export interface OtherCollections {
   /** Captures under an embargo count, because they are shown later. */
-  showing(collection: string, page: AddressInTime, among: readonly Candidate[], signal: AbortSignal): Promise<string[]>;
-  holding(collection: string, hash: string, among: readonly Candidate[], signal: AbortSignal): Promise<string[]>;
+  readonly showing: (
+    collection: string,
+    page: AddressInTime,
+    among: readonly Candidate[],
+    signal: AbortSignal,
+  ) => Promise<string[]>;
+  readonly holding: (
+    collection: string,
+    hash: string,
+    among: readonly Candidate[],
+    signal: AbortSignal,
+  ) => Promise<string[]>;
 }
 
 export interface OtherCollectionsDeps {

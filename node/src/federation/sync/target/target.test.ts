@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { waitUntil } from "../../../../../test/testkit/wait-until.ts";
 import { NO_FILES } from "../policies/local-changes.ts";
+import { ComparisonPlan } from "./comparison-plan.ts";
 import { Target, type TargetDeps } from "./target.ts";
 
 const PEER = "a".repeat(64);
@@ -20,6 +21,7 @@ test.each([
     items: { fetch: async () => ({ kind: "held", fetched: ++fetched }) },
     small: { supportsBatches: () => false },
     accessOf: () => "Public",
+    comparisons: new ComparisonPlan(),
     damagedIn: () => NO_FILES,
     isBanned: () => false,
     nowMs: () => Date.parse("2026-01-02T03:04:05Z"),
