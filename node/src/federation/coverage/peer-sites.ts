@@ -5,6 +5,7 @@ import type { CaptureOfPeer } from "../../archive/catalog/calls.ts";
 import { isOfSite } from "../../archive/catalog/sites/site-keys.ts";
 import type { SiteSummary } from "../../archive/services/site-summaries.ts";
 import type { Audience } from "../../archive/services/view.ts";
+import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { CAPTURE_LIST, CaptureListSchema } from "../../protocol/capture-messages.ts";
@@ -72,7 +73,7 @@ export class PeerSites {
       if (status === 200) return body;
       const isBusy = status === 429 || status === 503;
       if (!isBusy || retries >= RETRIES.times) throw new CoverageError("PEER_FAILED", { reason: `HTTP ${status}` });
-      const wantedMs = Math.max(RETRIES.pauseMs, Number(headers["retry-after"]) * 1_000 || 0);
+      const wantedMs = Math.max(RETRIES.pauseMs, requestedWaitMs(headers["retry-after"], Date.now()) ?? 0);
       await sleep(Math.min(wantedMs, RETRIES.longestPauseMs), undefined, { signal });
     }
   }

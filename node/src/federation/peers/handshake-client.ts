@@ -2,6 +2,7 @@
 import { type KeyObject, randomBytes } from "node:crypto";
 import type { TSchema } from "typebox";
 import Value from "typebox/value";
+import { requestedWaitMs } from "../../contract/retry-after.ts";
 import type { Channel } from "../../platform/outgoing/channel.ts";
 import { PeerError, peerText } from "../../platform/outgoing/errors.ts";
 import { parseJsonBody, readUpTo } from "../../platform/outgoing/read-body.ts";
@@ -218,6 +219,9 @@ export async function post(channel: Channel, path: string, body: object, signal:
   throw refusalOf(response.status, parsed, response.headers["retry-after"]);
 }
 
+/** Pause for an overloaded peer that sends no `Retry-After`. */
+const DEFAULT_BACKOFF_MS = 5_000;
+
 /** Converts a status other than 200 to an error. */
 function refusalOf(status: number, body: unknown, retryAfter: string | undefined): PeerError {
   const { code, detail, versions } = (body ?? {}) as Readonly<Record<string, unknown>>;
@@ -227,17 +231,13 @@ function refusalOf(status: number, body: unknown, retryAfter: string | undefined
   if (status === 403 && (code ?? detail) !== undefined)
     return new PeerError("NOT_ADMITTED", { status: "refused", reason: message });
   if (status === 426) return new PeerError("VERSION_UNSUPPORTED", { versions: reportedVersions(versions) });
-  if (status === 429 || status === 503) return new PeerError("TOO_MANY", { retryAfterMs: retryAfterMsOf(retryAfter) });
+  if (status === 429 || status === 503)
+    return new PeerError("TOO_MANY", { retryAfterMs: requestedWaitMs(retryAfter, Date.now()) ?? DEFAULT_BACKOFF_MS });
   return new PeerError("BAD_ANSWER", { reason: message });
 }
 
 function reportedVersions(versions: unknown): readonly string[] {
   return Array.isArray(versions) ? versions.slice(0, 8).map(String).map(peerText) : [];
-}
-
-function retryAfterMsOf(retryAfter: string | undefined): number {
-  const seconds = Number(retryAfter);
-  return seconds > 0 && seconds < 3_600 ? seconds * 1_000 : 5_000;
 }
 
 function checkedResponse<T>(schema: TSchema & { readonly static?: T }, value: unknown): T {

@@ -4,6 +4,7 @@
  */
 import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
+import { requestedWaitMs } from "../../contract/retry-after.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError, type PeerErrorCode } from "../../platform/outgoing/errors.ts";
@@ -244,8 +245,7 @@ const DEFAULT_BACKOFF_MS = 1_000;
 /** How long a peer asks not to be queried; `undefined` if it did not report overload. */
 function retryAfterOf({ status, headers }: PeerResponse): number | undefined {
   if (!OVERLOAD_STATUSES.has(status)) return undefined;
-  const seconds = Number(headers["retry-after"]);
-  return seconds > 0 ? seconds * 1_000 : DEFAULT_BACKOFF_MS;
+  return requestedWaitMs(headers["retry-after"], Date.now()) ?? DEFAULT_BACKOFF_MS;
 }
 
 /** Exhaustive by type: a new code does not compile until it is mapped to a search status. */

@@ -1,6 +1,7 @@
 /** Reasons why a peer's list or file could not be fetched. Codes are log-stable: add, never rename. */
 import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
 import type { MissingReason } from "../../contract/federation-reports.ts";
+import { requestedWaitMs } from "../../contract/retry-after.ts";
 
 export interface SyncErrorDetails {
   /** The peer sent no data, or too little, within the timeout. */
@@ -92,16 +93,15 @@ export function missingReasonOf(error: unknown): MissingReason {
   return OTHERS[`${String(name)}.${String(code)}`] ?? (name === "PeerError" ? "holder-offline" : "failed");
 }
 
-/** Upper limit for a peer's `Retry-After`. */
-const MAX_RETRY_AFTER_S = 3_600;
+/** Pause for an overloaded peer that sends no `Retry-After`. */
+const DEFAULT_BACKOFF_MS = 1_000;
 
-/** @param retryAfter - seconds; longer waits than `MAX_RETRY_AFTER_S` are shortened */
 export function statusError(status: number, retryAfter: string | undefined): SyncError {
   if (status === 401 || status === 403 || status === 451) return new SyncError("REFUSED", { status });
   if (status === 404 || status === 410) return new SyncError("NOT_THERE", { status });
   if (status === 429 || status === 503) {
-    const seconds = Math.min(MAX_RETRY_AFTER_S, Number(retryAfter ?? 1) || 1);
-    return new SyncError("PEER_BUSY", { status, retryAfterMs: seconds * 1_000 });
+    const retryAfterMs = requestedWaitMs(retryAfter, Date.now()) ?? DEFAULT_BACKOFF_MS;
+    return new SyncError("PEER_BUSY", { status, retryAfterMs });
   }
   return new SyncError("UNEXPECTED_STATUS", { status });
 }

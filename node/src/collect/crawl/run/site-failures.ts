@@ -1,12 +1,11 @@
 import { messageOf } from "../../../contract/coded-error.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
+import { requestedWaitMs } from "../../../contract/retry-after.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import { MAX_ATTEMPTS, type QueuedTarget, type Target } from "../frontier/targets.ts";
 import { unread } from "../report/omissions.ts";
-
-const LONGEST_WAIT_MS = 3_600_000;
 
 export function failureOf(error: unknown): { detail: string; isRefused: boolean; retryAfterMs: number } {
   const refusal = error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN" ? error.details.reason : undefined;
@@ -24,8 +23,6 @@ export const isLastAttempt = ({ attempts }: QueuedTarget): boolean => attempts +
 export const isBusy = ({ status }: FetchedPage): boolean => status === 429 || status === 503;
 
 export function busy(page: FetchedPage): CrawlError {
-  const wait = fieldOf(page.headers, "retry-after") ?? "";
-  const waitMs = /^\d+$/.test(wait) ? Number(wait) * 1_000 : Date.parse(wait) - page.date.getTime();
-  const retryAfterMs = Number.isNaN(waitMs) ? 0 : Math.min(LONGEST_WAIT_MS, Math.max(0, waitMs));
+  const retryAfterMs = requestedWaitMs(fieldOf(page.headers, "retry-after"), page.date.getTime()) ?? 0;
   return new CrawlError("SITE_BUSY", { url: page.url, status: page.status, retryAfterMs });
 }
