@@ -23,7 +23,7 @@ export const SITE_FILTERS = ["all", ...SITE_STATES, "gaps", "not-held"] as const
 export type SiteFilter = (typeof SITE_FILTERS)[number];
 
 /**
- * - `start-pages`: it runs a version that cannot summarise sites, so only the listed addresses were looked up
+ * - `start-pages`: it cannot summarise sites and has no CDX server, so only the listed addresses were looked up
  * - `not-asked`: there were too many archives
  */
 export const ARCHIVE_STATES = ["asking", "answered", "start-pages", "failed", "not-asked"] as const;

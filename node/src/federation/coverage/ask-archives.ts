@@ -13,6 +13,8 @@ import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { COVERAGE } from "../../protocol/coverage-messages.ts";
 import type { KnownPeer, PeerCalls, PeerDirectory } from "../peers/peer-calls.ts";
 import type { Answers } from "./answers.ts";
+import type { IndexedPages } from "./cdx-pages.ts";
+import { CoverageError } from "./errors.ts";
 import { type DatedCapture, PeerSites } from "./peer-sites.ts";
 import type { ListedSite } from "./site-list.ts";
 
@@ -37,7 +39,11 @@ export interface AskedPeer {
 
 const PEERS_AT_ONCE = 16;
 const ARCHIVE_MS = 15 * 60_000;
-const START_PAGES_AT_ONCE = 4;
+/** For peers that get one request for each site. */
+const SITES_AT_ONCE = 4;
+const CDX_BATCH = 200;
+/** The pages of a site with restrictions for which such a peer is asked in which files they are. */
+const VERIFIED_PAGES = 10;
 const RESTRICTED_BATCH = 10_000;
 
 /** A site with its position in the list. */
@@ -97,9 +103,9 @@ export class Asking {
     // Without a session its record may be absent or outdated. Any call makes a handshake, which renews it.
     if (!isConnected) await peer.connect(signal);
     const { features } = this.#deps.directory.known().find((one) => one.nodeId === nodeId) ?? {};
-    if (features?.includes(COVERAGE.feature) !== true) return this.#askForStartPages(peer, answers, signal);
     this.#restricted ??= this.#findRestricted();
     const restricted = await this.#restricted;
+    if (features?.includes(COVERAGE.feature) !== true) return this.#askCdxServer(peer, restricted, answers, signal);
     const toList: Placed[] = [];
     for await (const [site, summary] of inBatches(this.#sites, (keys) => peer.summaries(keys, false, signal))) {
       if (summary.pages > 0 && restricted[site.at] !== false) toList.push(site);
@@ -111,21 +117,56 @@ export class Asking {
     return "answered";
   }
 
+  async #askCdxServer(
+    peer: PeerSites,
+    restricted: readonly boolean[],
+    answers: Answers,
+    signal: AbortSignal,
+  ): Promise<ArchiveState> {
+    const collections = await peer.collections(signal);
+    if (collections === undefined || !(await peer.hasCdxServer(signal))) {
+      return this.#askForStartPages(peer, answers, signal);
+    }
+    for (let done = 0; done < this.#sites.length; done += CDX_BATCH) {
+      const found = new Map<number, SiteSummary>();
+      await eachSite(this.#sites.slice(done, done + CDX_BATCH), async (site) => {
+        const pages = await peer.indexed(site, collections, signal);
+        const isOpen = restricted[site.at] === false;
+        found.set(site.at, isOpen ? summaryOf(pages.captures, pages.more) : await this.#verified(peer, pages, signal));
+      });
+      // The peer answers this archive, which may read more than the user. So a collection must not have been closed.
+      const still = new Set(await peer.collections(signal));
+      if (!collections.every((name) => still.has(name))) {
+        throw new CoverageError("PEER_FAILED", { reason: "fewer collections than at first" });
+      }
+      for (const [at, summary] of found) answers.set(at, summary);
+    }
+    return "answered";
+  }
+
+  /** Counts only captures whose files are known, because this archive also withholds captures by their file. */
+  async #verified(peer: PeerSites, { captures, more }: IndexedPages, signal: AbortSignal): Promise<SiteSummary> {
+    const candidates = (await this.#shown(captures, signal)).toSorted(
+      (a, b) => Number(b.timestamp) - Number(a.timestamp),
+    );
+    const pages = [...Map.groupBy(candidates, ({ urlkey }) => urlkey).values()];
+    const shown: (readonly DatedCapture[])[] = [];
+    for (const versions of pages.slice(0, VERIFIED_PAGES)) {
+      shown.push(await this.#shown(await peer.withFiles(versions, signal), signal));
+    }
+    return summaryOf(shown.flat(), more || pages.length > VERIFIED_PAGES);
+  }
+
   /** A start page shows that a site is held. Its absence shows nothing, because the peer may have other pages. */
   async #askForStartPages(peer: PeerSites, answers: Answers, signal: AbortSignal): Promise<ArchiveState> {
     const now = timestampOf(new Date());
-    const waiting = this.#sites.slice(0, START_PAGES).values();
-    const lookUp = async () => {
-      for (const { site, at } of waiting) {
-        const shown = await this.#shown(await peer.startPage(site, now, signal), signal);
-        answers.set(at, summaryOf(shown, true));
-      }
-    };
-    await Promise.all(Array.from({ length: START_PAGES_AT_ONCE }, lookUp));
+    await eachSite(this.#sites.slice(0, START_PAGES), async ({ site, at }) => {
+      answers.set(at, summaryOf(await this.#shown(await peer.startPage(site, now, signal), signal), true));
+    });
     return "start-pages";
   }
 
-  async #shown(captures: readonly DatedCapture[], signal: AbortSignal): Promise<readonly DatedCapture[]> {
+  async #shown<C extends DatedCapture>(captures: readonly C[], signal: AbortSignal): Promise<readonly C[]> {
     const withheld = await this.#deps.withheld(captures, signal, this.#question.audience);
     return captures.filter((capture) => !withheld.has(capture));
   }
@@ -138,6 +179,14 @@ export class Asking {
     }
     return found.flat();
   }
+}
+
+async function eachSite(sites: readonly Placed[], ask: (site: Placed) => Promise<void>): Promise<void> {
+  const waiting = sites.values();
+  const work = async () => {
+    for (const site of waiting) await ask(site);
+  };
+  await Promise.all(Array.from({ length: SITES_AT_ONCE }, work));
 }
 
 /** @param ask - answers for the first sites, at least one */

@@ -224,14 +224,14 @@ export class OutgoingPeers implements PeerLinks {
 
   #call<T>(
     nodeId: string,
-    { method, path, headers, body, isFile }: PeerCall,
+    { headers, body, ...call }: PeerCall,
     signal: AbortSignal,
     take: (response: OutgoingResponse) => Promise<T>,
   ): Promise<T> {
     const isBytes = body instanceof Uint8Array;
     const sent = body === undefined ? {} : { body: isBytes ? body : JSON.stringify(body) };
     const type = body === undefined || isBytes ? {} : { "content-type": "application/json" };
-    return this.#link(nodeId).call({ method, path, isFile, headers: { ...headers, ...type }, ...sent }, signal, take);
+    return this.#link(nodeId).call({ ...call, headers: { ...headers, ...type }, ...sent }, signal, take);
   }
 
   #link(nodeId: string): PeerLink {

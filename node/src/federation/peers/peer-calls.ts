@@ -8,6 +8,8 @@ export interface PeerCall {
   readonly method: "GET" | "HEAD" | "POST";
   /** Below the base path, with its query: `/sync/changes?collection=default`. */
   readonly path: string;
+  /** The path is outside the protocol, and begins at the root of the peer's server. Other programs may not have it. */
+  readonly isFromRoot?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
   /** Sent as JSON; bytes are sent as they are, with the type that `headers` says. */
   readonly body?: unknown;

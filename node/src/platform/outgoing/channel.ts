@@ -31,6 +31,8 @@ export interface OutgoingRequest {
   readonly method: "GET" | "HEAD" | "POST";
   /** Below the base URL, with its query. */
   readonly path: string;
+  /** The path begins at the root of the server instead. */
+  readonly isFromRoot?: boolean | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
   /** The response is a file. Its chunks are then large, and each is valid only until the next iteration. */
@@ -116,7 +118,7 @@ export class Channel {
     const outgoing = {
       method,
       headers,
-      path: `${this.#basePath}${request.path}`,
+      path: request.isFromRoot ? request.path : `${this.#basePath}${request.path}`,
       ...(body === undefined ? {} : { body }),
     };
     try {

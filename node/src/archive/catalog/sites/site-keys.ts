@@ -9,8 +9,23 @@ import { type KeyRange, keysBeginning } from "../key-ranges.ts";
 /** People copy a site's address from the browser, which often shows the file name of its start page. */
 const START_PAGE = /(?<=\/)(?:index|default)\.(?:s?html?|php|aspx?|jsp)$/i;
 
-export function siteKeyOf(url: string): string {
-  return surt(url.includes("?") ? url : url.replace(START_PAGE, ""));
+/** A site of which another site only embeds an image or a script is not archived. */
+const DOCUMENT = /^(?:text\/html|application\/xhtml\+xml|application\/pdf)$/i;
+
+export const withoutStartPage = (url: string): string => (url.includes("?") ? url : url.replace(START_PAGE, ""));
+
+export const siteKeyOf = (url: string): string => surt(withoutStartPage(url));
+
+/** @param mime - of the first successful capture of `urlkey` that is not a revisit */
+export function isPageOf(key: string, urlkey: string, mime: string): boolean {
+  // Crawlers fetch robots.txt wherever they go, and many servers answer with a page.
+  return urlkey === key || (DOCUMENT.test(mime) && !urlkey.endsWith(")/robots.txt"));
+}
+
+/** @param type - of the WARC record */
+export function isSuccess(type: string, status: number): boolean {
+  if (type === "metadata") return false;
+  return (status >= 200 && status < 300) || (status === 304 && type === "revisit");
 }
 
 /** In ascending order. `/blog` does not include `/blogroll`, and a URL with a query stands only for itself. */

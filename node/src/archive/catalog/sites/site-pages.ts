@@ -10,7 +10,7 @@ import { prepared } from "../../storage/database.ts";
 import { ALL_TIMES } from "../../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "../access.ts";
 import type { KeyRange } from "../key-ranges.ts";
-import { rangesOfSite, summaryOf } from "./site-keys.ts";
+import { isPageOf, isSuccess, rangesOfSite, summaryOf } from "./site-keys.ts";
 
 /** For one site in one collection. */
 const MAX_PAGES = 1_000;
@@ -20,9 +20,6 @@ const LISTED_CHARS = { site: 512 * 1024, call: 1024 ** 2, overhead: 128 };
 const CALL_MS = 1_000;
 /** After this many hidden keys in a row, look for a rule that hides those that follow, too. */
 const HIDDEN_RUN = 200;
-
-/** A site of which another site only embeds an image or a script is not archived. */
-const DOCUMENT = /^(?:text\/html|application\/xhtml\+xml|application\/pdf)$/i;
 
 const FROM = "FROM captures t INDEXED BY captures_by_key WHERE collection = ?";
 const NEXT_KEY = `SELECT urlkey ${FROM} AND urlkey >= ? AND urlkey < ? ORDER BY urlkey LIMIT 1`;
@@ -127,9 +124,7 @@ class SiteWalk {
   /** A revisit does not record the type of its content, so the first full capture decides. */
   #isPage(urlkey: string): boolean {
     for (const { mime, isRevisit } of this.#successes(urlkey, "oldest")) {
-      if (isRevisit) continue;
-      // Crawlers fetch robots.txt wherever they go, and many servers answer with a page.
-      return urlkey === this.#site || (DOCUMENT.test(mime) && !urlkey.endsWith(")/robots.txt"));
+      if (!isRevisit) return isPageOf(this.#site, urlkey, mime);
     }
     return false;
   }
@@ -167,9 +162,4 @@ class SiteWalk {
           keyFrom <= urlkey && urlkey < keyTo && timeFrom === ALL_TIMES.timeFrom && timeTo === ALL_TIMES.timeTo,
       )?.keyTo;
   }
-}
-
-function isSuccess(type: string, status: number): boolean {
-  if (type === "metadata") return false;
-  return (status >= 200 && status < 300) || (status === 304 && type === "revisit");
 }
