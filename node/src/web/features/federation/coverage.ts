@@ -9,6 +9,7 @@ import { COVERAGE, CoverageRequestSchema, CoverageResponseSchema } from "../../.
 import { asPeer } from "../../requests/enforce-roles.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { strictBody } from "../../requests/strict-body.ts";
+import { admitBeforeParsing } from "../../requests/strict-json.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 import { ProblemReplies } from "../../responses/schemas.ts";
 import { admitSearch, type LeafSearchRoutesOptions, readableFor } from "./search.ts";
@@ -30,12 +31,19 @@ export const siteSummaryRoutes: FastifyPluginAsyncTypebox<SiteSummaryRoutesOptio
     untrusted: new TokenBuckets(LIMITS.untrusted, monotonicMs),
   };
   const running = new Semaphore();
-  const admit = (request: FastifyRequest) => {
-    admitSearch(request, options);
+  const limitsOf = (request: FastifyRequest) => {
     const { nodeId, isTrusted } = asPeer(callerOf(request));
-    const [kind, key] = isTrusted ? (["trusted", nodeId] as const) : (["untrusted", ""] as const);
+    return isTrusted ? (["trusted", nodeId] as const) : (["untrusted", ""] as const);
+  };
+  admitBeforeParsing(app, (request) => {
+    admitSearch(request, options);
+    const [kind, key] = limitsOf(request);
     const retryAfterMs = rates[kind].take(key);
     if (retryAfterMs > 0) throw new HttpProblem("rate-limited", "too many requests of this kind", { retryAfterMs });
+  });
+  // Taken after the body has arrived, so that a slow sender does not block other peers.
+  const permitFor = (request: FastifyRequest) => {
+    const [kind, key] = limitsOf(request);
     const permit = running.tryAcquire([{ key, limit: LIMITS[kind].atOnce }]);
     if (permit !== undefined) return permit;
     throw new HttpProblem("overloaded", "earlier requests of this kind are still running", { retryAfterMs: 1_000 });
@@ -53,7 +61,7 @@ export const siteSummaryRoutes: FastifyPluginAsyncTypebox<SiteSummaryRoutesOptio
       },
     },
     async (request) => {
-      using _permit = admit(request);
+      using _permit = permitFor(request);
       const { sites: keys, audience, captures: withCaptures = false } = request.body;
       const collections = readableFor(audience, callerOf(request), access);
       const found = await siteSummaries.of({ collections, keys, withCaptures }, requestSignal(request));
