@@ -1,5 +1,7 @@
 /** The list of crawls. Pure. */
+
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
+import { retriedCount } from "../../../contract/crawl-requests.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { Html, html, type Part } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
@@ -97,11 +99,14 @@ export function figures(crawl: CrawlStatus, language: Language): readonly string
   const t = CRAWL_TEXTS[language];
   const { pages, bytes, failed, excluded } = crawl;
   if (!hasStarted(crawl)) return [];
+  // A response such as a 404 was fetched, so `failed` does not count it. A retry includes it.
+  const errors = retriedCount(crawl.report, "failures") - failed;
   return [
     ...(crawl.seeds !== undefined && crawl.seeds !== 1 ? [t.seeds(crawl.seeds)] : []),
     t.pages(pages),
     FORMATS[language].size(bytes),
     ...(failed === 0 ? [] : [t.failed(failed)]),
+    ...(errors > 0 ? [t.errorResponses(errors)] : []),
     ...(excluded === 0 ? [] : [t.excluded(excluded)]),
     ...(crawl.sitesLeft !== undefined ? [t.sitesLeft(crawl.sitesLeft)] : []),
   ];

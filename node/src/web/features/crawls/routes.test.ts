@@ -178,6 +178,21 @@ test("only a page that was captured is opened, and the CSV keeps formulas from r
   expect((await app.inject(`/crawl.csv?id=${id}`)).body).toContain(`"login","'=HYPERLINK(""x"")"\r\n`);
 });
 
+test("the figures of a crawl account for all URLs that a retry fetches", async () => {
+  await using pages = await setUp();
+  pages.person.grants = grantsOf("administrator", undefined);
+  const name = await pages.crawls.start({ seed: "https://site.example/" });
+  const problems = [
+    { kind: "unreachable" as const, count: 1, examples: [] },
+    { kind: "not-found" as const, count: 2, examples: [] },
+  ];
+  const report = { captured: 1, failed: 1, excluded: 0, problems, traps: [] };
+  const figures = { begunMs: 0, pages: 1, bytes: 1, excluded: 0, failed: 1 };
+  await pages.crawls.applyProgress([{ name, state: "finished", report, ...figures }]);
+  const { body } = await pages.app.inject(`/crawl?id=${name}`);
+  expect(body).toMatch(/1 failed.*2 error responses.*Retry failures \(3\)/s);
+});
+
 test("only administrators choose a proxy, and its password is neither shown nor sent to another one", async () => {
   await using pages = await setUp();
   const { app, crawls, person, post } = pages;

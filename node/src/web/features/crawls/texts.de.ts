@@ -81,6 +81,7 @@ export const de: typeof en = {
   schedulePaused: "Zeitplan pausiert",
   pages: (pages) => count(pages, "Seite", "Seiten"),
   failed: (urls) => `${number(urls)} fehlgeschlagen`,
+  errorResponses: (urls) => count(urls, "Fehlerantwort", "Fehlerantworten"),
   excluded: (urls) => `${number(urls)} ausgeschlossen`,
   moreSeeds: (seeds) => `und ${number(seeds)} weitere`,
   nextRun: (time) => html`Nächster Lauf: ${time}`,

@@ -87,6 +87,7 @@ export const en = {
   schedulePaused: "Schedule paused",
   pages: (pages: number) => count(pages, "page", "pages"),
   failed: (urls: number) => `${number(urls)} failed`,
+  errorResponses: (urls: number) => count(urls, "error response", "error responses"),
   excluded: (urls: number) => `${number(urls)} excluded`,
   moreSeeds: (seeds: number) => `and ${number(seeds)} more`,
   nextRun: (time: Html) => html`Next run: ${time}`,
