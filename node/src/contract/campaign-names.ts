@@ -15,5 +15,8 @@ export function withOwnName<T extends Named & { readonly self: string }>(status:
   return nameIn(status, self) === shortId(self) ? { ...status, names: { ...names, [self]: name } } : status;
 }
 
+/** For commands and CSV, which are not translated. */
+export const OWN_NAME = "this archive";
+
 /** The files of a refused site hold only the refusal, so they are not copies of it. */
 export const holdersOf = ({ state, holders }: CampaignSite): readonly string[] => (state === "refused" ? [] : holders);

@@ -28,6 +28,7 @@ test("an uploaded list becomes a campaign, which a partner finds, accepts, appro
     expect(await textOf(partner, list), list).toContain("Invitation from");
   const invitation = `/campaigns/invitation?peer=${owner.id}&campaign=rescue`;
   const offer = await textOf(partner, invitation);
+  expect(offer).toContain("This archive");
   for (const text of ["https://town.invalid/", "Pages on the same host", "about 400 pages"])
     expect(offer).toContain(text);
   const terms = { digest: digestIn(offer), capacity: "0", gigabytes: "1.5" };

@@ -1,6 +1,6 @@
 /** Formats campaigns, their sites and invitations for the terminal. Pure. */
 
-import { holdersOf, nameIn, withOwnName } from "../../contract/campaign-names.ts";
+import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../contract/campaign-names.ts";
 import { isLimit } from "../../contract/campaign-requests.ts";
 import { type CampaignProgress, type CampaignSite, SITE_STATES } from "../../contract/campaign-view.ts";
 import { wholeSeconds } from "../../contract/whole-seconds.ts";
@@ -13,7 +13,6 @@ import { printable } from "./printable.ts";
 import { tableOf } from "./table.ts";
 
 const { count, size } = FORMATS.en;
-const SELF = "this archive";
 const timeOf = (ms: number | undefined) => (ms === undefined ? undefined : wholeSeconds(new Date(ms)));
 const stateOf = ({ ended, progress }: CampaignStatus): string => ended ?? progress?.state ?? "unknown";
 
@@ -43,7 +42,7 @@ export function campaignText(status: CampaignStatus): string {
     state: stateOf(status),
     problem: status.problem,
     ...(progress && progressFacts(progress)),
-    owner: status.role === "owner" ? SELF : `${nameIn(status, status.owner)}, as ${status.campaign}`,
+    owner: status.role === "owner" ? OWN_NAME : `${nameIn(status, status.owner)}, as ${status.campaign}`,
     collection: status.collection,
     seeds:
       definition &&
@@ -115,7 +114,7 @@ function pendingText({ name, pending }: CampaignStatus): string | undefined {
 
 function participantsTable(status: CampaignStatus): string | undefined {
   if (status.progress === undefined) return undefined;
-  const named = withOwnName(status, SELF);
+  const named = withOwnName(status, OWN_NAME);
   return tableOf(status.progress.participants, {
     PARTICIPANT: ({ nodeId }) => printable(nameIn(named, nodeId)),
     STATE: ({ state, awaitsApproval }) => (awaitsApproval ? `${state},unapproved` : state),
@@ -143,7 +142,7 @@ function runsTable({ progress }: CampaignStatus): string | undefined {
 }
 
 export function sitesTable(sites: readonly CampaignSite[], status: CampaignStatus): string {
-  const named = withOwnName(status, SELF);
+  const named = withOwnName(status, OWN_NAME);
   return tableOf(sites, {
     SITE: ({ site }) => site,
     STATE: ({ state, refusal, blocked }) => [state, refusal ?? blocked ?? []].flat().join(":"),

@@ -50,7 +50,7 @@ export async function sites(input: Input<"campaign sites">, io: CommandIo): Prom
     return commandOn(dataDir, "campaign-sites", { name, query: { ...filter, ...page } });
   };
   if (csv) {
-    for await (const part of sitesCsv(listSites, (nodeId) => nameIn(status, nodeId), ""))
+    for await (const part of sitesCsv(listSites, status, ""))
       await print(io.stdout, io.stdout.isTTY === true ? printableLines(part, "\r\n") : part);
     return EXIT_CODES.ok;
   }

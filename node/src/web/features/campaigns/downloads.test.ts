@@ -12,7 +12,7 @@ test.each([0, 5_000, 12_345])("it has each of %i sites once, and no formula", as
   const all = Array.from({ length }, (_, at) => siteOf(`site-${String(at).padStart(5, "0")}.example`));
   const parts = sitesCsv(
     async ({ after = "", limit }) => ({ total: length, sites: all.filter(({ site }) => site > after).slice(0, limit) }),
-    () => "@archive",
+    { self: "b", names: { a: "@archive" } },
     "",
   );
   let csv = "";
@@ -21,4 +21,9 @@ test.each([0, 5_000, 12_345])("it has each of %i sites once, and no formula", as
   expect(sites).toEqual(["site", ...all.map(({ site }) => site)].map((site) => `"${site}"`));
   expect(csv).not.toMatch(/,"[=+@]/);
   expect(csv.match(/,"0","",""\r\n/g) ?? [], "refused sites have no copies").toHaveLength(length);
+});
+
+test("an own archive without a name is not shown by its id", async () => {
+  const parts = sitesCsv(async () => ({ total: 1, sites: [siteOf("a.example")] }), { self: "a", names: {} }, "");
+  expect((await parts.next()).value).toContain('"forbidden","this archive","a"');
 });

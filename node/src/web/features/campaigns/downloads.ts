@@ -1,7 +1,8 @@
 /** The sites of a campaign as CSV, and its seeds as text. Both are produced in parts. */
 import type { ListedSeed } from "../../../collect/campaigns/campaign-service.ts";
-import { holdersOf } from "../../../contract/campaign-names.ts";
+import { holdersOf, nameIn, OWN_NAME, withOwnName } from "../../../contract/campaign-names.ts";
 import type { CampaignSite, CampaignSitePage } from "../../../contract/campaign-view.ts";
+import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { csvLine } from "../../responses/csv.ts";
 
 const BATCH_SIZE = 5_000;
@@ -42,9 +43,11 @@ const COLUMNS: Readonly<Record<string, (site: CampaignSite, nameOf: (nodeId: str
 
 export async function* sitesCsv(
   list: ListSites,
-  nameOf: (nodeId: string) => string,
+  status: Pick<CampaignStatus, "self" | "names">,
   start: string,
 ): AsyncGenerator<string, void> {
+  const named = withOwnName(status, OWN_NAME);
+  const nameOf = (nodeId: string) => nameIn(named, nodeId);
   const cells = Object.values(COLUMNS);
   let header = start + csvLine(Object.keys(COLUMNS));
   for await (const sites of sitesInBatches(list)) {

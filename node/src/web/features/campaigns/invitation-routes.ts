@@ -34,7 +34,8 @@ export const invitationRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
     if (offer === undefined) throw new CampaignError("CAMPAIGN_NOT_OFFERED", { name: query.campaign });
     if (offer.local !== undefined) return reply.redirect(campaignPath(offer.local), 303);
     const seeds = await firstSeeds(campaigns.service.offeredSeeds(offer, signal));
-    const page = { ...(await formOf(options, reply.request)), offer, names, seeds, values, refusal };
+    const self = options.nodeId();
+    const page = { ...(await formOf(options, reply.request)), offer, self, names, seeds, values, refusal };
     return sendPage(reply, (language) => invitationPage(page, language));
   };
 

@@ -1,6 +1,6 @@
 /** The forms with which an archive creates a campaign, or joins that of a peer. Pure. */
 import type { ListedSeed } from "../../../collect/campaigns/campaign-service.ts";
-import { nameIn } from "../../../contract/campaign-names.ts";
+import { nameIn, withOwnName } from "../../../contract/campaign-names.ts";
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import type { Offer, Offers } from "../../../protocol/campaign-status.ts";
 import { formTokenField } from "../../ui/elements.ts";
@@ -39,18 +39,21 @@ function inviteFields({ isAdministrator, peers, values }: CampaignForm, language
 
 export interface InvitationPage extends CampaignForm, Pick<Offers, "names"> {
   readonly offer: Offer;
+  /** The node id of this archive. */
+  readonly self: string;
   /** The first ones. */
   readonly seeds: readonly ListedSeed[];
 }
 
 export function invitationPage(page: InvitationPage, language: Language): string {
-  const { invitation: t, campaign, list, page: labels, settings } = CAMPAIGN_TEXTS[language];
+  const { invitation: t, campaign, list, page: labels, settings, self } = CAMPAIGN_TEXTS[language];
   const { offer, values } = page;
+  const named = withOwnName(page, self);
   const { pages, bytes, measuredSites } = offer.estimate;
   const basis = measuredSites === undefined ? t.assumed : t.measured(measuredSites);
   const rows = [
     [t.estimate, html`<b>${t.amount(pages, bytes)}</b><div class="facts">${basis}</div>`],
-    [settings.invited, FORMATS[language].list(offer.invited.map((nodeId) => nameIn(page, nodeId)))],
+    [settings.invited, FORMATS[language].list(offer.invited.map((nodeId) => nameIn(named, nodeId)))],
     ...termRows(offer, invitationPath(offer, "invitation.txt"), language),
   ] as const;
   const local = (name: string, label: string) =>

@@ -4,7 +4,6 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { ListedSeed } from "../../../collect/campaigns/campaign-service.ts";
 import type { CampaignConsole } from "../../../collect/campaigns/console/campaign-console.ts";
 import { CampaignError } from "../../../collect/campaigns/errors.ts";
-import { nameIn } from "../../../contract/campaign-names.ts";
 import type { CampaignSiteQuery } from "../../../contract/campaign-view.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { csvStart } from "../../responses/csv.ts";
@@ -62,7 +61,7 @@ export function sendSitesCsv(
   const run = filter.run ?? status.progress?.run;
   const lines = sitesCsv(
     (page) => campaigns.sites(status.name, { ...filter, run, ...page }),
-    (nodeId) => nameIn(status, nodeId),
+    status,
     csvStart(reply.request.headers),
   );
   return sendText(reply, lines, () => void asCsvDownload(reply, `${status.name}-sites`));
