@@ -16,10 +16,16 @@ export const REPORT_LIMITS = {
   /** In canonical form. */
   statusBytes: 128 * 1024,
   batchBytes: 224 * 1024,
-  /** Of one log, and more for each site of the campaign. */
-  logBytes: 8 * 1024 ** 2,
-  logBytesPerSite: 4 * 1024,
+  /** Of one log, and more for each site that the reader has approved. */
+  logBytes: 4 * 1024 ** 2,
+  logBytesPerSite: 2 * 1024,
 } as const;
+
+const KEPT = { mostRuns: 10, leastRuns: 3, results: 300_000 };
+
+/** Including the current one. The logs of kept runs are in memory, so a large campaign keeps fewer. */
+export const keptRuns = (sites: number): number =>
+  Math.max(KEPT.leastRuns, Math.min(KEPT.mostRuns, Math.floor(KEPT.results / sites)));
 
 export const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 /** Epoch milliseconds. Versions and runs are such times too. */

@@ -30,6 +30,7 @@ export function createCampaignReports({ campaigns, services, identity, peers, st
     calls: reportCalls(peers.links),
     failed: (error) => logger.warn({ err: error }, "could not update the reports of a campaign"),
     unreachable: (peer, error) => logger.debug({ peer, err: error }, "could not fetch the reports of a campaign"),
+    refused: (refusal) => logger.warn(refusal, "refused further reports of a member of a campaign"),
     rejected: (peer, reason) => {
       logger[warned.has(peer) ? "debug" : "warn"]({ peer, reason }, "a member of a campaign sent an invalid report");
       warned.add(peer);

@@ -1,6 +1,7 @@
 /** One campaign as its definition and the reports of all members describe it. It reads only what is new in them. */
 import type { CampaignProgress } from "../../../contract/campaign-view.ts";
 import { isApproved } from "../../../protocol/campaign.ts";
+import { keptRuns } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { CampaignFile } from "./campaign-files.ts";
 import { EarlierRun } from "./earlier-run.ts";
@@ -20,8 +21,6 @@ export interface MergedParts {
   readonly nowMs: () => number;
 }
 
-/** Including the current one. */
-const KEPT_RUNS = 10;
 const NO_RUN = new RunLedger(0);
 
 export class MergedCampaign {
@@ -71,7 +70,7 @@ export class MergedCampaign {
 
   /** The runs before this one are no longer needed. */
   get firstKeptRun(): number | undefined {
-    return this.#readers.size < KEPT_RUNS ? undefined : this.#readers.keys().next().value;
+    return this.#readers.size < keptRuns(this.#held.sites.size) ? undefined : this.#readers.keys().next().value;
   }
 
   /** When the current run ran out of sites to crawl, or was stopped. */
@@ -125,7 +124,8 @@ export class MergedCampaign {
     const begun = this.#begunRuns(statuses).filter((one) => isCalledFor(definition, one, nowMs()));
     this.#run = latestRun(definition, begun, nowMs());
     const runs = [...new Set([...begun.map(({ run }) => run), this.#run ?? []].flat())].sort((a, b) => a - b);
-    this.#readers = new Map(runs.slice(-KEPT_RUNS).map((run) => [run, this.#readers.get(run) ?? new RunReader(run)]));
+    const kept = runs.slice(-keptRuns(held.sites.size));
+    this.#readers = new Map(kept.map((run) => [run, this.#readers.get(run) ?? new RunReader(run)]));
     for (const [run, reader] of this.#readers) reader.read(reports.logs(name, run));
     const newestVersion = Math.max(definition.version, statuses.get(held.ref.owner)?.status.version ?? 0);
     this.#earlierRuns.delete(this.#ledger);

@@ -5,6 +5,7 @@ import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { HeardStatus } from "../progress/reports.ts";
 import { CampaignLogs } from "./campaign-logs.ts";
 import { CampaignStatuses } from "./campaign-statuses.ts";
+import type { LogBudget } from "./log-shares.ts";
 import { MemberPoll, type PollParts } from "./member-poll.ts";
 import { type OwnParts, OwnReports } from "./own-reports.ts";
 import { campaignOf, type IntakeParts, ReportIntake } from "./report-intake.ts";
@@ -12,7 +13,7 @@ import type { ReportStore } from "./report-store.ts";
 
 export interface ExchangeParts
   extends Pick<OwnParts, "keys" | "failed">,
-    Pick<IntakeParts, "current" | "calls" | "rejected">,
+    Pick<IntakeParts, "current" | "calls" | "rejected" | "refused">,
     Pick<PollParts, "watches" | "unreachable"> {
   readonly store: ReportStore;
   /** Called when there is something new for the other members. @returns a higher revision than ever before */
@@ -25,6 +26,13 @@ export interface ExchangeParts
 const CATCH_UP_MS = 15_000;
 const ACKNOWLEDGEMENT_MS = 5_000;
 
+/** Sites that wait for approval bring no room, or an owner could take any amount by adding some. */
+function budgetOf({ sites, approved, members }: HeldCampaign): LogBudget {
+  let count = 0;
+  for (const { since } of sites.values()) if (since <= approved) count += 1;
+  return { sites: count, members };
+}
+
 export class CampaignExchange {
   readonly logs: CampaignLogs;
   readonly statuses: CampaignStatuses;
@@ -34,6 +42,7 @@ export class CampaignExchange {
   readonly #polls = new Map<string, { readonly poll: MemberPoll; readonly stop: AbortController }>();
   readonly #running = new Set<Promise<void>>();
   #held: HeldCampaign;
+  #budget: LogBudget;
   #revision = 0;
   #isLoaded = false;
   #isCaughtUp = false;
@@ -43,13 +52,14 @@ export class CampaignExchange {
   constructor(held: HeldCampaign, parts: ExchangeParts) {
     this.#parts = parts;
     this.#held = held;
+    this.#budget = budgetOf(held);
     const common = {
       ...parts,
       nodeId: this.#nodeId,
       leaseMs: () => this.#held.definition.lease_seconds * 1000,
       changed: this.#revise,
     };
-    this.logs = new CampaignLogs({ ...common, sites: () => this.#held.sites.size });
+    this.logs = new CampaignLogs({ ...common, budget: () => this.#budget });
     this.statuses = new CampaignStatuses({ ...common, expired: this.#changed });
     const reports = { ...common, logs: this.logs, statuses: this.statuses };
     this.own = new OwnReports({ ...reports, campaign: () => campaignOf(this.#held) });
@@ -103,7 +113,9 @@ export class CampaignExchange {
     const before = this.#held;
     if (held === before) return;
     this.#held = held;
-    if (held.sites.size > before.sites.size || !isDeepStrictEqual(held.members, before.members)) this.#askForAll();
+    const budget = budgetOf(held);
+    if (!isDeepStrictEqual(budget, this.#budget)) this.#askForAll();
+    this.#budget = budget;
     if (held.definition.lease_seconds !== before.definition.lease_seconds) {
       this.own.renew();
       this.statuses.watchLeases();

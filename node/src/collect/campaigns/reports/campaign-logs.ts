@@ -3,6 +3,7 @@ import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { LogHead } from "../../../protocol/campaign-report-messages.ts";
 import { type LogEntry, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
 import { type Batch, BatchLog } from "./batch-log.ts";
+import { type LogBudget, nearest, type Room, roomInLog, roomOfAuthor } from "./log-shares.ts";
 import type { ReportStore } from "./report-store.ts";
 
 interface LogsParts {
@@ -10,8 +11,7 @@ interface LogsParts {
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   readonly nodeId: () => string;
-  /** Number of the campaign's sites. */
-  readonly sites: () => number;
+  readonly budget: () => LogBudget;
   /** @returns the revision of the change */
   readonly changed: () => number;
 }
@@ -79,14 +79,14 @@ export class CampaignLogs {
     );
   }
 
-  /** No member can displace stored batches, or it could make this archive write without end. */
-  hasRoom(name: LogName): boolean {
-    const log = this.get(name);
-    if (name.run < this.#firstRun) return false;
-    if (log !== undefined) return log.bytes < this.#maxBytes();
-    if (name.member === this.#parts.nodeId()) return true;
-    const runs = this.#logs.get(name.member)?.size;
-    return runs === undefined ? this.#logs.size < REPORT_LIMITS.signers : runs < REPORT_LIMITS.runs;
+  /**
+   * No member can displace stored batches, or it could make this archive write without end.
+   *
+   * @returns why the log takes no more batches; `undefined` if it has room for one of any size
+   */
+  refusalOf(name: LogName): string | undefined {
+    const { bytes, limit } = this.#roomFor(name);
+    return bytes < REPORT_LIMITS.batchBytes ? limit : undefined;
   }
 
   /**
@@ -95,14 +95,14 @@ export class CampaignLogs {
    */
   async add(name: LogName, batches: readonly Batch[]): Promise<number> {
     using _locked = await this.#writing.acquire();
-    if (!this.hasRoom(name)) return 0;
+    if (!this.isKept(name.run)) return 0;
     const log = this.get(name);
     const taken = new Map<string, Batch>();
-    let bytes = log?.bytes ?? 0;
+    let { bytes: room } = this.#roomFor(name);
     for (const batch of batches) {
-      if (log?.has(batch.hash) === true || taken.has(batch.hash) || bytes >= this.#maxBytes()) continue;
+      if (log?.has(batch.hash) === true || taken.has(batch.hash) || room < REPORT_LIMITS.batchBytes) continue;
       taken.set(batch.hash, batch);
-      bytes += batch.bytes;
+      room -= batch.bytes;
     }
     if (taken.size > 0) this.#insert(await this.#parts.store.saveBatches([...taken.values()]));
     return taken.size;
@@ -130,8 +130,28 @@ export class CampaignLogs {
     (await this.#writing.acquire()).release();
   }
 
-  #maxBytes(): number {
-    return REPORT_LIMITS.logBytes + REPORT_LIMITS.logBytesPerSite * this.#parts.sites();
+  /** The logs of this archive take nothing from the others, and the others nothing from them. */
+  #roomFor(name: LogName): Room {
+    const { nodeId, current, budget } = this.#parts;
+    const log = this.get(name);
+    const inLog = roomInLog(log?.bytes ?? 0, budget().sites);
+    if (name.member === nodeId()) return inLog;
+    const limit = log === undefined ? this.#limitOfNewLog(name.member) : undefined;
+    if (limit !== undefined) return { bytes: 0, limit };
+    const sizes = new Map<string, number[]>();
+    for (const [signer, logs] of this.#logs) {
+      if (signer === nodeId()) continue;
+      const author = current(signer);
+      sizes.set(author, [...(sizes.get(author) ?? []), ...Array.from(logs.values(), ({ bytes }) => bytes)]);
+    }
+    return nearest(inLog, roomOfAuthor(current(name.member), sizes, budget()));
+  }
+
+  #limitOfNewLog(signer: string): string | undefined {
+    const { runs, signers } = REPORT_LIMITS;
+    const logs = this.#logs.get(signer);
+    if (logs !== undefined) return logs.size < runs ? undefined : `it has logs of ${runs} runs already`;
+    return this.#logs.size < signers ? undefined : `the campaign has logs of ${signers} archives already`;
   }
 
   #insert(batches: readonly Batch[]): void {

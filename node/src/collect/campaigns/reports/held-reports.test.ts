@@ -46,6 +46,8 @@ class Campaign {
   readonly listeners = new Set<() => void>();
   invited: readonly Member[];
   leaseSeconds = 600;
+  sites: HeldCampaign["sites"] = new Map();
+  approved = 1;
 
   constructor(size: number) {
     this.members = Array.from({ length: size }, () => new Member(this));
@@ -69,6 +71,7 @@ class Member {
   keys = newKeys();
   rows = new Map<string, Edit>();
   readonly rejections: string[] = [];
+  readonly refusals: string[] = [];
   readonly counts = { writes: 0, requests: 0, batches: 0 };
   /** Members that it cannot call. */
   readonly cutOff = new Set<Member>();
@@ -133,6 +136,7 @@ class Member {
       ...{ edits: this.#edits, calls: this.#calls, keys: () => this.keys, current: (id) => moves.get(id) ?? id },
       failed: (error) => expect.unreachable(String(error)),
       rejected: (_peer, reason) => this.rejections.push(reason),
+      refused: ({ reason }) => this.refusals.push(reason),
       unreachable: () => undefined,
     });
     await reports.load();
@@ -148,11 +152,11 @@ class Member {
   }
 
   #held(): HeldCampaign {
-    const { invited, leaseSeconds } = this.#campaign;
+    const { invited, leaseSeconds, sites, approved } = this.#campaign;
     const members = invited.map(({ id }) => id);
     const definition = { id: ID, lease_seconds: leaseSeconds, invited: members.map((id) => ({ node_id: id })) };
     const ref = { owner: this.#campaign.member(0).id, campaign: NAME };
-    return { name: NAME, role: "owner", ref, definition, members, sites: new Map() } as unknown as HeldCampaign;
+    return { name: NAME, role: "owner", ref, definition, members, sites, approved } as unknown as HeldCampaign;
   }
 
   readonly #edits: ReportEdits = {
@@ -450,7 +454,43 @@ describe("dishonest members", () => {
     const { owner, ann } = await offered(({ ann: signer }) =>
       Array.from({ length: 50 }, (_, at) => signer.batch(`site-${at}.example`, { more: "x".repeat(200 * 1024) })),
     );
-    expect(owner.sitesOf(ann)).toHaveLength(Math.ceil(REPORT_LIMITS.logBytes / (201 * 1024)));
+    expect(owner.sitesOf(ann)).toHaveLength(Math.floor(REPORT_LIMITS.logBytes / (201 * 1024)));
+    expect(owner.refusals).toEqual(["its log of the run has reached the limit of 4 MiB for 0 approved sites"]);
+  });
+
+  test("sites bring room only when they are approved", async () => {
+    const { campaign, owner, bob } = threeMembers();
+    campaign.sites = new Map(Array.from({ length: 1_000 }, (_, at) => [`site-${at}.example`, { seeds: 1, since: 2 }]));
+    const log = new BatchLog();
+    log.add(Array.from({ length: 25 }, (_, at) => keyed(bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }))));
+    bob.summary = (honest) => ({ ...honest, logs: [{ member: bob.id, run: RUN, mark: log.mark }] });
+    bob.page = () => ({ batches: log.batches.map(({ signed }) => signed), mark: `1-${"f".repeat(32)}` });
+    await campaign.start(bob, owner);
+    await soon(() => owner.refusals).toEqual([expect.stringContaining("for 0 approved sites")]);
+    expect(owner.sitesOf(bob)).toHaveLength(20);
+    campaign.approved = 2;
+    campaign.changed();
+    await soon(() => owner.sitesOf(bob)).toHaveLength(25);
+  });
+
+  test("a member that fills the logs of many runs is stopped at its share, and the others are not", { tags: ["full"] }, async () => {
+    const campaign = new Campaign(8);
+    const [owner, ann, bob] = [campaign.member(0), campaign.member(1), campaign.member(2)];
+    const runs = Array.from({ length: REPORT_LIMITS.runs }, (_, at) => RUN + at);
+    const more = "x".repeat(215 * 1024);
+    const batchesOf = (run: number) => Array.from({ length: 19 }, (_, at) => bob.batch(`${at}.example`, { run, more }));
+    const mark = `19-${"f".repeat(32)}`;
+    const pages = runs.map((run) => () => ({ batches: batchesOf(run), mark }));
+    const logs = runs.map((run) => ({ member: bob.id, run, mark }));
+    bob.summary = (honest) => ({ ...honest, logs: logs.splice(0) });
+    bob.page = () => pages.shift()?.();
+    await campaign.start(bob, owner);
+    await soon(() => owner.reports.isCaughtUp(NAME) && pages.length === 0).toBe(true);
+    await soon(() => owner.sitesOf(bob, runs.at(-1)).length).toBeGreaterThan(0);
+    expect(runs.flatMap((run) => owner.sitesOf(bob, run)).length * more.length).toBeLessThan(47 * 1024 ** 2);
+    await ann.start();
+    await ann.append("a.example");
+    await soon(() => owner.sitesOf(ann)).toEqual(["a.example"]);
   });
 
   test("a forged or replayed status changes nothing", async () => {

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { keyed, type ReportHeader, signBatch, signStatus } from "../../../protocol/campaign-report-signatures.ts";
-import { type LogEntry, type MemberStatus, REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
+import { type LogEntry, type MemberStatus } from "../../../protocol/campaign-reports.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignLogs } from "./campaign-logs.ts";
 import type { CampaignStatuses } from "./campaign-statuses.ts";
@@ -77,7 +77,7 @@ export class OwnReports {
       const header = this.#header(logs.get(name)?.batches.at(-1)?.version);
       const batch = keyed(signBatch({ ...header, run, entries: some }, keys().serviceKey));
       if ((await logs.add(name, [batch])) > 0 || !logs.isKept(run)) continue;
-      const reason = `this archive's log of the run exceeds ${REPORT_LIMITS.logBytesPerSite} bytes for each site`;
+      const reason = `this archive cannot report more results, because ${logs.refusalOf(name)}`;
       throw new CampaignError("CAMPAIGN_INVALID", { reason });
     }
   }

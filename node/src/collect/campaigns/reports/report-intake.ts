@@ -10,6 +10,7 @@ import {
   type SignedStatus,
   statusFlaw,
 } from "../../../protocol/campaign-report-signatures.ts";
+import { REPORT_LIMITS } from "../../../protocol/campaign-reports.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { Batch } from "./batch-log.ts";
 import type { CampaignLogs } from "./campaign-logs.ts";
@@ -29,6 +30,8 @@ export interface IntakeParts {
   /** Called when a peer has a later status of this archive than it has itself. */
   readonly outdated: () => void;
   readonly rejected: (peer: string, reason: string) => void;
+  /** Called when a log has no room for batches that a peer offers, once for each author. */
+  readonly refused: (refusal: { readonly campaign: string; readonly member: string; readonly reason: string }) => void;
 }
 
 /** How long a page that another peer is sending is awaited, instead of fetching it twice. */
@@ -39,6 +42,8 @@ export const campaignOf = ({ ref, definition }: HeldCampaign) => ({ ...ref, id: 
 export class ReportIntake {
   readonly #parts: IntakeParts;
   readonly #turns = new Semaphore();
+  /** The signers whose refusal was reported. */
+  readonly #refused = new Set<string>();
 
   constructor(parts: IntakeParts) {
     this.#parts = parts;
@@ -70,7 +75,7 @@ export class ReportIntake {
   async #pullLog(peer: string, head: LogHead, signal: AbortSignal): Promise<void> {
     const { logs, calls, held } = this.#parts;
     const { member, run } = head;
-    const isWanted = () => logs.hasRoom(head) && logs.get(head)?.startsWith(head.mark) !== true;
+    const isWanted = () => logs.get(head)?.startsWith(head.mark) !== true && this.#hasRoom(head);
     if (!this.#acceptsLogOf(member, peer)) return;
     for (let reached: string[] = [], left = countOf(head.mark); left > 0 && isWanted(); ) {
       const turn = AbortSignal.any([signal, AbortSignal.timeout(TURN_MS)]);
@@ -83,6 +88,18 @@ export class ReportIntake {
       reached = [page.mark];
       left = Math.min(left - page.batches.length, countOf(head.mark) - countOf(page.mark));
     }
+  }
+
+  #hasRoom(head: LogHead): boolean {
+    const { logs, held, refused } = this.#parts;
+    const { member, run } = head;
+    if (!logs.isKept(run)) return false;
+    const reason = logs.refusalOf(head);
+    if (reason === undefined) return true;
+    if (this.#refused.has(member) || this.#refused.size >= REPORT_LIMITS.signers) return false;
+    this.#refused.add(member);
+    refused({ campaign: held().name, member, reason });
+    return false;
   }
 
   /** @returns whether there were some, and all were valid */
