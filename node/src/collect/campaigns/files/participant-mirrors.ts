@@ -17,6 +17,8 @@ export class ParticipantMirrors {
   readonly #parts: Parts;
   /** The names of the mirrors, by the names of the participations. */
   #names: ReadonlyMap<string, string> = new Map();
+  /** Why a participation has no mirror, by its name. */
+  #refusals: ReadonlyMap<string, string> = new Map();
   #declared = "[]";
 
   constructor(parts: Parts) {
@@ -29,20 +31,25 @@ export class ParticipantMirrors {
     const { settings, mirrorStates } = services;
     const entered = settings.entries("mirrors").flatMap(({ value, owner }) => (owner === "peer" ? [] : value));
     const derived = new Map<string, MirrorSetting>();
-    const names = new Map<string, string>();
-    for (const campaign of definitions.all()) {
-      if (campaign.role !== "participant") continue;
+    const [names, refusals] = [new Map<string, string>(), new Map<string, string>()];
+    for (const campaign of definitions.all().filter((one) => one.role === "participant")) {
       const followed = { peer: campaign.participation.peer, collection: campaign.definition.terms.collection };
       // The owner may have named another collection, which is not copied without approval.
       if (campaign.approved < campaign.definition.terms_since && this.#storedName(followed) === undefined) continue;
       const name = this.#nameOf(followed, campaign.participation.collection, [...entered, ...derived.values()]);
+      const refusal = refusalOf(campaign, name);
+      if (refusal !== undefined) {
+        refusals.set(campaign.name, refusal);
+        continue;
+      }
       names.set(campaign.name, name);
       if (entered.some((one) => one.name === name && follows(followed, refOf(one), presentId))) continue;
-      const keepAll = campaign.participation.keepAll === true || derived.get(name)?.participation?.keepAll === true;
+      const keepAll = [campaign.participation, derived.get(name)?.participation].some((one) => one?.keepAll === true);
       const participation = { name: campaign.name, keepAll };
       derived.set(name, { name, ...followed, ...keptRules(mirrorStates.all.get(name)), participation });
     }
     this.#names = names;
+    this.#refusals = refusals;
     const mirrors = [...derived.values()];
     const declared = JSON.stringify(mirrors);
     if (declared === this.#declared) return;
@@ -59,7 +66,10 @@ export class ParticipantMirrors {
   destinationOf(campaign: HeldCampaign | undefined): Destination {
     const collection = campaign && this.collectionOf(campaign);
     if (campaign === undefined) return { collection, problem: "the definition of the campaign has not arrived" };
-    if (collection === undefined) return { collection, problem: "the collection of the campaign is not approved" };
+    if (collection === undefined) {
+      const problem = this.#refusals.get(campaign.name) ?? "the collection of the campaign is not approved";
+      return { collection, problem };
+    }
     const problem = campaign.role === "owner" ? this.#ownProblem(collection) : this.#problem(campaign, collection);
     return problem === undefined ? { collection } : { collection, problem };
   }
@@ -106,6 +116,14 @@ export class ParticipantMirrors {
     const isSame = (state: MirrorState) => state.isAdopted !== true && follows(followed, state, presentId);
     return [...services.mirrorStates.all].find(([, state]) => isSame(state))?.[0];
   }
+}
+
+/** The operator has checked only the collection that the Crawl names, whose author may have no right to any other. */
+function refusalOf(campaign: HeldCampaign & { readonly role: "participant" }, mirror: string): string | undefined {
+  const { collection } = campaign.participation;
+  if (campaign.entryOwner !== "operator" || mirror === collection) return undefined;
+  const cause = `"${collection}" is another collection, or the owner's collection has a mirror under another name`;
+  return `${cause}: name "${mirror}" in the Crawl, and list it in spec.allowInCrawls.collections`;
 }
 
 const refOf = ({ peer, collection }: Followed) => ({ owner: peer, collection });
