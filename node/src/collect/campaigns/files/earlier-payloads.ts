@@ -11,7 +11,7 @@ import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { HeldPayload } from "../../crawl/sites/site-source.ts";
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { ContributionParts } from "./parts.ts";
-import { sourcesOf, withinAllowance } from "./plan.ts";
+import { copyLimitOf, sourcesOf, withinAllowance, withinOwnLimit } from "./plan.ts";
 
 export interface EarlierSite {
   readonly campaign: HeldCampaign;
@@ -66,7 +66,9 @@ async function fetchMissing(
   const division = { self: nodeId(), owner: ref.owner, members, live: reports.live(name) };
   const limited = AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]);
   const { allowed } = withinAllowance(reports.files(name), definition.terms.limits.bytes);
-  for (const file of allowed.filter(({ hash }) => missing.has(hash))) {
+  const wanted = allowed.filter(({ hash }) => missing.has(hash));
+  const copies = allowed.filter(({ crawler, holders }) => crawler !== division.self && holders.includes(division.self));
+  for (const file of withinOwnLimit(wanted, copies, copyLimitOf(campaign))) {
     const request = { collection, hash: file.hash, size: file.size, campaign: definition.id, mayStore: () => true };
     for (const peer of sourcesOf(file, division).filter((id) => division.live.includes(id))) {
       if (limited.aborted || (await isSettled(() => fetchFile({ ...request, peer }, limited), limited))) break;

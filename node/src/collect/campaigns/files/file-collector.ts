@@ -8,7 +8,7 @@ import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { CampaignFile } from "../progress/campaign-files.ts";
 import type { ParticipantMirrors } from "./participant-mirrors.ts";
 import type { ContributionParts } from "./parts.ts";
-import { type Division, type WantedFile, wantedFiles, withinAllowance } from "./plan.ts";
+import { copyLimitOf, type Division, type WantedFile, wantedFiles, withinAllowance, withinOwnLimit } from "./plan.ts";
 
 export interface CollectorParts extends ContributionParts {
   readonly local: ParticipantMirrors;
@@ -44,6 +44,7 @@ export class FileCollector {
   /** By peer. */
   readonly #running = new Map<string, Promise<void>>();
   #excess: readonly CampaignFile[] = [];
+  #isAtOwnLimit = false;
 
   constructor(parts: CollectorParts, campaign: string, collection: string) {
     this.#parts = parts;
@@ -57,6 +58,7 @@ export class FileCollector {
       const crawler = this.#parts.peerName(excess.crawler);
       return `files of ${crawler} exceed the limit of bytes, and are fetched only if the owner raises it`;
     }
+    if (this.#isAtOwnLimit) return "second copies exceed this archive's limit of bytes, or wait for approval of new terms";
     const [first] = this.#problems;
     return first && `cannot fetch the file ${first[0]}: ${first[1].message}`;
   }
@@ -76,7 +78,9 @@ export class FileCollector {
     const refused = wantedFiles(excess.filter(isOpen), division).map(({ file }) => file);
     await this.#findSettled([...candidates.map(({ file }) => file), ...refused]);
     this.#excess = refused.filter(isOpen);
-    const wanted = candidates.filter(({ file }) => isOpen(file));
+    const open = candidates.filter(({ file }) => isOpen(file));
+    const wanted = this.#withinOwnLimit(campaign, open);
+    this.#isAtOwnLimit = wanted.length < open.length;
     const nowMs = monotonicMs();
     const before = this.#wantedSinceMs;
     this.#wantedSinceMs = new Map(wanted.map(({ file: { hash } }) => [hash, before.get(hash) ?? nowMs]));
@@ -89,6 +93,20 @@ export class FileCollector {
     }
     const nextMs = attempts.reduce((first, { dueMs }) => (dueMs > nowMs ? Math.min(first, dueMs) : first), Infinity);
     return Number.isFinite(nextMs) ? nextMs - nowMs : undefined;
+  }
+
+  /** The files that may be on their way keep their place. */
+  #withinOwnLimit(campaign: HeldCampaign, open: readonly WantedFile[]): readonly WantedFile[] {
+    const limitBytes = copyLimitOf(campaign);
+    if (limitBytes === Number.POSITIVE_INFINITY || open.length === 0) return open;
+    const self = this.#parts.nodeId();
+    const copies = this.#parts.reports
+      .files(campaign.name)
+      .filter(({ crawler, holders, hash }) => crawler !== self && (holders.includes(self) || this.#settled.has(hash)));
+    const isNew = ({ hash }: CampaignFile) => Number(!this.#wantedSinceMs.has(hash));
+    const files = open.map(({ file }) => file).sort((one, other) => isNew(one) - isNew(other));
+    const fitting = withinOwnLimit(files, copies, limitBytes);
+    return open.filter(({ file }) => fitting.has(file));
   }
 
   /** One keeper gets all files of a crawler, so that it also has those to which their revisit records refer. */
@@ -143,7 +161,7 @@ export class FileCollector {
     const mayStore = () => !signal.aborted;
     for (const { hash, size } of files) {
       if (signal.aborted) return;
-      if (this.#settled.has(hash)) continue;
+      if (this.#settled.has(hash) || !this.#wantedSinceMs.has(hash)) continue;
       const outcome = await fetchFile({ peer, collection: this.#collection, hash, size, campaign, mayStore }, signal);
       if (outcome.kind === "failed" && isPeerFault(outcome.error)) return this.#peerFailed(peer, outcome.error);
       this.#retries.delete(peer);

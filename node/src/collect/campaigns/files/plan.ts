@@ -1,4 +1,5 @@
 /** Decides which of the reported files of a campaign this archive fetches, and from whom. Pure. */
+import type { HeldCampaign } from "../definitions/interfaces.ts";
 import type { CampaignFile } from "../progress/campaign-files.ts";
 
 export interface Division {
@@ -43,6 +44,37 @@ export function withinAllowance(
     return total <= allowance ? "allowed" : "excess";
   });
   return { allowed, excess };
+}
+
+/** The bytes of other archives' files that this archive fetches of one run. */
+export function copyLimitOf(campaign: HeldCampaign): number {
+  if (campaign.role === "owner") return Number.POSITIVE_INFINITY;
+  // The limit of the campaign may be one that this archive has not approved.
+  if (campaign.approved < campaign.definition.terms_since) return 0;
+  const { keepAll, limits } = campaign.participation;
+  return (keepAll === true ? undefined : limits?.bytes) ?? Number.POSITIVE_INFINITY;
+}
+
+/**
+ * Those of the wanted files that fit into this archive's own limit in their run.
+ *
+ * @param copies - the files of other crawlers that it has
+ */
+export function withinOwnLimit(
+  wanted: readonly CampaignFile[],
+  copies: readonly CampaignFile[],
+  limitBytes: number,
+): ReadonlySet<CampaignFile> {
+  const used = new Map<number, number>();
+  const totalWith = ({ run, size }: CampaignFile) => (used.get(run) ?? 0) + Math.max(size, MIN_FILE_BYTES);
+  for (const file of copies) used.set(file.run, totalWith(file));
+  const fitting = new Set<CampaignFile>();
+  for (const file of wanted) {
+    if (totalWith(file) > limitBytes) continue;
+    used.set(file.run, totalWith(file));
+    fitting.add(file);
+  }
+  return fitting;
 }
 
 /**
