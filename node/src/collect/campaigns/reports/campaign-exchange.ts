@@ -62,7 +62,7 @@ export class CampaignExchange {
     this.logs = new CampaignLogs({ ...common, budget: () => this.#budget });
     this.statuses = new CampaignStatuses({ ...common, expired: this.#changed });
     const reports = { ...common, logs: this.logs, statuses: this.statuses };
-    this.own = new OwnReports({ ...reports, campaign: () => campaignOf(this.#held) });
+    this.own = new OwnReports({ ...reports, campaign: () => campaignOf(this.#held), rewound: () => this.#askForAll() });
     this.#intake = new ReportIntake({
       ...reports,
       held: () => this.#held,

@@ -7,7 +7,7 @@ import { type LogBudget, nearest, type Room, roomInLog, roomOfAuthor } from "./l
 import type { ReportStore } from "./report-store.ts";
 
 interface LogsParts {
-  readonly store: Pick<ReportStore, "saveBatches" | "deleteRun">;
+  readonly store: Pick<ReportStore, "saveBatches" | "deleteBatches" | "deleteRun">;
   /** The present id of a node that may have moved to another identity. */
   readonly current: (nodeId: string) => string;
   readonly nodeId: () => string;
@@ -106,6 +106,22 @@ export class CampaignLogs {
     }
     if (taken.size > 0) this.#insert(await this.#parts.store.saveBatches([...taken.values()]));
     return taken.size;
+  }
+
+  /**
+   * Exchanges batches of this archive for others with the same entries. The new ones are stored first, so a crash loses
+   * nothing.
+   */
+  async replace(name: LogName, old: readonly Batch[], batches: readonly Batch[]): Promise<void> {
+    using _locked = await this.#writing.acquire();
+    const log = this.get(name);
+    if (log === undefined) return;
+    const saved: Batch[] = [];
+    for (const batch of batches) saved.push(...(await this.#parts.store.saveBatches([batch])));
+    await this.#parts.store.deleteBatches(old);
+    const gone = new Set(old);
+    this.#logs.get(name.member)?.delete(name.run);
+    this.#insert([...log.batches.filter((batch) => !gone.has(batch)), ...saved]);
   }
 
   isKept(run: number): boolean {

@@ -1,6 +1,6 @@
 /** The latest status of each member of one campaign, and its lease. Clocks of different nodes are never compared. */
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
-import { compareReports, type Keyed, keyed, type SignedStatus } from "../../../protocol/campaign-report-signatures.ts";
+import { compareReports, isAhead, type Keyed, keyed, type SignedStatus } from "../../../protocol/campaign-report-signatures.ts";
 import type { HeardStatus } from "../progress/reports.ts";
 import type { ReportStore } from "./report-store.ts";
 
@@ -64,7 +64,7 @@ export class CampaignStatuses {
 
   isNewer(status: Status): boolean {
     const known = this.#known.get(status.signed.report.member);
-    return known === undefined || compareReports(status, known.status) > 0;
+    return known === undefined || isAhead(known.status.version, Date.now()) || compareReports(status, known.status) > 0;
   }
 
   /** @param status - verified */

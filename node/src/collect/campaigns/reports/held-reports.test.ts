@@ -2,7 +2,7 @@
 import { createPublicKey, generateKeyPairSync, hash } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Edit } from "../../../archive/edits/edits.ts";
 import { signDelegation } from "../../../contract/delegation.ts";
 import { nodeIdOf } from "../../../contract/node-id.ts";
@@ -333,6 +333,28 @@ describe("exchange", () => {
       await soon(() => one.sitesOf(ann)).toEqual(["a.example", "b.example"]);
       await soon(() => one.heard(ann)?.status).toEqual(active());
     }
+  });
+
+  test("a member whose clock was far ahead is heard again, also with the results of that time", async () => {
+    const { campaign, owner, ann } = threeMembers();
+    await ann.start();
+    await ann.append("a.example");
+    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 365 * 86_400_000);
+    onTestFinished(() => clock.mockRestore());
+    for (const site of ["b.example", "c.example"]) await ann.append(site);
+    ann.reports.publish(NAME, active("c.example"));
+    await ann.stop();
+    clock.mockRestore();
+
+    await campaign.start(owner, ann);
+    ann.reports.publish(NAME, active("d.example"));
+    await soon(() => owner.heard(ann)?.status).toEqual(active("d.example"));
+    expect(owner.sitesOf(ann)).toEqual(["a.example", "b.example", "c.example"]);
+    await ann.append("d.example");
+    await ann.stop();
+    await ann.start();
+    const sites = ["a.example", "b.example", "c.example", "d.example"];
+    for (const one of [owner, ann]) await soon(() => one.sitesOf(ann)).toEqual(sites);
   });
 
   test("runs that are no longer kept are deleted, which makes room for later ones", async () => {

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { keyed, type ReportHeader, signBatch, signStatus } from "../../../protocol/campaign-report-signatures.ts";
+import { isAhead, keyed, type ReportHeader, signBatch, signStatus } from "../../../protocol/campaign-report-signatures.ts";
 import { type LogEntry, type MemberStatus } from "../../../protocol/campaign-reports.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignLogs } from "./campaign-logs.ts";
@@ -15,6 +15,8 @@ export interface OwnParts {
   readonly leaseMs: () => number;
   readonly logs: CampaignLogs;
   readonly statuses: CampaignStatuses;
+  /** Called when the versions have gone back. The others may have a later status, which this archive must outbid. */
+  readonly rewound: () => void;
   readonly failed: (error: unknown) => void;
 }
 
@@ -72,6 +74,7 @@ export class OwnReports {
     const { logs, keys } = this.#parts;
     const batches = batchesOf(entries);
     using _ordered = await this.#order.acquire();
+    await this.#signLogsAgain();
     for (const some of batches) {
       const name = { member: keys().nodeId, run };
       const header = this.#header(logs.get(name)?.batches.at(-1)?.version);
@@ -107,14 +110,35 @@ export class OwnReports {
     this.#signedAt = performance.now();
     this.#signWithin(Math.min(MAX_RENEWAL_MS, leaseMs() / RENEWALS_PER_LEASE));
     using _ordered = await this.#order.acquire();
-    const header = this.#header(statuses.of(keys().nodeId)?.version);
+    await this.#signLogsAgain();
+    const lastVersion = statuses.of(keys().nodeId)?.version ?? 0;
+    const header = this.#header(lastVersion);
+    if (header.version < lastVersion) this.#parts.rewound();
     statuses.add(keyed(signStatus({ ...header, status: fittedStatus(status) }, keys().serviceKey)));
     if (claims === this.#claims && claims.version > header.version)
       this.#claims = { version: header.version, at: claims.at };
   }
 
+  /** Nobody accepts the batches that were signed while the clock was far ahead, so they get present versions. */
+  async #signLogsAgain(): Promise<void> {
+    const { logs, keys } = this.#parts;
+    for (const run of logs.runs()) {
+      const name = { member: keys().nodeId, run };
+      const all = logs.get(name)?.batches ?? [];
+      const ahead = all.slice(all.findLastIndex(({ version }) => !isAhead(version, Date.now())) + 1);
+      if (ahead.length === 0) continue;
+      const header = this.#header(all.at(-ahead.length - 1)?.version);
+      const batches = ahead.map(({ signed: { report } }, at) =>
+        keyed(signBatch({ ...header, version: header.version + at, run, entries: report.entries }, keys().serviceKey)),
+      );
+      await logs.replace(name, ahead, batches);
+    }
+  }
+
   #header(lastVersion = 0): ReportHeader {
+    const nowMs = Date.now();
+    const version = isAhead(lastVersion, nowMs) ? nowMs : Math.max(nowMs, lastVersion + 1);
     const { nodeId: member, delegation } = this.#parts.keys();
-    return { ...this.#parts.campaign(), member, version: Math.max(Date.now(), lastVersion + 1), delegation };
+    return { ...this.#parts.campaign(), member, version, delegation };
   }
 }

@@ -79,6 +79,11 @@ export class ReportStore {
     return this.#edits.write(this.#edit(`status/${signed.report.member}`, signed));
   }
 
+  async deleteBatches(batches: readonly Batch[]): Promise<void> {
+    const edits = batches.map(({ signed, hash: batchHash }) => this.#edit(`log/${signed.report.run}/${batchHash}`, null));
+    for (let at = 0; at < edits.length; at += PAGE) await this.#edits.write(...edits.slice(at, at + PAGE));
+  }
+
   deleteRun(run: number): Promise<void> {
     return this.#delete(`log/${run}/`);
   }
