@@ -58,7 +58,8 @@ export class FileCollector {
       const crawler = this.#parts.peerName(excess.crawler);
       return `files of ${crawler} exceed the limit of bytes, and are fetched only if the owner raises it`;
     }
-    if (this.#isAtOwnLimit) return "second copies exceed this archive's limit of bytes, or wait for approval of new terms";
+    if (this.#isAtOwnLimit)
+      return "second copies exceed this archive's limit of bytes, or wait for approval of new terms";
     const [first] = this.#problems;
     return first && `cannot fetch the file ${first[0]}: ${first[1].message}`;
   }

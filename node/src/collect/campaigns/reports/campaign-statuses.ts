@@ -1,6 +1,12 @@
 /** The latest status of each member of one campaign, and its lease. Clocks of different nodes are never compared. */
 import { backoffMs } from "../../../platform/scheduling/backoff.ts";
-import { compareReports, isAhead, type Keyed, keyed, type SignedStatus } from "../../../protocol/campaign-report-signatures.ts";
+import {
+  compareReports,
+  isAhead,
+  type Keyed,
+  keyed,
+  type SignedStatus,
+} from "../../../protocol/campaign-report-signatures.ts";
 import type { HeardStatus } from "../progress/reports.ts";
 import type { ReportStore } from "./report-store.ts";
 

@@ -484,7 +484,9 @@ describe("dishonest members", () => {
     const { campaign, owner, bob } = threeMembers();
     campaign.sites = new Map(Array.from({ length: 1_000 }, (_, at) => [`site-${at}.example`, { seeds: 1, since: 2 }]));
     const log = new BatchLog();
-    log.add(Array.from({ length: 25 }, (_, at) => keyed(bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }))));
+    log.add(
+      Array.from({ length: 25 }, (_, at) => keyed(bob.batch(`site-${at}.example`, { more: "x".repeat(204_800) }))),
+    );
     bob.summary = (honest) => ({ ...honest, logs: [{ member: bob.id, run: RUN, mark: log.mark }] });
     bob.page = () => ({ batches: log.batches.map(({ signed }) => signed), mark: `1-${"f".repeat(32)}` });
     await campaign.start(bob, owner);
@@ -495,7 +497,9 @@ describe("dishonest members", () => {
     await soon(() => owner.sitesOf(bob)).toHaveLength(25);
   });
 
-  test("a member that fills the logs of many runs is stopped at its share, and the others are not", { tags: ["full"] }, async () => {
+  test("a member that fills the logs of many runs is stopped at its share, and the others are not", {
+    tags: ["full"],
+  }, async () => {
     const campaign = new Campaign(8);
     const [owner, ann, bob] = [campaign.member(0), campaign.member(1), campaign.member(2)];
     const runs = Array.from({ length: REPORT_LIMITS.runs }, (_, at) => RUN + at);

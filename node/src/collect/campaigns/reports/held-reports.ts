@@ -11,7 +11,8 @@ import type { ReportCalls } from "./report-calls.ts";
 import { ReportServer } from "./report-server.ts";
 import { type ReportEdits, ReportStore, storedReportKeys } from "./report-store.ts";
 
-export interface ReportsParts extends Pick<ExchangeParts, "keys" | "current" | "failed" | "rejected" | "refused" | "unreachable"> {
+export interface ReportsParts
+  extends Pick<ExchangeParts, "keys" | "current" | "failed" | "rejected" | "refused" | "unreachable"> {
   readonly definitions: Pick<CampaignDefinitions, "all" | "onChange">;
   /** Reports are kept for as long as their definition is, even while its entry has no effect. */
   readonly stored: Pick<DefinitionStore, "get" | "wasStored">;

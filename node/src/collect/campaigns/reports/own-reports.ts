@@ -2,8 +2,14 @@
 import { isDeepStrictEqual } from "node:util";
 import type { NodeIdentity } from "../../../federation/identity/node-identity.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { isAhead, keyed, type ReportHeader, signBatch, signStatus } from "../../../protocol/campaign-report-signatures.ts";
-import { type LogEntry, type MemberStatus } from "../../../protocol/campaign-reports.ts";
+import {
+  isAhead,
+  keyed,
+  type ReportHeader,
+  signBatch,
+  signStatus,
+} from "../../../protocol/campaign-report-signatures.ts";
+import type { LogEntry, MemberStatus } from "../../../protocol/campaign-reports.ts";
 import { CampaignError } from "../errors.ts";
 import type { CampaignLogs } from "./campaign-logs.ts";
 import type { CampaignStatuses } from "./campaign-statuses.ts";

@@ -80,7 +80,9 @@ export class ReportStore {
   }
 
   async deleteBatches(batches: readonly Batch[]): Promise<void> {
-    const edits = batches.map(({ signed, hash: batchHash }) => this.#edit(`log/${signed.report.run}/${batchHash}`, null));
+    const edits = batches.map(({ signed, hash: batchHash }) =>
+      this.#edit(`log/${signed.report.run}/${batchHash}`, null),
+    );
     for (let at = 0; at < edits.length; at += PAGE) await this.#edits.write(...edits.slice(at, at + PAGE));
   }
 
