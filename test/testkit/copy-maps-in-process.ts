@@ -130,6 +130,7 @@ export class MappedArchive {
       collections: () => this.collections,
       policiesOf: () => this.policies,
       mirrorsOf: () => [],
+      onPlanChange: () => {},
       mayCopy: (peer) => !this.refused.has(peer),
       nodeId: () => this.nodeId,
       currentId: (nodeId) => nodeId,

@@ -21,7 +21,7 @@ interface Parts extends Pick<CopyMapParts, "nodeId" | "leftToPeers" | "logger"> 
   readonly peers: Peering;
   readonly gossip: GossipComponents;
   readonly settings: FederationSettings;
-  readonly records: () => Pick<CollectionRecords, "get" | "own">;
+  readonly records: () => Pick<CollectionRecords, "get" | "own" | "onChange">;
 }
 
 export function connectCopyMap({
@@ -60,6 +60,11 @@ export function connectCopyMap({
       const record = mirror === undefined ? records().own(name) : records().get(mirror)?.record;
       const listed = record?.mirrors.map(({ node_id }) => node_id) ?? [];
       return [...listed, ...contributorsOf(name).filter((id) => !isCopyable(id, name))];
+    },
+    onPlanChange: (listener) => {
+      services.settings.onChange("collections", listener);
+      settings.onChange(listener);
+      records().onChange(listener);
     },
     mayCopy: (nodeId, collection) => isCopyable(nodeId, collection) || contributorsOf(collection).includes(nodeId),
     currentId,

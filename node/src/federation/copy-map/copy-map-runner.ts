@@ -7,8 +7,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { CopySummary } from "../../contract/copy-map.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
-import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { backoffMs } from "../../platform/scheduling/backoff.ts";
+import { Wakeup } from "../../platform/scheduling/wakeup.ts";
 import { Mapping } from "./mapping.ts";
 import type { CopyMapParts } from "./parts.ts";
 import { type CollectionPlan, planOf } from "./plan.ts";
@@ -16,6 +17,10 @@ import { openStore } from "./store/store.ts";
 import { uncountedSummary } from "./views.ts";
 
 const TICK_MS = 250;
+/** A request adds its work only after it has woken the mapping. */
+const TICKS_AFTER_WAKEUP = 20;
+/** Without holders or tasks. Damage and the expiry of verifications do not wake the mapping. */
+const IDLE_MS = 30_000;
 const LATEST_START_MS = 9 * 60_000;
 const RESTART = { firstMs: 1_000, maxMs: 5 * 60_000 } as const;
 /** Verifications that wait for the store. Further ones are lost, and repeated when they are due. */
@@ -27,6 +32,8 @@ export class CopyMapRunner implements Component {
   readonly #lifetime = new AbortController();
   readonly #listeners = new Set<() => void>();
   #verifiedMs = new Map<string, number>();
+  readonly #wakeup = new Wakeup();
+  #ticksLeft = TICKS_AFTER_WAKEUP;
   #isNeeded = false;
   #mapping: Mapping | undefined;
   /** Resolves when the mapping has started, or has failed to. */
@@ -38,10 +45,12 @@ export class CopyMapRunner implements Component {
     this.#parts = parts;
     parts.stored.onVerified((hash) => {
       if (this.#verifiedMs.size < MAX_UNSTORED) this.#verifiedMs.set(hash, parts.nowMs());
+      this.#wake();
     });
   }
 
   async start(): Promise<void> {
+    this.#parts.onPlanChange(this.#wake);
     this.#running = this.#run(this.#lifetime.signal);
   }
 
@@ -53,6 +62,7 @@ export class CopyMapRunner implements Component {
   /** Starts the mapping if necessary. @returns `undefined` while its store is failing, and after the stop */
   async mapping(signal: AbortSignal): Promise<Mapping | undefined> {
     this.#isNeeded = true;
+    this.#wake();
     if (this.#running !== undefined) await unlessAborted(this.#started.promise, signal);
     return this.#mapping;
   }
@@ -73,6 +83,11 @@ export class CopyMapRunner implements Component {
     return uncountedSummary(config, this.#planOf(config).wanted);
   }
 
+  readonly #wake = (): void => {
+    this.#ticksLeft = TICKS_AFTER_WAKEUP;
+    this.#wakeup.wake();
+  };
+
   #planOf(config: CollectionConfig): CollectionPlan {
     return planOf(config, this.#parts.policiesOf(config.name), this.#parts.mirrorsOf(config));
   }
@@ -81,7 +96,7 @@ export class CopyMapRunner implements Component {
     const { monotonicMs } = this.#parts;
     const latestMs = monotonicMs() + (existsSync(this.#parts.file) ? 0 : LATEST_START_MS);
     while (!signal.aborted && !this.#isNeeded && monotonicMs() < latestMs && !this.#isPlanned())
-      await pause(TICK_MS, signal);
+      await this.#wakeup.wait(signal, latestMs - monotonicMs());
     for (let failures = 1; !signal.aborted; failures += 1) {
       await this.#map(signal);
       this.#started.resolve();
@@ -102,6 +117,7 @@ export class CopyMapRunner implements Component {
     const signal = AbortSignal.any([lifetime, failure.signal]);
     const store = openStore(file, signal, (error) => failure.abort(error));
     const mapping = new Mapping({ ...this.#parts, call: store.call, signal, takeVerified: () => this.#takeVerified() });
+    const watching = this.#watchFiles(signal);
     try {
       await mapping.refresh();
       this.#mapping = mapping;
@@ -109,7 +125,7 @@ export class CopyMapRunner implements Component {
       for (;;) {
         const hasMore = await mapping.step();
         this.#publish();
-        if (!hasMore) await delay(TICK_MS, undefined, { signal, ref: false });
+        if (!hasMore) await this.#rest(mapping, signal);
       }
     } catch (error) {
       failure.abort(error);
@@ -117,8 +133,23 @@ export class CopyMapRunner implements Component {
     }
     this.#mapping = undefined;
     if (!lifetime.aborted) this.#publish();
-    await mapping.ended();
+    await Promise.all([mapping.ended(), watching]);
     await store.close().catch((error: unknown) => logger.warn({ err: error }, "cannot delete the unreadable copy map"));
+  }
+
+  /** @throws the signal's reason */
+  async #rest(mapping: Mapping, signal: AbortSignal): Promise<void> {
+    if (!mapping.isIdle) this.#ticksLeft = TICKS_AFTER_WAKEUP;
+    if (this.#ticksLeft > 0) this.#ticksLeft -= 1;
+    else await this.#wakeup.wait(signal, IDLE_MS);
+    await delay(TICK_MS, undefined, { signal, ref: false });
+  }
+
+  async #watchFiles(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await untilAborted(this.#parts.holdings.nextChange(), signal);
+      this.#wake();
+    }
   }
 
   #takeVerified(): ReadonlyMap<string, number> {

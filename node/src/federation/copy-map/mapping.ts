@@ -46,6 +46,11 @@ export class Mapping {
     this.verifier = new Verifier({ ...parts, refresh: async () => void (await this.refresh()) });
   }
 
+  /** No task is running, and there is no holder to ask. */
+  get isIdle(): boolean {
+    return this.#tasks.size === 0 && [...this.#mapped.values()].every(({ holders }) => holders.size === 0);
+  }
+
   get(name: string): MappedCollection | undefined {
     return this.#mapped.get(name);
   }

@@ -31,6 +31,8 @@ export interface CopyMapParts {
   readonly policiesOf: (collection: string) => readonly CopyPolicy[];
   /** The archives that mirror a collection, according to its record. Called often. */
   readonly mirrorsOf: (collection: CollectionConfig) => readonly string[];
+  /** Registers a listener for changes of the collections, their policies and their mirrors. */
+  readonly onPlanChange: (listener: () => void) => void;
   /** Whether a trusted peer may have the files of a collection. */
   readonly mayCopy: (peer: string, collection: string) => boolean;
   readonly nodeId: () => string;

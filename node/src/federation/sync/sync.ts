@@ -270,9 +270,10 @@ function runBackgroundTasks(
   });
   const mayKnow = (peer: string, collection: string) =>
     parts.sites.of(peer).isTrusted || accessOf(archive, collection) === "Public";
+  const targets = { targets: () => parts.puller.targets, nextTargets: parts.puller.nextTargets };
   return Promise.all([
     originals.run(lifetime),
-    sendStopNotices({ ...CLOCKS, calls: parts.calls, mayKnow, targets: () => parts.puller.targets }, lifetime),
+    sendStopNotices({ ...CLOCKS, ...targets, calls: parts.calls, mayKnow }, lifetime),
     scrub({ stored, logger }, scrubPace, lifetime),
     repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
     parts.changes.run(lifetime),

@@ -9,6 +9,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import { typedAddress } from "../../../contract/federation-url.ts";
 import type { RestoreStatus } from "../../../contract/restore-status.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
+import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { CollectionOffer, RecordQuery } from "../../../protocol/collection-messages.ts";
 import { isKnownVersion, versionEdit } from "../owner/known-versions.ts";
@@ -51,6 +52,7 @@ export class Recovery implements Component {
   readonly #pending = new Map<string, Pending>();
   /** `COLLECTION PEER`, for the mirrors that have shown a known version since the start. */
   readonly #confirmed = new Set<string>();
+  readonly #attempted = new Wakeup();
   readonly #suspicious = new Set<string>();
   readonly #started = Promise.withResolvers<void>();
   #running: Promise<unknown> = Promise.resolve();
@@ -244,6 +246,7 @@ export class Recovery implements Component {
   #attempt(pending: Pending): Promise<void> {
     const { collection, peer } = pending.request;
     this.#pending.set(collection, pending);
+    this.#attempted.wake();
     pending.running = this.#restorer.restore(pending.request, this.#lifetime.signal).then(
       () => void this.#pending.delete(collection),
       (error: unknown) => {
@@ -261,6 +264,7 @@ export class Recovery implements Component {
   async #retry(signal: AbortSignal): Promise<void> {
     while (await pause(RETRY_MS, true, { signal }).catch(() => false)) {
       for (const pending of this.#pending.values()) if (pending.running === undefined) await this.#resume(pending);
+      if (this.#pending.size === 0) await this.#attempted.wait(signal);
     }
   }
 

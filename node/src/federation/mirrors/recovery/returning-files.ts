@@ -5,6 +5,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { CachedEdits, NewEdit } from "../../../archive/edits/edits.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
+import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { filesIn } from "../../../protocol/collection-feed.ts";
 import type { MirrorSource } from "../../sync/mirrors/mirror-source.ts";
 import type { FeedState } from "../records/feed-state.ts";
@@ -90,10 +91,13 @@ export class ReturningFiles implements MirrorSource {
 
   /** Ends each restore when its files are back, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
+    const changed = new Wakeup();
+    this.#cached.onChange(changed.wake);
     while (!signal.aborted) {
       for (const { collection } of this.all()) {
         await this.#check(collection, signal).catch((error: unknown) => signal.aborted || this.#parts.failed(error));
       }
+      if (this.#cached.all().length === 0) await changed.wait(signal);
       await pause(CHECK_MS, undefined, { signal }).catch(() => undefined);
     }
   }

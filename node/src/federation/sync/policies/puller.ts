@@ -1,4 +1,5 @@
 /** Runs a target for each collection and peer that the current policies and mirrors cover, and reports the state of all of them. */
+import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -66,6 +67,7 @@ export class Puller implements PolicyRunner {
   readonly #limits = new KeyedTasks<PolicyLimits>();
   #policies: readonly PolicyEntry[] = [];
   #targets: readonly ReportedTarget[] = [];
+  readonly #targetsChanged = new Wakeup();
   #suspended: readonly ReportedTarget[] = [];
   #usesStore = false;
   /** By `comparisonKey`. */
@@ -79,6 +81,9 @@ export class Puller implements PolicyRunner {
   get targets(): readonly ReportedTarget[] {
     return this.#targets;
   }
+
+  /** For one caller: resolves when `targets` has changed, or when the signal aborts. */
+  readonly nextTargets = (signal: AbortSignal): Promise<void> => this.#targetsChanged.wait(signal);
 
   /** The targets of suspended and blocked peers that still have missing files. */
   get suspended(): readonly ReportedTarget[] {
@@ -169,6 +174,7 @@ export class Puller implements PolicyRunner {
   #report(planned: readonly PlannedTarget[], reason?: MissingReason): void {
     // A policy without any report would appear to select nothing.
     this.#targets = planned.map((plan) => this.find(plan.peer, plan.collection) ?? notStarted(plan, reason));
+    this.#targetsChanged.wake();
   }
 
   /** @throws {StorageError} if the store is not writable */

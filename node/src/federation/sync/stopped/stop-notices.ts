@@ -6,6 +6,8 @@ import type { ReportedTarget } from "../report.ts";
 
 export interface StopNoticesParts {
   readonly targets: () => readonly ReportedTarget[];
+  /** Resolves when the targets have changed since it last resolved, or when the signal aborts. */
+  readonly nextTargets: (signal: AbortSignal) => Promise<void>;
   /** Whether the peer may learn that this archive has the collection. */
   readonly mayKnow: (peer: string, collection: string) => boolean;
   readonly calls: Pick<PeerCalls, "json">;
@@ -18,7 +20,7 @@ const RESPONSE_BYTES = 4_096;
 
 /** Runs until the signal aborts. A notice is sent when it changes, and repeated while it is not empty. */
 export async function sendStopNotices(parts: StopNoticesParts, signal: AbortSignal): Promise<void> {
-  const { targets, mayKnow, calls, monotonicMs } = parts;
+  const { targets, nextTargets, mayKnow, calls, monotonicMs } = parts;
   const sent = new Map<string, { readonly names: string; readonly atMs: number }>();
   const notify = async (peer: string, stopped: readonly ReportedTarget[] = []): Promise<void> => {
     const collections = stopped.slice(0, STOP_NOTICE.collections).map(({ planned }) => planned.collection);
@@ -38,6 +40,7 @@ export async function sendStopNotices(parts: StopNoticesParts, signal: AbortSign
       .filter((one) => one.report()?.isRestricted === true || mayKnow(one.planned.peer, one.planned.collection));
     const byPeer = Map.groupBy(stopped, ({ planned }) => planned.peer);
     await Promise.all([...new Set([...byPeer.keys(), ...sent.keys()])].map((peer) => notify(peer, byPeer.get(peer))));
+    if (targets().length === 0 && sent.size === 0) await nextTargets(signal);
     await delay(CHECK_MS, undefined, { signal, ref: false }).catch(() => undefined);
   }
 }

@@ -1,0 +1,15 @@
+/** Lets one loop sleep without a timer until it has work. A wake-up that comes before the wait is not lost. */
+import { untilAborted } from "../lifecycle/unless-aborted.ts";
+
+export class Wakeup {
+  #woken = Promise.withResolvers<void>();
+
+  readonly wake = (): void => this.#woken.resolve();
+
+  /** Also resolves when the signal aborts, and after `atMostMs`. */
+  async wait(signal: AbortSignal, atMostMs?: number): Promise<void> {
+    using _timer = atMostMs === undefined ? undefined : setTimeout(this.wake, atMostMs).unref();
+    await untilAborted(this.#woken.promise, signal);
+    this.#woken = Promise.withResolvers();
+  }
+}
