@@ -363,9 +363,13 @@ function isAmong(caller: Caller, nodeIds: readonly string[] | undefined, present
   return caller.kind === "peer" && nodeIds?.some((nodeId) => presentId(nodeId) === caller.nodeId) === true;
 }
 
-/** The participants of a campaign need to trust only its owner, and still keep copies for each other. */
+/**
+ * For the rights of mirrors, which a peer's policies do not have. The participants of a campaign need to trust only its
+ * owner, and still keep copies for each other.
+ */
 function isTrustedIn(caller: Caller, mirror: CollectionConfig["mirror"], presentId: PresentId): boolean {
-  return caller.kind === "peer" && (caller.isTrusted || isAmong(caller, mirror?.contributors, presentId));
+  if (caller.kind !== "peer" || caller.policyCopy !== undefined) return false;
+  return (caller.isTrusted || isAmong(caller, mirror?.contributors, presentId));
 }
 
 /** At a mirror, the custodians are the owner and those that it names, as far as this archive trusts them too. */
@@ -376,6 +380,7 @@ function isCustodian(caller: Caller, { custodians, mirror }: CollectionConfig, p
 
 function mayCopy(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   if (isCustodian(caller, collection, presentId)) return true;
+  if (caller.kind === "peer" && caller.policyCopy === "public" && collection.access !== "Public") return false;
   const isAdmitted = mayRead(caller, collection) || isFellowHolder(caller, collection, presentId);
   return isAdmitted && mayDownload(caller, collection);
 }

@@ -39,6 +39,8 @@ export interface PeerCaller {
   readonly isTrusted: boolean;
   /** It is admitted only because it takes part in a campaign with this archive. */
   readonly isGuest?: true;
+  /** The request is for a policy, which applies no rules of this archive: who can read the copy. */
+  readonly policyCopy?: "public" | "restricted";
 }
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };

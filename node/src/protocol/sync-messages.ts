@@ -19,6 +19,12 @@ export const SYNC_LIMITS = {
 /** Response header of `GET /blob/{hash}`: the file's original name, percent-encoded. */
 export const BLOB_NAME_HEADER = "asfp-filename";
 
+/**
+ * Request header with which a policy fetches files: the access level of the collection that it copies into. A policy
+ * applies no rules of the peer, and its list of the peer's collections may be outdated, so the peer decides for each file.
+ */
+export const COPY_ACCESS_HEADER = "asfp-copy-access";
+
 /** A hex hash. Messages of the original protocol may prefix it with the algorithm. */
 const BARE = "[0-9a-f]{64}";
 const BlobHash = Type.String({ pattern: `^${BARE}$` });

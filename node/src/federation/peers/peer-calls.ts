@@ -46,6 +46,15 @@ export interface PeerCalls {
   ): Promise<PeerResponse & { readonly body: AsyncIterable<Uint8Array> }>;
 }
 
+/** Adds headers to every request. */
+export function withHeaders(calls: PeerCalls, headers: PeerCall["headers"]): PeerCalls {
+  const extended = (call: PeerCall): PeerCall => ({ ...call, headers: { ...call.headers, ...headers } });
+  return {
+    json: (nodeId, call, options) => calls.json(nodeId, extended(call), options),
+    stream: (nodeId, call, signal) => calls.stream(nodeId, extended(call), signal),
+  };
+}
+
 /** The information that services use to select peers. */
 export interface KnownPeer {
   readonly nodeId: string;

@@ -7,6 +7,7 @@ import type { FastifyRequest } from "fastify";
 import { ANONYMOUS, type Caller, type PeerCaller, type TokenCaller } from "../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../contract/federation-url.ts";
 import { READER_PROTOCOL_HEADER } from "../../contract/member-api.ts";
+import { COPY_ACCESS_HEADER } from "../../protocol/sync-messages.ts";
 import type { Session } from "../login/logins.ts";
 import { isConfidential, isFromOwnPage } from "../login/session-cookie.ts";
 import { HttpProblem } from "../responses/problem.ts";
@@ -95,12 +96,18 @@ function identify(request: FastifyRequest, { holderOf, peerOf, sessionOf }: Cred
   if (session !== undefined) {
     const peer = peerOf(session, raw.socket);
     if (peer === undefined) throw new HttpProblem("auth-required", "the session has ended: handshake again");
-    return peer;
+    return withPolicyCopy(peer, headers[COPY_ACCESS_HEADER]);
   }
   const offered = BEARER.exec(header)?.[1];
   const holder = offered === undefined ? undefined : holderOf(offered);
   if (holder !== undefined) return holder;
   throw new HttpProblem("auth-required", "the token is not valid for this node, or has expired");
+}
+
+/** An unknown access level counts as public. */
+function withPolicyCopy(peer: PeerCaller, access: string | string[] | undefined): PeerCaller {
+  if (access === undefined) return peer;
+  return { ...peer, policyCopy: access === "Federation" || access === "Private" ? "restricted" : "public" };
 }
 
 /**

@@ -203,11 +203,11 @@ export class BatchFetch {
   }
 
   /** Yields the files whose hash matches. The others are skipped and fetched individually later. */
-  async *#verifiedFiles({ peer, items, throttle }: GroupRequest, signal: AbortSignal) {
+  async *#verifiedFiles({ peer, items, throttle, headers = {} }: GroupRequest, signal: AbortSignal) {
     const { calls, received, pace, monotonicMs } = this.#deps;
     const ended = new AbortController();
     const sizes = new Map(items.map(({ hash, size }) => [hash, size]));
-    const call = { method: "POST", path: BLOB_BATCH.path, body: { hashes: [...sizes.keys()] } } as const;
+    const call = { method: "POST", path: BLOB_BATCH.path, headers, body: { hashes: [...sizes.keys()] } } as const;
     try {
       const response = await calls.stream(peer, call, AbortSignal.any([signal, ended.signal]));
       const isOther = response.status === 200 && response.headers["content-type"] !== BLOB_BATCH.type;

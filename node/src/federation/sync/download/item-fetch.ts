@@ -9,6 +9,7 @@ import type { FileOrigin } from "../../../contract/file-origin.ts";
 import type { Quota, Semaphore } from "../../../platform/limits/semaphore.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
+import { withHeaders } from "../../peers/peer-calls.ts";
 import { isPeerFault, missingReasonOf, retryAfterMsOf, SyncError } from "../errors.ts";
 import { diskFullRetryMs, itemRetryMs } from "../limits/backoff.ts";
 import { fetchPieces, hasPieces, type PieceFetchDeps } from "../pieces/fetch-pieces.ts";
@@ -43,6 +44,8 @@ export interface ItemRequest extends Pick<PlannedTarget, "peer" | "collection" |
   readonly item: DueItem;
   /** Default: the peer, and its policy or mirror. */
   readonly origin?: FileOrigin;
+  /** Sent with every request for the file, to whichever peer. */
+  readonly headers?: Readonly<Record<string, string>>;
   readonly maxBytes: number;
   /** Checked before a file is stored, because the collection may have changed during the transfer. */
   readonly mayStore: () => boolean;
@@ -164,17 +167,18 @@ export class ItemFetch {
     if (size < PIECES_FROM_BYTES || size > PIECES_TO_BYTES) return undefined;
     const holders = () => holdersOf(collection, hash);
     if ((await holders()).length < 2 && !(await hasPieces(transfer.folder, hash))) return undefined;
-    const deps = { ...transfer, ...pieces, slots, random, maxPerPeer: MAX_TRANSFERS.perPeer };
+    const calls = withHeaders(pieces.calls, request.headers);
+    const deps = { ...transfer, ...pieces, calls, slots, random, maxPerPeer: MAX_TRANSFERS.perPeer };
     return fetchPieces(deps, { hash, collection, peer, maxBytes, progress, holders }, signal);
   }
 
   async #downloadFromPeer(
-    { peer, item, maxBytes, throttle, progress }: ItemRequest,
+    { peer, item, headers, maxBytes, throttle, progress }: ItemRequest,
     signal: AbortSignal,
   ): Promise<FetchedFile> {
     const { hash, size } = item;
     try {
-      return await fetchFile(this.#deps.transfer, { peer, hash, size, maxBytes, throttle, progress }, signal);
+      return await fetchFile(this.#deps.transfer, { peer, hash, size, headers, maxBytes, throttle, progress }, signal);
     } catch (error) {
       if (missingReasonOf(error) === "corrupt") this.#deps.pieces.blamed(hash, { peer, fault: "file" });
       throw error;

@@ -25,6 +25,7 @@ export interface TransferRequest {
   readonly hash: string;
   /** The size in the peer's list, if given. */
   readonly size: number | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly maxBytes: number;
   readonly throttle?: Pick<Throttle, "pass"> | undefined;
   /** Called with the number of bytes downloaded so far. */
@@ -83,7 +84,7 @@ async function attempt(
   const call = AbortSignal.any([signal, ended.signal]);
   try {
     const range = { range: `bytes=${part.size}-`, "if-range": `"${hash}"` };
-    const headers = { "accept-encoding": "identity", ...(part.size > 0 ? range : {}) };
+    const headers = { ...request.headers, "accept-encoding": "identity", ...(part.size > 0 ? range : {}) };
     const peerCall = { method: "GET", path: `/blob/${hash}`, headers, isFile: true } as const;
     const response = await deps.calls.stream(request.peer, peerCall, call);
     const total = await expectedSize(response, request, part);

@@ -10,7 +10,7 @@ import type { MissingReason, SyncTarget } from "../../../contract/federation-rep
 import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import type { Throttle } from "../../../platform/limits/throttle.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { CollectionAccess } from "../../../protocol/sync-messages.ts";
+import { COPY_ACCESS_HEADER, type CollectionAccess } from "../../../protocol/sync-messages.ts";
 import type { BatchFetch } from "../download/batch-fetch.ts";
 import type { ItemFetch, ItemOutcome } from "../download/item-fetch.ts";
 import { isPeerFault, missingReasonOf, retryAfterMsOf } from "../errors.ts";
@@ -555,8 +555,10 @@ export class Target implements ReportedTarget {
 
   /** The outcome of each file, by hash. */
   async #outcomes(group: readonly DueItem[], signal: AbortSignal): Promise<ReadonlyMap<string, ItemOutcome>> {
-    const { items, small } = this.#deps;
-    const request = { ...this.planned, maxBytes: this.maxBytes, throttle: this.throttle, mayStore: this.#mayStore };
+    const { items, small, accessOf } = this.#deps;
+    const { planned, maxBytes, throttle } = this;
+    const headers = planned.mirror === undefined ? { [COPY_ACCESS_HEADER]: accessOf(planned.collection) } : {};
+    const request = { ...planned, headers, maxBytes, throttle, mayStore: this.#mayStore };
     const phase = ({ hash, reason }: DueItem, now: "transferring" | "verifying"): void => {
       this.#active.set(hash, { storedReason: reason, phase: now, bytes: this.#active.get(hash)?.bytes ?? 0 });
     };
