@@ -8,6 +8,13 @@ export interface AuditRound {
   readonly failed: number;
 }
 
+/** Since the last round that passed. They are stored, so that a restart does not clear a holder. */
+export interface AuditDoubts {
+  readonly failures: number;
+  readonly inconclusiveRounds: number;
+}
+
+const NO_DOUBTS: AuditDoubts = { failures: 0, inconclusiveRounds: 0 };
 const FIRST_MS = 10 * 60_000;
 const AFTER_DOUBT_MS = 3_600_000;
 /** One damaged file says little about the others. */
@@ -16,17 +23,20 @@ const MAX_INCONCLUSIVE_ROUNDS = 5;
 
 export class AuditStanding {
   #dueMs: number;
-  /** Both since the last round that passed. */
-  #failures = 0;
-  #inconclusiveRounds = 0;
+  #doubts: AuditDoubts;
 
-  constructor(nowMs: number) {
+  constructor(nowMs: number, doubts = NO_DOUBTS) {
     this.#dueMs = nowMs + FIRST_MS;
+    this.#doubts = doubts;
+  }
+
+  get doubts(): AuditDoubts {
+    return this.#doubts;
   }
 
   /** Its claims do not count, whatever it lists, until it passes a round. */
   get isUnproven(): boolean {
-    return this.#failures >= MAX_FAILURES || this.#inconclusiveRounds >= MAX_INCONCLUSIVE_ROUNDS;
+    return this.#doubts.failures >= MAX_FAILURES || this.#doubts.inconclusiveRounds >= MAX_INCONCLUSIVE_ROUNDS;
   }
 
   /** A holder that verifies is about to report its damaged files itself, but cannot avoid audits by never finishing. */
@@ -45,12 +55,11 @@ export class AuditStanding {
   end({ files, passed, failed }: AuditRound, nowMs: number): void {
     if (files === 0) return;
     if (passed > 0 && failed === 0) {
-      this.#failures = 0;
-      this.#inconclusiveRounds = 0;
+      this.#doubts = NO_DOUBTS;
       return;
     }
-    this.#failures += failed;
-    if (failed === 0) this.#inconclusiveRounds += 1;
+    const { failures, inconclusiveRounds } = this.#doubts;
+    this.#doubts = { failures: failures + failed, inconclusiveRounds: inconclusiveRounds + Number(failed === 0) };
     this.#dueMs = Math.min(this.#dueMs, nowMs + AFTER_DOUBT_MS);
   }
 }

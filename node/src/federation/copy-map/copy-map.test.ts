@@ -121,7 +121,7 @@ test("verifications are renewed without sending lists, and audits expose a carel
   await expectLevels(owner, { state: "Enough", 2: 2 });
 });
 
-test("a holder that denies or avoids audits stops counting until it passes again", SLOW, async () => {
+test("a holder that denies or avoids audits stops counting until it passes, also across restarts", SLOW, async () => {
   const network = await archives();
   const owner = network.create("owner", { copies: { minCopies: 2 } }).add([1, 2, 3, 4, 5]);
   const b = network.mirror("b", owner).add([1, 2, 3, 4, 5]);
@@ -136,6 +136,10 @@ test("a holder that denies or avoids audits stops counting until it passes again
     b.auditOutcome = outcome;
     await owner.service.verify("news", NEVER);
     await expect.poll(stateAfterAnHour, { ...POLL, interval: 600 }).toBe("unproven");
+    expect(levelsOf(await owner.map())).toMatchObject({ 1: 5 });
+    await owner.stop();
+    await owner.start();
+    await expectHolder(owner, b, { state: "unproven" });
     expect(levelsOf(await owner.map())).toMatchObject({ 1: 5 });
     b.auditOutcome = undefined;
     await owner.service.verify("news", NEVER);

@@ -43,6 +43,7 @@ export class HolderAudits {
         results.push(await this.#audit(holding, file, signal));
       const count = (result: boolean) => results.filter((one) => one === result).length;
       holder.audits.end({ files: results.length, passed: count(true), failed: count(false) }, monotonicMs());
+      await collection.call("setDoubts", { ...at, ...holder.audits.doubts });
     } catch (error) {
       if (!signal.aborted) logger.warn({ ...at, err: error }, "could not audit a holder");
     }

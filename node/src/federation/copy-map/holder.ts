@@ -48,7 +48,7 @@ export class Holder {
     this.report = stored?.report;
     this.isSameName = stored?.report?.isSameName ?? false;
     this.#sinceMs = nowMs;
-    this.audits = new AuditStanding(nowMs);
+    this.audits = new AuditStanding(nowMs, stored?.doubts);
   }
 
   stateAt(nowMs: number): HolderState {

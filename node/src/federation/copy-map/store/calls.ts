@@ -1,4 +1,5 @@
 /** The calls of the thread that stores the copy map. Times are epoch milliseconds. */
+import type { AuditDoubts } from "../audit-standing.ts";
 import type { FileCount } from "../../../contract/copy-map.ts";
 import type { ListEntry } from "../../../protocol/copy-lists.ts";
 import type { CountingRule, Counts } from "../counting.ts";
@@ -33,6 +34,7 @@ export interface StoredHolder {
   /** Absent while its list has to be read from the beginning. */
   readonly cursor: string | undefined;
   readonly report: HolderReport | undefined;
+  readonly doubts: AuditDoubts;
 }
 
 export interface StoredCollection extends InCollection {
@@ -134,6 +136,7 @@ export type CopyMapCalls = {
   readonly recordAudit: (
     input: AtHolder & SizedFile & Validity & { readonly isPassed: boolean; readonly atMs: number },
   ) => void;
+  readonly setDoubts: (input: AtHolder & AuditDoubts) => void;
 
   readonly count: (input: InCollection & Validity & { readonly rule: CountingRule }) => CollectionCounts;
   readonly files: (input: FilesInput) => { readonly files: readonly PatternFile[]; readonly next: string | undefined };

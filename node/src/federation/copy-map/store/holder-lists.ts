@@ -1,6 +1,7 @@
 /** Stores the lists of the other holders, and the results of their audits. */
 import { randomBytes } from "node:crypto";
 import type { ListEntry } from "../../../protocol/copy-lists.ts";
+import type { AuditDoubts } from "../audit-standing.ts";
 import { MARKS, type Mark, markAt, OWN_SLOT, withMark } from "../counting.ts";
 import type { AtHolder, AuditCounts, CopyMapCalls, HolderReport, SizedFile, StoredHolder } from "./calls.ts";
 import type { Tables } from "./tables.ts";
@@ -33,14 +34,16 @@ export class HolderLists {
   }
 
   holders(id: number): readonly StoredHolder[] {
-    const sql = "SELECT peer, slot, cursor, report FROM holders WHERE collection = :id";
+    const sql = `SELECT peer, slot, cursor, report, audit_failures AS failures, inconclusive_rounds AS inconclusiveRounds
+       FROM holders WHERE collection = :id`;
     return this.#tables
-      .all<{ peer: string; slot: number; cursor: string | null; report: string | null }>(sql, { id })
-      .map(({ peer, slot, cursor, report }) => ({
+      .all<{ peer: string; slot: number; cursor: string | null; report: string | null } & AuditDoubts>(sql, { id })
+      .map(({ peer, slot, cursor, report, ...doubts }) => ({
         peer,
         slot,
         cursor: cursor ?? undefined,
         report: report === null ? undefined : (JSON.parse(report) as HolderReport),
+        doubts,
       }));
   }
 
@@ -109,6 +112,14 @@ export class HolderLists {
       if (!isPassed && isClaim(mark)) this.#tables.setMark(id, row, slot, MARKS.disproved);
       if (isPassed && mark === MARKS.disproved) this.#tables.setMark(id, row, slot, claimed);
     });
+  }
+
+  setDoubts({ collection, peer, failures, inconclusiveRounds }: Input<"setDoubts">): void {
+    this.#tables.run(
+      `UPDATE holders SET audit_failures = :failures, inconclusive_rounds = :inconclusiveRounds
+       WHERE collection = :id AND peer = :peer`,
+      { id: this.#tables.idOf(collection), peer, failures, inconclusiveRounds },
+    );
   }
 
   audits(id: number, validSinceMs: number): readonly AuditCounts[] {

@@ -32,6 +32,7 @@ export function copyMapQueries(database: DatabaseSync): CopyMapCalls {
     drop: (input) => lists.clear(input, MARKS.none),
     applyPage: (input) => lists.apply(input),
     auditSample: (input) => lists.sample(input),
+    setDoubts: (input) => lists.setDoubts(input),
     recordAudit: (input) => lists.recordAudit(input),
     count: ({ collection, rule, validSinceMs }) => {
       const id = tables.idOf(collection);

@@ -28,6 +28,8 @@ export const MIGRATIONS: readonly Migration[] = [
    CREATE TABLE audits (
      collection INTEGER NOT NULL, slot INTEGER NOT NULL, file INTEGER NOT NULL, passed INTEGER NOT NULL,
      at_ms INTEGER NOT NULL, claim TEXT NOT NULL, PRIMARY KEY (collection, slot, file)) WITHOUT ROWID`,
+  `ALTER TABLE holders ADD COLUMN audit_failures INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE holders ADD COLUMN inconclusive_rounds INTEGER NOT NULL DEFAULT 0`,
 ];
 
 /** Rows that one call rewrites, so that other calls wait only briefly. */
