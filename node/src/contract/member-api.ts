@@ -70,6 +70,9 @@ export const CAPTURE_USE_HEADER = "archive-capture-use";
 /** A replica requests the capture for replay in a browser, so the primary chooses it as it does for replay. */
 export const CAPTURE_REPLAY_HEADER = "archive-capture-replay";
 
+/** The replica admitted its reader because the collection is public there, which may be outdated. */
+export const CAPTURE_PUBLIC_HEADER = "archive-capture-public";
+
 /** The longest `wait`. */
 export const JOURNAL_WAIT_SECONDS = 25;
 

@@ -13,7 +13,7 @@ import { matches } from "../federation/sync/policies/plan.ts";
 import type { PublicAppOptions } from "../web/public-app.ts";
 
 export function replicaCaptures(
-  { captures, captureLists, settings }: Pick<ArchiveServices, "captures" | "captureLists" | "settings">,
+  { captures, captureLists, collectionList, settings }: Pick<ArchiveServices, "captures" | "captureLists" | "collectionList" | "settings">,
   identity: Pick<NodeIdentity, "federation" | "tokenFile">,
   primary: Primary,
 ): Pick<PublicAppOptions, "mementos" | "siteCaptures" | "isDividedMirror"> {
@@ -24,7 +24,8 @@ export function replicaCaptures(
     const policies = [...settings.list("policies"), ...(identity.federation.current?.policies ?? [])];
     return policies.some((policy) => policy.replication !== undefined && matches(policy, name)) ? "policy" : undefined;
   };
-  const shared = throughPrimary({ local: captures, primary, divisionOf, token: () => readToken(identity.tokenFile) });
+  const isPublic = (name: string) => collectionList.all().some((one) => one.name === name && one.access === "Public");
+  const shared = throughPrimary({ local: captures, primary, divisionOf, isPublic, token: () => readToken(identity.tokenFile) });
   const alone = createFederatedCaptures({
     captures,
     lists: captureLists,

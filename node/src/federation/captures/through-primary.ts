@@ -12,7 +12,7 @@ import type {
 } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError, isError, replacesError } from "../../archive/captures/capture-choice.ts";
 import type { DividedCollection } from "../../archive/services/divided-collections.ts";
-import { CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
+import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
 import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
 import { includesHolders, isFinal } from "./divided-view.ts";
 import { recordedResponse } from "./recorded-response.ts";
@@ -35,6 +35,7 @@ export interface ReplicaCapturesDeps {
   readonly primary: Primary;
   /** How a collection is divided among archives; `undefined` if it is not. */
   readonly divisionOf: (collection: string) => DividedCollection["kind"] | undefined;
+  readonly isPublic: (collection: string) => boolean;
   /** The access token of the archive. */
   readonly token: () => Promise<string>;
 }
@@ -73,13 +74,19 @@ export function unknownHolders(
   return divisionIn(view, divisionOf) === "mirror" ? [{ nodeId: undefined, hasAnswered: false }] : [];
 }
 
-/** The primary chooses among all holders. The reader was admitted here, so it is asked with the archive's token. */
+/**
+ * The primary chooses among all holders. The reader was admitted here, so it is asked with the archive's token. For a
+ * collection that is public here, it checks that this is still true.
+ */
 async function ofHolders(
-  { primary, token }: ReplicaCapturesDeps,
+  { primary, token, isPublic }: ReplicaCapturesDeps,
   { view, kind, here }: { view: View; kind: DividedCollection["kind"]; here: Promise<RawCapture | undefined> },
   wanted: Wanted,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
+  const collection = view.collections[0] ?? "";
+  // Before any wait, so that these are the rules that admitted the reader.
+  const isForAnyone = isPublic(collection);
   // The local file may be damaged, or lack the original of a revisit.
   const own = await here.catch(() => undefined);
   if (own !== undefined && isFinal(own, wanted, kind)) return own;
@@ -87,9 +94,10 @@ async function ofHolders(
   unused.use(own);
   const headers = {
     authorization: `Bearer ${await token()}`,
+    ...(isForAnyone && { [CAPTURE_PUBLIC_HEADER]: "1" }),
     ...(view.holders === "of-all" && { [CAPTURE_REPLAY_HEADER]: "1" }),
   };
-  const other = await ofPrimary(primary, { ...wanted, collection: view.collections[0] ?? "", headers }, signal);
+  const other = await ofPrimary(primary, { ...wanted, collection, headers }, signal);
   if (other !== undefined) return other;
   unused.move();
   return await here;

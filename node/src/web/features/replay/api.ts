@@ -11,13 +11,13 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
-import { type Caller, grantsOf } from "../../../archive/caller.ts";
+import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture, SharedCaptureService } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
-import { CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../../contract/member-api.ts";
+import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../../contract/member-api.ts";
 import type { Purpose } from "../../../contract/replay-path.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
@@ -107,7 +107,8 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       const { timestamp, purpose } = parseStamp(stamp);
       const isBareUrl = /^https?:$/i.test(stamp);
       if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
-      const view = options.access.view(options.callerOf(request), collection);
+      const callerOf = request.headers[CAPTURE_PUBLIC_HEADER] === undefined ? options.callerOf : () => ANONYMOUS;
+      const view = options.access.view(callerOf(request), collection);
       if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
       // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
       if (purpose === "mp" && options.sites?.areFor(request) === true) {
@@ -116,7 +117,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       return sendCapture(
         request,
         reply,
-        { view, callerOf: options.callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
+        { view, callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
         options,
       );
     },
