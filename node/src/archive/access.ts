@@ -369,7 +369,7 @@ function isAmong(caller: Caller, nodeIds: readonly string[] | undefined, present
  */
 function isTrustedIn(caller: Caller, mirror: CollectionConfig["mirror"], presentId: PresentId): boolean {
   if (caller.kind !== "peer" || caller.policyCopy !== undefined) return false;
-  return (caller.isTrusted || isAmong(caller, mirror?.contributors, presentId));
+  return caller.isTrusted || isAmong(caller, mirror?.contributors, presentId);
 }
 
 /** At a mirror, the custodians are the owner and those that it names, as far as this archive trusts them too. */

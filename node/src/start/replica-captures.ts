@@ -13,7 +13,12 @@ import { matches } from "../federation/sync/policies/plan.ts";
 import type { PublicAppOptions } from "../web/public-app.ts";
 
 export function replicaCaptures(
-  { captures, captureLists, collectionList, settings }: Pick<ArchiveServices, "captures" | "captureLists" | "collectionList" | "settings">,
+  {
+    captures,
+    captureLists,
+    collectionList,
+    settings,
+  }: Pick<ArchiveServices, "captures" | "captureLists" | "collectionList" | "settings">,
   identity: Pick<NodeIdentity, "federation" | "tokenFile">,
   primary: Primary,
 ): Pick<PublicAppOptions, "mementos" | "siteCaptures" | "isDividedMirror"> {
@@ -25,7 +30,13 @@ export function replicaCaptures(
     return policies.some((policy) => policy.replication !== undefined && matches(policy, name)) ? "policy" : undefined;
   };
   const isPublic = (name: string) => collectionList.all().some((one) => one.name === name && one.access === "Public");
-  const shared = throughPrimary({ local: captures, primary, divisionOf, isPublic, token: () => readToken(identity.tokenFile) });
+  const shared = throughPrimary({
+    local: captures,
+    primary,
+    divisionOf,
+    isPublic,
+    token: () => readToken(identity.tokenFile),
+  });
   const alone = createFederatedCaptures({
     captures,
     lists: captureLists,

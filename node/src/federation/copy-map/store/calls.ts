@@ -1,7 +1,8 @@
 /** The calls of the thread that stores the copy map. Times are epoch milliseconds. */
-import type { AuditDoubts } from "../audit-standing.ts";
+
 import type { FileCount } from "../../../contract/copy-map.ts";
 import type { ListEntry } from "../../../protocol/copy-lists.ts";
+import type { AuditDoubts } from "../audit-standing.ts";
 import type { CountingRule, Counts } from "../counting.ts";
 
 export interface InCollection {

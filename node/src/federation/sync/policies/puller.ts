@@ -1,5 +1,5 @@
 /** Runs a target for each collection and peer that the current policies and mirrors cover, and reports the state of all of them. */
-import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
+
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -7,6 +7,7 @@ import type { PolicyEntry } from "../../../contract/documents.ts";
 import type { MissingReason } from "../../../contract/federation-reports.ts";
 import { aborted, untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { allOf, Throttle } from "../../../platform/limits/throttle.ts";
+import { Wakeup } from "../../../platform/scheduling/wakeup.ts";
 import { missingReasonOf } from "../errors.ts";
 import { DailyQuota } from "../limits/daily-quota.ts";
 import { policySpeedAt, speedOf } from "../limits/windows.ts";
