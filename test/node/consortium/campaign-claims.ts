@@ -42,10 +42,10 @@ function unfinished({ members, campaign }: Consortium, shown: Awaited<ReturnType
   const { state, totals, sites } = shown;
   if (state !== "complete" || sites.length === 0 || !isDeepStrictEqual(totals, totalsOf(sites)))
     return [`the campaign is not complete, or its totals are wrong: ${JSON.stringify(shown)}`];
-  if (campaign.model.hasOwnerLostData) return [];
   const { nodeId } = members[OWNER] as Member;
   const held = new Set(sites.flatMap(({ site, holders }) => (holders.includes(nodeId) ? site : [])));
-  return campaign.sites.flatMap(({ site }) => (held.has(site) ? [] : `the owner does not hold ${site}`));
+  const expected = campaign.model.mayHaveLostSeeds ? sites : campaign.sites;
+  return expected.flatMap(({ site }) => (held.has(site) ? [] : `the owner does not hold ${site}`));
 }
 
 /** Call it when the campaign has settled. */

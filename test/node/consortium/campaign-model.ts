@@ -9,8 +9,8 @@ interface Finished {
 
 /** A site that all members have shown as done is not fetched again, unless one of them loses its result. */
 export class CampaignModel {
-  /** The owner was rolled back, which can lose seeds, and the files that only it had. */
-  hasOwnerLostData = false;
+  /** The owner was rolled back, which can lose seeds. */
+  mayHaveLostSeeds = false;
   readonly #finished = new Map<string, Finished>();
   /** By archive: the sites that were finished at its last snapshot. */
   readonly #snapshots = new Map<number, ReadonlySet<string>>();

@@ -102,8 +102,20 @@ test("a site is done when the owner or a second participant has its files, and i
   campaign.append(OWNER, { kind: "held", hashes: ["a one"] });
   campaign.define({}, { members: [OWNER, C] });
   expect(campaign.rows()).toMatchObject([{ state: "done", crawler: A, holders: [OWNER] }]);
-  campaign.append(OWNER, { kind: "dropped", hashes: ["a one"] });
-  expect(campaign.rows()).toMatchObject([{ state: "done", holders: [] }]);
+});
+
+test("a site is no longer done when the owner has lost its files", () => {
+  const campaign = campaignOf(["copied", "own"]);
+  const states = () => campaign.rows().map(({ state }) => state);
+  for (const id of [OWNER, A]) campaign.status(id);
+  campaign.finish(A, "copied");
+  campaign.finish(OWNER, "own");
+  campaign.append(OWNER, { kind: "held", hashes: ["a copied"] });
+  expect(states()).toEqual(["done", "done"]);
+  campaign.append(OWNER, { kind: "dropped", hashes: ["a copied", "0 own"] });
+  expect(states()).toEqual(["stored", "waiting"]);
+  campaign.append(A, { kind: "dropped", hashes: ["a copied"] });
+  expect(states()).toEqual(["waiting", "waiting"]);
 });
 
 test("new seeds, retries and assignments reopen only the sites that they concern", () => {

@@ -6,8 +6,6 @@ import { Pace } from "./pace.ts";
 interface KnownFile {
   /** Its crawlers, and the members that have copied it. */
   readonly holders: Set<string>;
-  /** Members that had it and have lost or deleted it. */
-  former?: Set<string>;
   readonly sites: Set<string>;
 }
 
@@ -60,10 +58,7 @@ export class RunLedger {
     const { holders } = file;
     if (holders.has(member) === isHeld) return;
     if (isHeld) holders.add(member);
-    else {
-      holders.delete(member);
-      file.former = (file.former ?? new Set<string>()).add(member);
-    }
+    else holders.delete(member);
     this.#changedFiles.add(file);
     this.#revision += 1;
   }
@@ -82,11 +77,6 @@ export class RunLedger {
 
   holdersOf(hash: string): ReadonlySet<string> {
     return this.#files.get(hash)?.holders ?? NONE;
-  }
-
-  hasHad(member: string, hash: string): boolean {
-    const file = this.#files.get(hash);
-    return file !== undefined && (file.holders.has(member) || file.former?.has(member) === true);
   }
 
   /** Those of one crawler are in the order of its reports. */

@@ -119,11 +119,9 @@ export class SiteRules {
     if (result === "interrupted") return { outcome, standing: "partial", isEnough: false };
     const isEnough = version >= Math.max(since, demand.browserSince, hasFailures(outcome) ? demand.retrySince : 0);
     if (refusalOf(outcome) !== undefined) return { outcome, standing: "refused", isEnough };
-    const isKeeper = (holder: string) => holder !== crawler && this.#present.has(holder);
-    // What the owner does with a file later, such as leaving it to its mirrors, is no reason to crawl again.
-    const single = outcome.files.filter(
-      ({ hash }) => !ledger.hasHad(this.#owner, hash) && ![...ledger.holdersOf(hash)].some(isKeeper),
-    );
+    // The owner reports as held also the files that it has withdrawn or left to its mirrors. What it drops is lost.
+    const isKeeper = (holder: string) => holder === this.#owner || (holder !== crawler && this.#present.has(holder));
+    const single = outcome.files.filter(({ hash }) => ![...ledger.holdersOf(hash)].some(isKeeper));
     if (single.length === 0) return { outcome, standing: "done", isEnough };
     const isStored = this.#live.has(crawler) && single.every(({ hash }) => ledger.holdersOf(hash).has(crawler));
     return isStored ? { outcome, standing: "stored", isEnough } : undefined;
