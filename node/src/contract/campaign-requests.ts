@@ -2,8 +2,8 @@
 import Type, { type Static } from "typebox";
 import { SITE_STATES } from "./campaign-view.ts";
 import { NodeIdSchema } from "./documents.ts";
-import { CAMPAIGN_LIMITS, CampaignSettingSchema, NO_LIMIT, NO_OVERALL_LIMITS } from "./settings/campaign.ts";
-import { type CrawlConfig, CrawlConfigSchema, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "./settings/crawls.ts";
+import { CAMPAIGN_LIMITS, CampaignSettingSchema, NO_LIMIT } from "./settings/campaign.ts";
+import { type CrawlConfig, CrawlConfigSchema, DEFAULT_CAMPAIGN_LIMITS, DEFAULT_POLITENESS } from "./settings/crawls.ts";
 import { NAME } from "./settings/fields.ts";
 import { ParticipationSchema } from "./settings/participations.ts";
 import { Sha256Hex } from "./sha256.ts";
@@ -13,8 +13,7 @@ export const isLimit = (amount: number | undefined): amount is number => amount 
 export function newEntry(name: string, collection: string): CrawlConfig {
   return {
     ...{ name, collection, seeds: [], scope: "Prefix", campaign: {}, ...DEFAULT_POLITENESS },
-    limits: NO_OVERALL_LIMITS,
-    hostLimits: { pages: DEFAULT_CRAWL_LIMITS.pages, bytes: DEFAULT_CRAWL_LIMITS.bytes },
+    ...DEFAULT_CAMPAIGN_LIMITS,
   };
 }
 

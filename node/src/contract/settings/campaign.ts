@@ -20,8 +20,6 @@ export const SITE = { pattern: "^([-a-z0-9._]+|\\[[0-9a-f:]+\\])$", maxLength: 2
 
 /** The owner of a campaign without an overall limit stores this number. */
 export const NO_LIMIT = Number.MAX_SAFE_INTEGER;
-/** A campaign is limited for each host instead, because its size grows with its list. */
-export const NO_OVERALL_LIMITS = { pages: NO_LIMIT, bytes: NO_LIMIT, seconds: NO_LIMIT } as const;
 
 export const CampaignSettingSchema = Type.Object(
   {

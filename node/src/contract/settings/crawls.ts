@@ -2,7 +2,7 @@
 import Type, { type Static } from "typebox";
 import { CollectionRulesSchema } from "../collection-rules.ts";
 import { CrawlProxySchema } from "../outgoing-proxy.ts";
-import { CampaignSettingSchema, campaignProblem, restrictedCampaign } from "./campaign.ts";
+import { CampaignSettingSchema, campaignProblem, NO_LIMIT, restrictedCampaign } from "./campaign.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME, PATH, SCHEDULE, urlListProblem } from "./fields.ts";
 
@@ -11,6 +11,12 @@ export const DEFAULT_CRAWL_LIMITS = {
   bytes: 10 * 1024 ** 3,
   seconds: 24 * 3_600,
 };
+
+/** A campaign is limited for each host and not as a whole, because its size grows with its list. */
+export const DEFAULT_CAMPAIGN_LIMITS = {
+  limits: { pages: NO_LIMIT, bytes: NO_LIMIT, seconds: NO_LIMIT },
+  hostLimits: { pages: DEFAULT_CRAWL_LIMITS.pages, bytes: DEFAULT_CRAWL_LIMITS.bytes },
+} as const;
 
 export const DEFAULT_POLITENESS = { delayMs: 1_000, perHost: 1 };
 
@@ -107,7 +113,7 @@ export const CrawlConfigSchema = Type.Object({
     },
     {
       default: DEFAULT_CRAWL_LIMITS,
-      description: "The crawl ends when it reaches any of these limits.",
+      description: "The crawl ends when it reaches any of these limits. With `campaign`, the fields have no defaults.",
       "x-absent": "the defaults of its fields",
     },
   ),
@@ -119,7 +125,7 @@ export const CrawlConfigSchema = Type.Object({
           Type.Integer({ minimum: 1, description: "Bytes received per host.", "x-absent": "no limit" }),
         ),
       },
-      { description: "Nothing more is fetched from a host that reached one of these.", "x-absent": "none" },
+      { description: "Nothing more is fetched from a host that reached one of these.", "x-absent": "none; with `campaign`, 10,000 pages and 10 GiB" },
     ),
   ),
   exclude: Type.Optional(

@@ -1,5 +1,6 @@
 /** Finds the entries of the settings model among the members of a configuration file. Pure. */
 import { acceptEntries, entryProblem, membersOf } from "../../contract/settings/accept-entries.ts";
+import { DEFAULT_CAMPAIGN_LIMITS } from "../../contract/settings/crawls.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
 import { SETTING_KINDS, type SettingKind, type WrittenEntries } from "../../contract/settings/kinds.ts";
 
@@ -19,6 +20,23 @@ export function firstInvalidEntry(config: Members): FieldProblem | undefined {
     return { path: `${kind === "roles" ? "/login" : ""}/${kind}${index}${found.path}`, problem: found.problem };
   }
   return undefined;
+}
+
+/** Call it before the schema's defaults are filled in, which are those of a single crawl. */
+export function withCampaignLimits(config: unknown): unknown {
+  const { crawls } = membersOf(config);
+  return Array.isArray(crawls) ? { ...membersOf(config), crawls: crawls.map(withLimitsIfCampaign) } : config;
+}
+
+function withLimitsIfCampaign(entry: unknown): unknown {
+  const crawl = membersOf(entry);
+  if (crawl["campaign"] === undefined) return entry;
+  const limits = crawl["limits"] ?? {};
+  return {
+    ...crawl,
+    limits: limits === membersOf(limits) ? { ...DEFAULT_CAMPAIGN_LIMITS.limits, ...limits } : limits,
+    hostLimits: crawl["hostLimits"] ?? { ...DEFAULT_CAMPAIGN_LIMITS.hostLimits },
+  };
 }
 
 export function withoutInvalidEntries(config: Members): Members {

@@ -2,6 +2,8 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { newEntry } from "../../contract/campaign-requests.ts";
+import { DEFAULT_CRAWL_LIMITS } from "../../contract/settings/crawls.ts";
 import { embeddedConfig, loadConfig } from "./config.ts";
 
 const WEB = { name: "web", access: "Public" };
@@ -81,4 +83,20 @@ test("a wrongly indented restriction closes all collections, and a mistyped logi
   const login = { issuer: "https://id.example", clientID: "a", roles: [{ grup: "it", role: "administrator" }, intact] };
   const { config } = await loaded({ embargo: "30d", login });
   expect([config.collections[0]?.access, config.login?.roles]).toEqual(["Private", [intact]]);
+});
+
+test("a declared campaign has the default limits of any other campaign", async () => {
+  const crawl = { collection: "web", seeds: ["https://a.example/"] };
+  const crawls = [
+    { ...crawl, name: "plain", campaign: {} },
+    { ...crawl, name: "limited", campaign: {}, limits: { pages: 5 }, hostLimits: {} },
+    { ...crawl, name: "single" },
+  ];
+  const usual = newEntry("plain", "web");
+  const { config } = await loaded({ crawls });
+  expect(config.crawls?.map(({ limits, hostLimits }) => [limits, hostLimits])).toEqual([
+    [usual.limits, usual.hostLimits],
+    [{ ...usual.limits, pages: 5 }, {}],
+    [DEFAULT_CRAWL_LIMITS, undefined],
+  ]);
 });

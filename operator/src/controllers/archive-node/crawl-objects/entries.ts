@@ -4,9 +4,8 @@ import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
 import {
   type CampaignSetting,
   type CrawlConfig,
-  DEFAULT_CRAWL_LIMITS,
+  DEFAULT_CAMPAIGN_LIMITS,
   entryProblem,
-  NO_OVERALL_LIMITS,
   type Participation,
   patternsProblem,
 } from "@archivestream/node/contract";
@@ -16,8 +15,6 @@ import { type CrawlRefusal, type Member, type Placement, refusalAt } from "../..
 import { given } from "../../../model/speed-limits.ts";
 import { crawlOf } from "../settings/crawls.ts";
 import type { CrawlEntry } from "./delivered-crawl.ts";
-
-const HOST_LIMITS = { pages: DEFAULT_CRAWL_LIMITS.pages, bytes: DEFAULT_CRAWL_LIMITS.bytes };
 
 /** For the ArchiveNode that runs the crawl or owns the campaign. It lacks the lists of `seedsRefs`. */
 export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member): CrawlConfig {
@@ -30,8 +27,8 @@ export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member)
   if (placement.kind !== "campaign") return crawl;
   return {
     ...crawl,
-    limits: { ...NO_OVERALL_LIMITS, ...explicitLimits(spec) },
-    hostLimits: crawl.hostLimits ?? HOST_LIMITS,
+    limits: { ...DEFAULT_CAMPAIGN_LIMITS.limits, ...explicitLimits(spec) },
+    hostLimits: crawl.hostLimits ?? DEFAULT_CAMPAIGN_LIMITS.hostLimits,
     campaign: campaignOf(spec, placement, owner),
   };
 }
