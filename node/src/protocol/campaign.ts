@@ -76,7 +76,7 @@ const DefinitionSchema = Type.Object({
   /** Without the owner. */
   invited: Type.Array(ArchiveSchema, { maxItems: CAMPAIGN_LIMITS.invited }),
   terms: TermsSchema,
-  /** The version in which the terms last became wider. Never 0, which is the approval of one that has approved nothing. */
+  /** The version in which the terms last became wider or a run was started. Never 0, which approves nothing. */
   terms_since: Type.Integer({ minimum: 1, maximum: 8.64e15 }),
   seeds: Type.Object({
     count: Type.Integer({ minimum: 0, maximum: CAMPAIGN_LIMITS.seeds }),

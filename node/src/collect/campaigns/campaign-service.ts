@@ -86,8 +86,8 @@ export interface ListedSeed {
 export interface PendingChanges {
   /** Sites that are new or have new seeds. `seeds(name, signal, "pending")` lists the seeds. */
   readonly sites: number;
-  /** The terms that became wider. Nothing is crawled here until they are approved. */
-  readonly terms: readonly (keyof CampaignTerms)[];
+  /** The terms that became wider, and a run that the owner has started. Nothing is crawled here until they are approved. */
+  readonly terms: readonly (keyof CampaignTerms | "new-run")[];
   /** Absent if nothing is approved. */
   readonly approvedTerms?: CampaignTerms;
   /** Pass it to `approve`. */

@@ -192,6 +192,17 @@ test("additions and wider terms wait for approval, also across a restart, and re
   expect(careful.audit).toEqual(["join-campaign", "approve-campaign"]);
 });
 
+test("a run that the owner starts waits for approval, because the limits apply to it anew", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  await owner.change({ action: "stop" });
+  await owner.change({ action: "repeat" });
+  for (const archive of [careful, trusting]) await soon(() => archive.held?.definition).toEqual(owner.held?.definition);
+  await soon(() => careful.service.get(NAME)?.pending).toMatchObject({ sites: 0, terms: ["new-run"] });
+  expect([await careful.seedsOf("a.org"), await trusting.seedsOf("a.org")]).toEqual([[], ["https://a.org/"]]);
+  await careful.service.approve(NAME, undefined, "bob");
+  expect(await careful.seedsOf("a.org")).toEqual(["https://a.org/"]);
+});
+
 test("commands, uninviting and deleting reach the participants, also through each other", async () => {
   const { owner, careful, trusting } = await threeArchives();
   await careful.stop();

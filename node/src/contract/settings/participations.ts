@@ -35,7 +35,7 @@ export const ParticipationSchema = Type.Object({
   ),
   acceptChanges: Type.Optional(
     Type.Boolean({
-      description: "Approves new seeds and a wider scope in advance.",
+      description: "Approves new seeds, wider terms and further runs in advance.",
       "x-absent": "the first definition is approved, and later additions wait for an administrator",
     }),
   ),

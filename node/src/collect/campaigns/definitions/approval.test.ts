@@ -23,6 +23,10 @@ test.each([
   ["a backdated seed", definition(2, `${OLD}b.org 1 https://b.org/\n`), undefined],
   ["a backdated scope", definition(2, OLD, { terms: { ...TERMS, scope: "Domain" } }), undefined],
   ["a backdated shorter delay", definition(2, OLD, { terms: { ...TERMS, delay_ms: 0 } }), undefined],
+  ["a new run that asks for approval", definition(2, OLD, { started: 2, terms_since: 2 }), 1],
+  ["a new run that does not", definition(2, OLD, { started: 2 }), undefined],
+  ["a backdated run", definition(2, OLD, { started: 0, terms_since: 2 }), undefined],
+  ["another first run", definition(2, OLD, { created: 2 }), undefined],
   ["another campaign of the same name", definition(2, OLD, { id: "y" }), undefined],
 ])("the approved version after %s", async (_name, next, approved) => {
   const before = { definition: definition(1, OLD), local: approvalOf(definition(1, OLD)) };

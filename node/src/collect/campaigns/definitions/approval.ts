@@ -30,8 +30,13 @@ export async function carriedApproval(
   if (approvedTerms === undefined || next.id !== definition.id) return {};
   const areTermsApproved = next.terms_since <= approved;
   if (areTermsApproved && widenedTerms(approvedTerms, next.terms).length > 0) return {};
-  if (await hasBackdatedSeed(definition, next, blockOf)) return {};
+  if (hasUndeclaredRun(definition, next) || (await hasBackdatedSeed(definition, next, blockOf))) return {};
   return { approved, approvedTerms: areTermsApproved ? next.terms : approvedTerms };
+}
+
+function hasUndeclaredRun(before: CampaignDefinition, { created, started, terms_since }: CampaignDefinition): boolean {
+  if (created !== before.created) return true;
+  return started !== before.started && (started <= before.version || terms_since <= before.version);
 }
 
 async function hasBackdatedSeed(
@@ -62,6 +67,7 @@ function findPending({ definition, local, sites }: StoredCampaign): PendingChang
   let count = 0;
   for (const { since } of sites.values()) if (since > approved) count += 1;
   if (definition.deleted === true || (count === 0 && definition.terms_since <= approved)) return undefined;
-  const terms = approvedTerms === undefined ? (["scope"] as const) : widenedTerms(approvedTerms, definition.terms);
+  const run = definition.started > approved ? (["new-run"] as const) : [];
+  const terms = approvedTerms === undefined ? (["scope"] as const) : [...widenedTerms(approvedTerms, definition.terms), ...run];
   return { sites: count, terms, ...(approvedTerms && { approvedTerms }), digest: digestOf(definition) };
 }

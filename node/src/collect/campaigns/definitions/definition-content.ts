@@ -40,7 +40,8 @@ function termsOf(crawl: CrawlConfig): CampaignTerms {
 export function contentOf(parts: ContentParts): Content {
   const { crawl, before, version, owner, id, invited, seeds, declared } = parts;
   const terms = termsOf(crawl);
-  const isWider = before === undefined || widenedTerms(before.terms, terms).length > 0;
+  // Limits apply to each run, so another run fetches more than was approved.
+  const isWider = before === undefined || parts.command === "repeat" || widenedTerms(before.terms, terms).length > 0;
   return {
     ...{ owner, campaign: crawl.name, id, invited, terms, seeds, declared },
     terms_since: isWider ? version : before.terms_since,

@@ -6,7 +6,7 @@ import type { LogEntry, MemberStatus, SiteEntry } from "../../../protocol/campai
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { MergedCampaign } from "./merged-campaign.ts";
 import type { HeardStatus } from "./reports.ts";
-import { dueRun } from "./runs.ts";
+import { dueRun, mayEnterRun } from "./runs.ts";
 
 const [OWNER, A, B, C] = ["0".repeat(64), "a".repeat(64), "b".repeat(64), "c".repeat(64)];
 const MEMBERS = [OWNER, A, B, C];
@@ -244,6 +244,28 @@ test("runs follow the schedule, skip the times that pass meanwhile, and cannot b
   expect(campaign.view().earlierFiles("one")).toMatchObject([{ hash: "0 one", run: hour(3) }]);
   campaign.define({ stopped: hour(4) + 3 });
   expect(campaign.view().progress).toMatchObject({ state: "stopped", endedMs: hour(4) + 3 });
+});
+
+test("a member that is cut off begins the next run only if it would crawl in it", () => {
+  const campaign = campaignOf(["one"], { browser: true });
+  const isReadyWith = (status: Partial<MemberStatus>) => {
+    campaign.status(C, status);
+    return campaign.view().readySinceMs !== undefined;
+  };
+  campaign.status(A, { browser: true, claims: [claim("one")] }, false);
+  const statuses = [{ capacity: 0 }, { state: "suspended" }, { state: "hindered" }, { state: "limit" }] as const;
+  expect(statuses.map(isReadyWith)).toEqual([false, false, false, true]);
+  campaign.status(A, { state: "limit" });
+  expect(isReadyWith({ capacity: 0 })).toBe(true);
+});
+
+test("a participant follows the owner only into the runs that it has agreed to", () => {
+  const { view, clock } = campaignOf(["one"], { terms: { schedule: "0 * * * *" } as CampaignDefinition["terms"] });
+  const [scheduled, invented] = [START + HOUR_MS / 2, START + HOUR_MS];
+  const enters = (run: number, last: number | undefined, acceptsChanges = false) =>
+    mayEnterRun(view().held.definition, run, { run: last, acceptsChanges }, clock.nowMs);
+  expect([enters(scheduled, START), enters(invented, scheduled)]).toEqual([true, false]);
+  expect([enters(invented, undefined), enters(invented, invented), enters(invented, START, true)]).toEqual([true, true, true]);
 });
 
 test("the remaining time follows the pace of the last sites, without a long pause", () => {

@@ -9,7 +9,7 @@ import type { Member } from "./facts.ts";
 import type { CampaignReports, HeardStatus } from "./reports.ts";
 import { RunLedger } from "./run-ledger.ts";
 import { RunReader } from "./run-reader.ts";
-import { type BegunRun, isCalledFor, isStopped, latestRun, nextDueMs } from "./runs.ts";
+import { type BegunRun, isCalledFor, isStopped, latestRun, mayBeginRun, nextDueMs } from "./runs.ts";
 import { type BoardFacts, SiteBoard } from "./site-board.ts";
 import { campaignState, participantState } from "./summary.ts";
 
@@ -80,6 +80,14 @@ export class MergedCampaign {
     const { waiting, crawling } = this.board.tally.totals;
     if (isStopped(definition, this.#run)) return definition.stopped;
     return waiting + crawling === 0 ? this.#lastEndOf(this.#ledger) : undefined;
+  }
+
+  /** Like `idleSinceMs`, if this archive may begin the next run. */
+  get readySinceMs(): number | undefined {
+    const { definition, ended } = this.#held;
+    const isOpen = this.#run !== undefined && !isStopped(definition, this.#run);
+    const blocked = isOpen ? this.board.tally.totals.blocked : 0;
+    return ended === undefined && mayBeginRun(this.#parts.nodeId(), this.members, blocked) ? this.idleSinceMs : undefined;
   }
 
   get progress(): CampaignProgress {

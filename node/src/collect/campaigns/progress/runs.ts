@@ -1,6 +1,7 @@
 /** Which run of a campaign is current, and when the next one begins. A run is named by the time at which it was due. Pure. */
 import { lastRunMs, nextRunMs } from "../../../platform/scheduling/schedule.ts";
 import type { CampaignDefinition } from "../../../protocol/campaign.ts";
+import type { Member } from "./facts.ts";
 
 export type RunTerms = Pick<CampaignDefinition, "created" | "started" | "stopped" | "paused"> & {
   readonly terms: Pick<CampaignDefinition["terms"], "schedule">;
@@ -46,4 +47,27 @@ export function dueRun(definition: RunTerms, endedMs: number | undefined, nowMs:
   const dueMs = nextDueMs(definition, endedMs);
   if (dueMs === undefined || dueMs > nowMs) return undefined;
   return Math.max(dueMs, lastRunMs(definition.terms.schedule ?? "", nowMs) ?? 0);
+}
+
+/**
+ * Sites that are blocked while a member is silent may be in its hands, if it is this archive that is cut off. A new run
+ * would make the others abandon them, so only a member that would crawl in it begins one then.
+ */
+export function mayBeginRun(self: string, members: readonly Member[], blockedSites: number): boolean {
+  if (blockedSites === 0 || members.every(({ state }) => state !== "silent")) return true;
+  return members.some(({ nodeId, state, capacity }) => nodeId === self && capacity > 0 && ["active", "limit"].includes(state));
+}
+
+/**
+ * Whether a member follows the others into a run. The owner can vouch for any run, and the limits apply to each anew.
+ *
+ * @param own - `run`: the last one that the member was in
+ */
+export function mayEnterRun(
+  definition: RunTerms,
+  run: number,
+  own: { readonly run: number | undefined; readonly acceptsChanges: boolean },
+  nowMs: number,
+): boolean {
+  return own.acceptsChanges || (own.run ?? run) === run || isCalledFor(definition, { run, isVouched: false }, nowMs);
 }

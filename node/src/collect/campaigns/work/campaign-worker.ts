@@ -7,7 +7,7 @@ import type { HeldPayload, SiteCrawl, SiteCrawlProgress, SiteProgress } from "..
 import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { CampaignError } from "../errors.ts";
 import type { MergedCampaign } from "../progress/merged-campaign.ts";
-import { dueRun, isStopped, nextDueMs } from "../progress/runs.ts";
+import { dueRun, isStopped, mayEnterRun, nextDueMs } from "../progress/runs.ts";
 import { crawlSettingsOf, ownTermsOf } from "./own-terms.ts";
 import type { WorkParts } from "./parts.ts";
 import { siteEntryOf } from "./site-entries.ts";
@@ -21,6 +21,7 @@ export interface WorkerParts extends WorkParts {
 
 /** A member that is reachable but does not acknowledge claims delays each by no more than this. */
 const SETTLE_MS = 10_000;
+const UNSCHEDULED_RUN = "its current run is not in its schedule: wait for the next one, or ask the owner to start it again";
 
 export class CampaignWorker {
   readonly #parts: WorkerParts;
@@ -29,6 +30,8 @@ export class CampaignWorker {
   #run: number | undefined;
   #settleByMs = 0;
   #obstacle: CrawlObstacle | undefined;
+  /** Why it stays out of the current run. */
+  #runProblem: string | undefined;
   /** Why no more results can be reported in this run. */
   #reportProblem: string | undefined;
   /** The limits that the crawler has reached in this run. */
@@ -44,7 +47,7 @@ export class CampaignWorker {
   /** Why this archive cannot crawl, in English. */
   problemOf(held: HeldCampaign): string | undefined {
     const { problem } = this.#parts.contributions.destinationOf(held.name);
-    return problem ?? this.#reportProblem ?? (this.#obstacle && obstacleText(this.#obstacle));
+    return problem ?? this.#runProblem ?? this.#reportProblem ?? (this.#obstacle && obstacleText(this.#obstacle));
   }
 
   /** Brings the claims up to date. @returns when it is due again without a change, epoch milliseconds */
@@ -57,11 +60,11 @@ export class CampaignWorker {
     for (const [site, job] of this.#jobs) if (!this.#mayKeep(campaign, site, job)) this.#release(site);
     this.#settle();
     this.#claim(this.#publish(campaign));
-    const { held, board, firstKeptRun, idleSinceMs } = this.#publish(campaign);
+    const { held, board, firstKeptRun, readySinceMs } = this.#publish(campaign);
     if (firstKeptRun !== undefined) reports.keepFrom(this.#name, firstKeptRun);
     await this.#prepare(held, board, signal);
     if (this.#hasUnsettled()) return reports.isAcknowledged(this.#name) ? 0 : this.#settleByMs;
-    return idleSinceMs === undefined || held.ended !== undefined ? undefined : nextDueMs(held.definition, idleSinceMs);
+    return readySinceMs === undefined ? undefined : nextDueMs(held.definition, readySinceMs);
   }
 
   /** What the crawler is to do now. */
@@ -128,19 +131,28 @@ export class CampaignWorker {
   }
 
   /** After a restart, it continues with the sites that it had claimed. */
-  #enterRun({ held, run: latest, idleSinceMs }: MergedCampaign): void {
+  #enterRun(campaign: MergedCampaign): void {
     const { reports, nodeId, nowMs, logger } = this.#parts;
-    const mayBegin = idleSinceMs !== undefined && held.ended === undefined;
-    const run = (mayBegin ? dueRun(held.definition, idleSinceMs, nowMs()) : undefined) ?? latest;
+    const status = reports.statuses(this.#name).get(nodeId())?.status;
+    const run = this.#runAfter(status?.run, campaign);
     if (run === this.#run) return;
     this.stop();
     this.#run = run;
     this.#reached = undefined;
     this.#reportProblem = undefined;
     this.#settleByMs = nowMs() + SETTLE_MS;
-    const status = reports.statuses(this.#name).get(nodeId())?.status;
     if (status?.run === run) for (const claim of status?.claims ?? []) this.#jobs.set(claim.site, new SiteJob(claim));
     else logger.info({ campaign: this.#name, run }, "run of a campaign");
+  }
+
+  #runAfter(last: number | undefined, { held, run: latest, readySinceMs }: MergedCampaign): number | undefined {
+    const { definition } = held;
+    const nowMs = this.#parts.nowMs();
+    const run = (readySinceMs === undefined ? undefined : dueRun(definition, readySinceMs, nowMs)) ?? latest;
+    const acceptsChanges = held.role === "owner" || held.participation.acceptChanges === true;
+    const isAgreed = run === undefined || mayEnterRun(definition, run, { run: last, acceptsChanges }, nowMs);
+    this.#runProblem = isAgreed ? undefined : UNSCHEDULED_RUN;
+    return isAgreed ? run : last;
   }
 
   #stateOf(held: HeldCampaign): MemberStatus["state"] {

@@ -136,7 +136,7 @@ function approval({ status, pendingSeeds, mayRun, formToken }: CampaignPage, lan
 <p><a href="${partPath("seeds.txt", name, { pending: "on" })}">${t.download}</a></p>`;
   const form = html`<form method="post" action="${campaignPath(name)}">${formTokenField(formToken)}<input type="hidden" name="digest" value="${pending.digest}"><button name="action" value="approve">${t.approve}</button></form>`;
   return html`<section class="notice campaign-approval" aria-labelledby="approval"><h2 id="approval">${t.title}</h2>
-${pending.sites === 0 ? undefined : seeds}${widened.length === 0 ? undefined : html`<p>${t.terms}</p>${factRows(widened)}`}
+${pending.terms.includes("new-run") ? html`<p>${t.newRun}</p>` : undefined}${pending.sites === 0 ? undefined : seeds}${widened.length === 0 ? undefined : html`<p>${t.terms}</p>${factRows(widened)}`}
 ${mayRun ? form : html`<p>${t.administrators}</p>`}</section>`;
 }
 
