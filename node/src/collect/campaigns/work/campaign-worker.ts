@@ -8,6 +8,8 @@ import type { HeldCampaign } from "../definitions/interfaces.ts";
 import { CampaignError } from "../errors.ts";
 import type { MergedCampaign } from "../progress/merged-campaign.ts";
 import { dueRun, isStopped, mayEnterRun, nextDueMs } from "../progress/runs.ts";
+import { refusalOf } from "../progress/site-verdict.ts";
+import { isSilent, NetworkWatch } from "./network-watch.ts";
 import { crawlSettingsOf, ownTermsOf } from "./own-terms.ts";
 import type { WorkParts } from "./parts.ts";
 import { siteEntryOf } from "./site-entries.ts";
@@ -21,6 +23,7 @@ export interface WorkerParts extends WorkParts {
 
 /** A member that is reachable but does not acknowledge claims delays each by no more than this. */
 const SETTLE_MS = 10_000;
+const NO_NETWORK = "no site responds, so this archive tries again later: check its network, name server and proxy";
 const UNSCHEDULED_RUN = "its current run is not in its schedule: wait for the next one, or ask the owner to start it again";
 
 export class CampaignWorker {
@@ -29,6 +32,7 @@ export class CampaignWorker {
   readonly #jobs = new Map<string, SiteJob>();
   #run: number | undefined;
   #settleByMs = 0;
+  #network = new NetworkWatch();
   #obstacle: CrawlObstacle | undefined;
   /** Why it stays out of the current run. */
   #runProblem: string | undefined;
@@ -47,7 +51,8 @@ export class CampaignWorker {
   /** Why this archive cannot crawl, in English. */
   problemOf(held: HeldCampaign): string | undefined {
     const { problem } = this.#parts.contributions.destinationOf(held.name);
-    return problem ?? this.#runProblem ?? this.#reportProblem ?? (this.#obstacle && obstacleText(this.#obstacle));
+    const outage = this.#network.pausedUntilMs(this.#parts.nowMs()) === undefined ? undefined : NO_NETWORK;
+    return problem ?? this.#runProblem ?? this.#reportProblem ?? outage ?? (this.#obstacle && obstacleText(this.#obstacle));
   }
 
   /** Brings the claims up to date. @returns when it is due again without a change, epoch milliseconds */
@@ -56,6 +61,7 @@ export class CampaignWorker {
     const before = merged.get(this.#name);
     if (before === undefined || !reports.isCaughtUp(this.#name)) return undefined;
     this.#enterRun(before);
+    const pausedUntilMs = this.#network.pausedUntilMs(this.#parts.nowMs());
     const campaign = this.#publish(before);
     for (const [site, job] of this.#jobs) if (!this.#mayKeep(campaign, site, job)) this.#release(site);
     this.#settle();
@@ -64,7 +70,7 @@ export class CampaignWorker {
     if (firstKeptRun !== undefined) reports.keepFrom(this.#name, firstKeptRun);
     await this.#prepare(held, board, signal);
     if (this.#hasUnsettled()) return reports.isAcknowledged(this.#name) ? 0 : this.#settleByMs;
-    return readySinceMs === undefined ? undefined : nextDueMs(held.definition, readySinceMs);
+    return pausedUntilMs ?? (readySinceMs === undefined ? undefined : nextDueMs(held.definition, readySinceMs));
   }
 
   /** What the crawler is to do now. */
@@ -96,6 +102,8 @@ export class CampaignWorker {
     const hasNewObstacle = !isDeepStrictEqual(lasting, this.#obstacle);
     this.#obstacle = lasting;
     const current = run === String(this.#run) ? sites : [];
+    const hasReceived = ({ site, bytes }: SiteProgress) => bytes > (this.#jobs.get(site)?.claim.bytes ?? bytes);
+    if (current.some(hasReceived)) this.#network.responded(this.#parts.nowMs());
     const changed = current.filter((one) => this.#jobs.get(one.site)?.note(one));
     const ended = current.filter(({ state }) => state === "ended");
     if (ended.length > 0) await this.#finish(ended, Number(run), signal);
@@ -110,11 +118,12 @@ export class CampaignWorker {
   async #finish(ended: readonly SiteProgress[], run: number, signal: AbortSignal): Promise<void> {
     const { contributions, reports, merged, nowMs } = this.#parts;
     const { crawl, orders } = this.#listed ?? {};
+    const postponed = this.#postponed(ended);
     const hashes = new Set(ended.flatMap(({ files }) => files.map(({ hash }) => hash)));
     const held = await contributions.held(this.#name, [...hashes], signal);
     const entries = ended.flatMap((progress) => {
       const order = orders?.get(progress.site);
-      return order === undefined ? [] : siteEntryOf(progress, order, held, nowMs());
+      return order === undefined || postponed.has(progress.site) ? [] : siteEntryOf(progress, order, held, nowMs());
     });
     const telling = entries.filter(({ result, files }) => result !== "interrupted" || files.length > 0);
     if (telling.length > 0) await reports.append(this.#name, run, telling).catch((error) => this.#refused(error));
@@ -122,6 +131,16 @@ export class CampaignWorker {
     if (run !== this.#run) return;
     if (ended.some(({ result }) => result === "interrupted")) this.#reached = crawl?.settings.limits;
     for (const { site } of ended) this.#release(site);
+  }
+
+  /** Sites that were refused before say nothing about the network: a retry may consist of dead ones only. */
+  #postponed(ended: readonly SiteProgress[]): ReadonlySet<string> {
+    const { merged, nowMs } = this.#parts;
+    const silent = ended.filter(isSilent).flatMap(({ site }) => {
+      const before = merged.get(this.#name)?.board.verdictOf(site)?.outcome;
+      return before && refusalOf(before) ? [] : { site, claimedMs: this.#jobs.get(site)?.claim.at ?? nowMs() };
+    });
+    return this.#network.postpone(silent, nowMs());
   }
 
   /** A full log must not hold up other crawls. The other members take the sites. */
@@ -139,6 +158,7 @@ export class CampaignWorker {
     this.stop();
     this.#run = run;
     this.#reached = undefined;
+    this.#network = new NetworkWatch();
     this.#reportProblem = undefined;
     this.#settleByMs = nowMs() + SETTLE_MS;
     if (status?.run === run) for (const claim of status?.claims ?? []) this.#jobs.set(claim.site, new SiteJob(claim));
@@ -203,7 +223,7 @@ export class CampaignWorker {
     const count = Math.min(ownTermsOf(held).capacity - busy, REPORT_LIMITS.claims - this.#jobs.size);
     if (count <= 0) return;
     for (const site of board.queues.choose({ self: nodeId(), count, members, except: this.#jobs, random })) {
-      this.#jobs.set(site, new SiteJob({ site, at: nowMs(), pages: 0, bytes: 0 }));
+      this.#jobs.set(site, new SiteJob({ site, at: nowMs(), pages: 0, bytes: 0 }, this.#network.postponementsOf(site)));
     }
     this.#settleByMs = nowMs() + SETTLE_MS;
   }

@@ -14,6 +14,7 @@ export interface VersionedOrder {
 export class SiteJob {
   /** The other members know of the claim, and none has an earlier one. */
   isSettled = false;
+  readonly #postponements: number;
   #claim: Claim;
   #isStoring = false;
   #order: VersionedOrder | undefined;
@@ -21,8 +22,10 @@ export class SiteJob {
   #payloads: readonly HeldPayload[] | undefined;
   #fetching: AbortController | undefined;
 
-  constructor(claim: Claim) {
+  /** @param postponements - how often it has failed for lack of a network */
+  constructor(claim: Claim, postponements = 0) {
     this.#claim = claim;
+    this.#postponements = postponements;
   }
 
   get claim(): Claim {
@@ -54,7 +57,9 @@ export class SiteJob {
     const seeds = (await definitions.seedsOf(held.name, site, signal)).map(({ url }) => url);
     const since = held.sites.get(site)?.since ?? 0;
     const version = since > held.approved ? held.approved : held.definition.version;
-    const order = { site, seeds, browser: demand.browser, attempt: Math.max(demand.retrySince, demand.browserSince) };
+    const asked = Math.max(demand.retrySince, demand.browserSince);
+    const attempt = this.#postponements === 0 ? asked : `${asked} ${this.#postponements}`;
+    const order = { site, seeds, browser: demand.browser, attempt };
     this.#order = seeds.length === 0 ? undefined : { order, version };
     this.#orderedFor = held;
   }
