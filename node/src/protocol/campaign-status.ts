@@ -41,7 +41,9 @@ export const CampaignStatusSchema = Type.Object({
     Type.Object(
       {
         sites: Type.Integer({ minimum: 0, description: "Sites that are new or have new seeds." }),
-        terms: Type.Array(Type.String(), { description: "Names of the terms that became wider. `new-run`: the owner has started the campaign again." }),
+        terms: Type.Array(Type.String(), {
+          description: "Names of the terms that became wider. `new-run`: the owner has started the campaign again.",
+        }),
         approvedTerms: Type.Optional(Terms),
         digest: Digest,
       },

@@ -125,7 +125,10 @@ export const CrawlConfigSchema = Type.Object({
           Type.Integer({ minimum: 1, description: "Bytes received per host.", "x-absent": "no limit" }),
         ),
       },
-      { description: "Nothing more is fetched from a host that reached one of these.", "x-absent": "none; with `campaign`, 10,000 pages and 10 GiB" },
+      {
+        description: "Nothing more is fetched from a host that reached one of these.",
+        "x-absent": "none; with `campaign`, 10,000 pages and 10 GiB",
+      },
     ),
   ),
   exclude: Type.Optional(

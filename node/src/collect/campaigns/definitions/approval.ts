@@ -68,6 +68,7 @@ function findPending({ definition, local, sites }: StoredCampaign): PendingChang
   for (const { since } of sites.values()) if (since > approved) count += 1;
   if (definition.deleted === true || (count === 0 && definition.terms_since <= approved)) return undefined;
   const run = definition.started > approved ? (["new-run"] as const) : [];
-  const terms = approvedTerms === undefined ? (["scope"] as const) : [...widenedTerms(approvedTerms, definition.terms), ...run];
+  const terms =
+    approvedTerms === undefined ? (["scope"] as const) : [...widenedTerms(approvedTerms, definition.terms), ...run];
   return { sites: count, terms, ...(approvedTerms && { approvedTerms }), digest: digestOf(definition) };
 }

@@ -265,7 +265,11 @@ test("a participant follows the owner only into the runs that it has agreed to",
   const enters = (run: number, last: number | undefined, acceptsChanges = false) =>
     mayEnterRun(view().held.definition, run, { run: last, acceptsChanges }, clock.nowMs);
   expect([enters(scheduled, START), enters(invented, scheduled)]).toEqual([true, false]);
-  expect([enters(invented, undefined), enters(invented, invented), enters(invented, START, true)]).toEqual([true, true, true]);
+  expect([enters(invented, undefined), enters(invented, invented), enters(invented, START, true)]).toEqual([
+    true,
+    true,
+    true,
+  ]);
 });
 
 test("the remaining time follows the pace of the last sites, without a long pause", () => {

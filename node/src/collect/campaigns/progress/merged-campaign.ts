@@ -87,7 +87,9 @@ export class MergedCampaign {
     const { definition, ended } = this.#held;
     const isOpen = this.#run !== undefined && !isStopped(definition, this.#run);
     const blocked = isOpen ? this.board.tally.totals.blocked : 0;
-    return ended === undefined && mayBeginRun(this.#parts.nodeId(), this.members, blocked) ? this.idleSinceMs : undefined;
+    return ended === undefined && mayBeginRun(this.#parts.nodeId(), this.members, blocked)
+      ? this.idleSinceMs
+      : undefined;
   }
 
   get progress(): CampaignProgress {

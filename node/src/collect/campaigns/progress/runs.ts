@@ -55,7 +55,9 @@ export function dueRun(definition: RunTerms, endedMs: number | undefined, nowMs:
  */
 export function mayBeginRun(self: string, members: readonly Member[], blockedSites: number): boolean {
   if (blockedSites === 0 || members.every(({ state }) => state !== "silent")) return true;
-  return members.some(({ nodeId, state, capacity }) => nodeId === self && capacity > 0 && ["active", "limit"].includes(state));
+  return members.some(
+    ({ nodeId, state, capacity }) => nodeId === self && capacity > 0 && ["active", "limit"].includes(state),
+  );
 }
 
 /**

@@ -24,7 +24,8 @@ export interface WorkerParts extends WorkParts {
 /** A member that is reachable but does not acknowledge claims delays each by no more than this. */
 const SETTLE_MS = 10_000;
 const NO_NETWORK = "no site responds, so this archive tries again later: check its network, name server and proxy";
-const UNSCHEDULED_RUN = "its current run is not in its schedule: wait for the next one, or ask the owner to start it again";
+const UNSCHEDULED_RUN =
+  "its current run is not in its schedule: wait for the next one, or ask the owner to start it again";
 
 export class CampaignWorker {
   readonly #parts: WorkerParts;
@@ -52,7 +53,9 @@ export class CampaignWorker {
   problemOf(held: HeldCampaign): string | undefined {
     const { problem } = this.#parts.contributions.destinationOf(held.name);
     const outage = this.#network.pausedUntilMs(this.#parts.nowMs()) === undefined ? undefined : NO_NETWORK;
-    return problem ?? this.#runProblem ?? this.#reportProblem ?? outage ?? (this.#obstacle && obstacleText(this.#obstacle));
+    return (
+      problem ?? this.#runProblem ?? this.#reportProblem ?? outage ?? (this.#obstacle && obstacleText(this.#obstacle))
+    );
   }
 
   /** Brings the claims up to date. @returns when it is due again without a change, epoch milliseconds */

@@ -2,7 +2,8 @@
 import type { SiteProgress } from "../../crawl/sites/site-source.ts";
 
 /** Failures in which nothing came back, not even a refusal or the answer that a name does not exist. */
-const SILENCE = /EAI_AGAIN|ENETUNREACH|ENETDOWN|EHOSTUNREACH|EADDRNOTAVAIL|ETIMEDOUT|time(?:d )?out|in time|no connection to the proxy/i;
+const SILENCE =
+  /EAI_AGAIN|ENETUNREACH|ENETDOWN|EHOSTUNREACH|EADDRNOTAVAIL|ETIMEDOUT|time(?:d )?out|in time|no connection to the proxy/i;
 /** So many sites without a response, and no response from any other since they began, suggest an outage. */
 const OUTAGE_SITES = 3;
 /** The pause after each attempt. A site that is silent once more is reported, so that a list of dead sites ends too. */
@@ -40,7 +41,10 @@ export class NetworkWatch {
    * @param silent - sites that have just ended without a response
    * @returns those whose failure is not reported, and which are tried again
    */
-  postpone(silent: readonly { readonly site: string; readonly claimedMs: number }[], nowMs: number): ReadonlySet<string> {
+  postpone(
+    silent: readonly { readonly site: string; readonly claimedMs: number }[],
+    nowMs: number,
+  ): ReadonlySet<string> {
     const doubtful = silent.filter(({ claimedMs }) => claimedMs >= this.#respondedMs);
     this.#silentSites += doubtful.length;
     const open = doubtful.map(({ site }) => site).filter((site) => this.postponementsOf(site) < PAUSES_MS.length);

@@ -137,7 +137,8 @@ export const de: typeof en = {
     title: "Änderungen warten auf Zustimmung",
     sites: (amount) => `Neue Start-URLs auf ${sites(amount)}. Dieses Archiv crawlt sie erst, wenn Sie zustimmen.`,
     terms: "Der Eigentümer hat diese Bedingungen erweitert. Dieses Archiv crawlt nichts, bis Sie zustimmen.",
-    newRun: "Der Eigentümer hat einen neuen Lauf gestartet, in dem die Limits von Neuem gelten. Dieses Archiv crawlt nichts, bis Sie zustimmen.",
+    newRun:
+      "Der Eigentümer hat einen neuen Lauf gestartet, in dem die Limits von Neuem gelten. Dieses Archiv crawlt nichts, bis Sie zustimmen.",
     before: "Bisher zugestimmt:",
     download: "Die neuen Start-URLs herunterladen",
     approve: "Zustimmen",

@@ -146,7 +146,8 @@ export const en = {
     sites: (amount: number) =>
       `New start URLs on ${sites(amount)}. This archive does not crawl them until you approve.`,
     terms: "The owner has widened these terms. This archive crawls nothing until you approve.",
-    newRun: "The owner has started a new run, in which the limits apply anew. This archive crawls nothing until you approve.",
+    newRun:
+      "The owner has started a new run, in which the limits apply anew. This archive crawls nothing until you approve.",
     before: "Approved so far:",
     download: "Download the new start URLs",
     approve: "Approve",
