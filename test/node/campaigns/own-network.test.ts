@@ -1,6 +1,6 @@
-/** A participant whose way to the web is down. */
+/** A participant whose requests to the web get no response. */
 import { expect, test } from "vitest";
-import { DeclaredCampaign, SITE_NETWORK, startSites } from "../../testkit/campaign-archives.ts";
+import { DeclaredCampaign, holdPage, startSites } from "../../testkit/campaign-archives.ts";
 import { MirrorArchive } from "../../testkit/mirror-archives.ts";
 
 const FULL = { tags: "full", timeout: 480_000 };
@@ -9,18 +9,14 @@ test("a participant that reaches no site stops taking them, and crawls them when
   await using cleanUp = new AsyncDisposableStack();
   const { owner, partner } = await MirrorArchive.startAll(cleanUp, "owner", "partner");
   const sites = await startSites(cleanUp, 8);
-  const [stopped] = await startSites(cleanUp, 1);
-  await stopped?.[Symbol.asyncDispose]();
+  const releases = sites.map((site) => holdPage(site, "/robots.txt"));
   const campaign = new DeclaredCampaign(owner);
   await campaign.declare({ seeds: sites.map(({ seed }) => seed), campaign: { invite: [partner.id], capacity: 0 } });
-  await campaign.join(partner, { capacity: 4, networks: [SITE_NETWORK], proxy: { url: stopped?.url ?? "" } });
-  await partner.until("the pause", async () => {
-    const { participants } = await campaign.progress(partner);
-    return participants.some(({ state }) => state === "hindered");
-  });
+  await campaign.join(partner, { capacity: 4 });
+  await partner.until("the last attempt", async () => sites.some(({ asked }) => asked.length === 3));
+  await campaign.untilMembers(partner, [partner], "hindered");
+  for (const release of releases) release();
   const { refused } = (await campaign.progress(partner)).totals;
   expect(refused).toBeLessThan(3);
-
-  await campaign.join(partner, { capacity: 4 });
   await campaign.until([owner], { done: 8 - refused, refused }, { state: "complete" });
 });
