@@ -23,6 +23,8 @@ const DELIMITERS = ["\t", ";", ",", "|"];
 const SAMPLE = { chars: 256 * 1024, rows: 200 };
 /** As in spreadsheets. The rest of a row stays in its last cell. */
 const MAX_CELLS = 16_384;
+/** Surrounds a list that was copied from Markdown or a chat. */
+const CODE_FENCE = /^```\w*$/;
 const URL_COLUMN =
   /(?<!\p{L})(?:ur[li]|link|seed|(?:web ?)?site|webseite|homepage|(?:web|internet)?add?resse?|domain|host)(?:s|n|es)?(?!\p{L})/iu;
 
@@ -31,7 +33,8 @@ export function* rowsOf(text: string, delimiter: string | undefined): Generator<
   for (let at = 0, line = 1; at < text.length; ) {
     const first = text.slice(at, lineEnd(text, at)).trim();
     // A column may be named `#`.
-    const isComment = first.startsWith("#") && (delimiter === undefined || first[1] !== delimiter);
+    const isComment =
+      CODE_FENCE.test(first) || (first.startsWith("#") && (delimiter === undefined || first[1] !== delimiter));
     const { cells, end } = cellsAt(text, at, isComment ? undefined : delimiter);
     const row = text.slice(at, end);
     if (!isComment && cells.some((cell) => cell !== "")) yield { line, text: row.trim(), cells };

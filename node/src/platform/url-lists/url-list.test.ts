@@ -17,6 +17,7 @@ test.each([
   ["prose", `See ${A}, and also ${B}.`],
   ["bullets", `1. ${A}\n• ${B}`],
   ["Markdown", `- [Town hall](${A})\n- [${B}](${B})`],
+  ["a code fence", `\`\`\`csv\nurl,title\n${A},Hall\n${B},Library\n\`\`\``],
   ["invisible characters", `\u200b${A}\u00a0\n\ufeff${B}#top`],
   ["mistyped schemes", "https//example.org/a\nhttp://HTTPS://EXAMPLE.NET/b"],
   ["a header", `URL\n${A}\n${B}`],
@@ -53,6 +54,10 @@ test.each([
 test("spaces belong to a URL in quotes, in a file name, and in a field for one URL", () => {
   expect(urlsOf(`${A} report.pdf\n"${B} c"`)).toEqual([`${A}%20report.pdf`, `${B}%20c`]);
   expect(readUrlFields([`${A} b,`, `${A}, “${B}”`]).urls.map(asWritten)).toEqual([`${A}%20b,`, A, B]);
+});
+
+test.each(["bu\u0308cher.example.org", "भारत.भारत", "ที่นี่.ไทย"])("the host %s may have combining marks", (host) => {
+  expect(urlsOf(host)).toEqual([`${new URL(`https://${host}`).host}/`]);
 });
 
 test("a missing scheme is noted", () => {

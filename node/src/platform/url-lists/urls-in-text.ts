@@ -27,7 +27,7 @@ const MAX_WORD_CHARS = 2 * MAX_URL_CHARS;
 const SCHEME = /(?<![a-z\d])(?:https?:\/\/(?=https?:\/))?(https?)(?::[/\\]{1,3}|\/\/)/i;
 const OTHER_SCHEME = /^(?:[a-z][a-z\d+-]*:\/\/|(?:mailto|tel|javascript|data|about|place|urn|file):\S)/i;
 const HOST =
-  /^(?:\/\/)?((?:[\p{L}\p{N}_-]+\.)+\p{L}[\p{L}\p{N}-]+|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]+\]|localhost|\p{L}[\w-]*(?=:\d))\.?(?::\d{1,5})?(?:[/?#]|$)/iu;
+  /^(?:\/\/)?((?:[\p{L}\p{M}\p{N}_-]+\.)+\p{L}[\p{L}\p{M}\p{N}-]+|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]+\]|localhost|\p{L}[\w-]*(?=:\d))\.?(?::\d{1,5})?(?:[/?#]|$)/iu;
 const FILE_NAME =
   /\.(?:pdf|docx?|xlsx?|pptx?|od[tsp]|rtf|txt|csv|xml|json|s?html?|php|aspx?|jpe?g|png|gif|mp[34]|zip)$/i;
 const BULLET = /^(?:[-*+•·–—>,;|]+|\(?\d{1,6}[.):]?|\[[ x]?\]?|\])$/i;
