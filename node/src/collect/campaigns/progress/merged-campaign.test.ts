@@ -118,6 +118,14 @@ test("a site is no longer done when the owner has lost its files", () => {
   expect(states()).toEqual(["waiting", "waiting"]);
 });
 
+test("the basis of a size estimate leaves out sites that are being crawled", () => {
+  const campaign = campaignOf(["one", "two"]);
+  campaign.status(A, { claims: [{ ...claim("two"), pages: 50, bytes: 900 }] });
+  campaign.finish(A, "one");
+  expect(campaign.view().progress.totals.pages).toBe(53);
+  expect(campaign.view().board.tally.finished).toEqual({ sites: 1, pages: 3, bytes: 100 });
+});
+
 test("new seeds, retries and assignments reopen only the sites that they concern", () => {
   const sites = ["clean", "extended", "flawed", "refused"];
   const campaign = campaignOf(sites);

@@ -75,9 +75,14 @@ export class MergedCampaigns implements CampaignViews, CampaignFiles {
 
   /** The finished sites of the run that has the most. */
   readonly measured = (name: string): Measured | undefined => {
-    const progress = this.progress(name);
-    const runs = progress === undefined ? [] : [progress, ...progress.earlierRuns];
-    const all = runs.map(({ totals: { done, stored, pages, bytes } }) => ({ sites: done + stored, pages, bytes }));
+    const campaign = this.get(name);
+    if (campaign === undefined) return undefined;
+    const earlier = campaign.progress.earlierRuns.map(({ totals: { done, stored, pages, bytes } }) => ({
+      sites: done + stored,
+      pages,
+      bytes,
+    }));
+    const all = [campaign.board.tally.finished, ...earlier];
     return all.filter(({ sites }) => sites > 0).sort((one, other) => other.sites - one.sites)[0];
   };
 

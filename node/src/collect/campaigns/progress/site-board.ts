@@ -32,7 +32,7 @@ export class SiteBoard {
     this.#judgeAll();
   }
 
-  get tally(): Pick<Tally, "totals" | "of"> {
+  get tally(): Pick<Tally, "totals" | "finished" | "of"> {
     return this.#tally;
   }
 

@@ -6,6 +6,7 @@ export type CrawlerTotals = Pick<CampaignParticipant, "crawling" | "sites" | "re
 
 const NO_WORK: CrawlerTotals = { crawling: 0, sites: 0, refused: 0, pages: 0, bytes: 0 };
 const COUNTED_AS = { crawling: "crawling", stored: "sites", done: "sites", refused: "refused" } as const;
+const FINISHED: ReadonlySet<Verdict["state"]> = new Set(["stored", "done"]);
 /** Beyond any real site. A member that reports more cannot spoil the sums with a few sites. */
 const MAX_PER_SITE = { count: 2 ** 32, bytes: 2 ** 43 };
 const count = (reported = 0): number => Math.min(reported, MAX_PER_SITE.count);
@@ -22,12 +23,18 @@ export function figuresOf({ claim, outcome }: Verdict): Pick<CampaignTotals, "pa
 export class Tally {
   readonly #states = { waiting: 0, blocked: 0, crawling: 0, stored: 0, done: 0, refused: 0 };
   readonly #sums = { sites: 0, pages: 0, bytes: 0, failed: 0 };
+  readonly #finished = { pages: 0, bytes: 0 };
   readonly #problems = new Map<string, number>();
   readonly #crawlers = new Map<string, CrawlerTotals>();
 
   get totals(): CampaignTotals {
     const problems = [...this.#problems].filter(([, urls]) => urls > 0).sort(([a], [b]) => (a < b ? -1 : 1));
     return { ...this.#sums, ...this.#states, problems: Object.fromEntries(problems) };
+  }
+
+  /** Of the sites that are stored or done. `totals` also has the pages of those that are being crawled. */
+  get finished(): Pick<CampaignTotals, "sites" | "pages" | "bytes"> {
+    return { sites: this.#states.stored + this.#states.done, ...this.#finished };
   }
 
   of(crawler: string): CrawlerTotals {
@@ -44,7 +51,7 @@ export class Tally {
     const own = this.#crawlers.get(crawler) ?? { ...NO_WORK };
     this.#crawlers.set(crawler, own);
     if (state !== "waiting" && state !== "blocked") own[COUNTED_AS[state]] += sign;
-    for (const sums of [own, this.#sums]) {
+    for (const sums of FINISHED.has(state) ? [own, this.#sums, this.#finished] : [own, this.#sums]) {
       sums.pages += sign * pages;
       sums.bytes += sign * bytes;
     }
