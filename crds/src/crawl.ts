@@ -128,7 +128,7 @@ const join = object(
     },
     optional: {
       acceptChanges: boolean({
-        description: "Accepts new sites and a wider scope in advance.",
+        description: "Accepts new sites, further runs and a wider scope in advance.",
         absent: "They need the approval of an administrator of the archive.",
       }),
       privateNetworks: boolean({

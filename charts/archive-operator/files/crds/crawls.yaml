@@ -466,7 +466,7 @@ spec:
                       description: Name of the campaign at its owner.
                     acceptChanges:
                       type: boolean
-                      description: "Accepts new sites and a wider scope in advance. Absent: They need the approval of an administrator of the archive."
+                      description: "Accepts new sites, further runs and a wider scope in advance. Absent: They need the approval of an administrator of the archive."
                     privateNetworks:
                       type: boolean
                       description: "Also fetches sites in `spec.allowInCrawls.networks` of the ArchiveNodes. The owner chooses the seeds and gets the files, so it can then read those networks. Absent: Only public addresses."

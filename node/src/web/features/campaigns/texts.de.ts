@@ -204,7 +204,7 @@ export const de: typeof en = {
     limitsHint:
       "Erreicht dieses Archiv in einem Lauf ein Limit, übernimmt es keine weiteren Websites. Leer: das der Kampagne.",
     takesBrowser: "Websites übernehmen, die einen Browser benötigen, falls dieses Archiv einen hat",
-    acceptChanges: "Neuen Start-URLs und einem größeren Umfang im Voraus zustimmen",
+    acceptChanges: "Neuen Start-URLs, weiteren Läufen und einem größeren Umfang im Voraus zustimmen",
     keepAll: "Alle Dateien der Sammlung kopieren, nicht nur den Anteil dieses Archivs",
     suspend: "Aussetzen: vorerst nichts crawlen",
     networks: "Private Netzwerke, die gecrawlt werden dürfen",

@@ -211,7 +211,7 @@ export const en = {
     examples: "The first start URLs",
     limitsHint: "This archive takes no more sites in a run when it reaches a limit. Empty: that of the campaign.",
     takesBrowser: "Take sites that need a browser, if this archive has one",
-    acceptChanges: "Approve new start URLs and a wider scope in advance",
+    acceptChanges: "Approve new start URLs, further runs and a wider scope in advance",
     keepAll: "Copy all files of the collection, not only this archive's share",
     suspend: "Suspend: crawl nothing for now",
     networks: "Private networks that may be crawled",
