@@ -156,6 +156,7 @@ function policyProblem(
   const onDisk = [...files.keys()].filter((file) => isIntact(all, { at, collection: "news", file })).length;
   const isHeldRight = (row?.held ?? -1) >= held && (row?.held ?? 0) <= onDisk;
   const isMissingRight = String(row?.missing.map(({ hash }) => hash).toSorted()) === String(hashes);
-  const isRight = isHeldRight && isMissingRight && row?.problem === undefined;
-  return isRight ? undefined : `${held} are held, and [${missing.join()}] are missing`;
+  const isStopped = missing.length > 0 && model.widensAccess(from, at);
+  const isRight = isHeldRight && isMissingRight && isStopped === (row?.problem !== undefined);
+  return isRight ? undefined : `${held} are held, [${missing.join()}] are missing, and "stopped" is ${isStopped}`;
 }

@@ -78,8 +78,13 @@ export class Model {
     const { own } = this.of(to);
     const isWiderThan = ({ access }: CollectionState) => LEVELS.indexOf(target.access) < LEVELS.indexOf(access);
     const isRestrictedHere = own.mustHold.has(file) && (isWiderThan(own) || own.withWithdrawnPage.has(file));
-    const wouldOpen = isWiderThan(source) || isRestrictedHere || own.withdrawn.has(file);
+    const wouldOpen = this.widensAccess(from, to) || isRestrictedHere || own.withdrawn.has(file);
     return this.arePeers(from, to) && isOffered && !wouldOpen && !target.withdrawn.has(file);
+  }
+
+  /** Whether copies would be open to more readers than at their source. */
+  widensAccess(from: number, to: number): boolean {
+    return LEVELS.indexOf(this.of(to).news.access) < LEVELS.indexOf(this.of(from).news.access);
   }
 
   /** Whether the rules of a collection let this audience of its archive read the page. */
