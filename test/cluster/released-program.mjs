@@ -8,8 +8,8 @@ import { once } from "./once.mjs";
 
 /** The release from which `npm test` upgrades. */
 export const LAST_RELEASE = "d9011c4e";
-/** These run their sources. Later releases run a bundle. */
-export const UNBUNDLED = new Set(["99d930e", "6c026ec4"]);
+/** These run their sources. Later commits run a bundle. */
+export const UNBUNDLED = new Set(["99d930e", "70ca40c", "6c026ec4"]);
 /** Some of their lock files lack packages for other machines, which `npm ci` refuses. */
 const INSTALL = ["install", "--no-save", "--ignore-scripts", "--no-audit", "--no-fund"];
 
