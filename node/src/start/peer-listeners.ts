@@ -24,7 +24,7 @@ import type { PublicListener } from "../web/kept-ports.ts";
 import { publicListener } from "../web/kept-ports.ts";
 import { Listener } from "../web/listener.ts";
 import { createArchiveApp, type PublicAppOptions } from "../web/public-app.ts";
-import type { RecognisedCallers } from "../web/requests/authenticate.ts";
+import { type RecognisedCallers, recognisePeer } from "../web/requests/authenticate.ts";
 import type { ClientCertificates } from "../web/requests/client-certificates.ts";
 import { InnerConnections } from "../web/tunnels/inner-connections.ts";
 import { createTunnelMetrics } from "../web/tunnels/metrics.ts";
@@ -79,7 +79,7 @@ export async function createPeerListeners(
 ): Promise<PeerListeners> {
   const { listen } = parts.loaded.config;
   const recognise: ClientCertificates["recognise"] = (request, caller) => {
-    recognised.set(request, caller);
+    recognisePeer(recognised, request, caller);
     parts.peers.sessions.remember(caller.nodeId, request.raw.socket);
   };
   const options = {

@@ -1,6 +1,6 @@
 import fastify from "fastify";
 import { expect, test } from "vitest";
-import { createAuthentication } from "./authenticate.ts";
+import { createAuthentication, type RecognisedCallers, recognisePeer } from "./authenticate.ts";
 
 const READER = "192.0.2.7";
 
@@ -23,3 +23,19 @@ test("the address of a reader counts only where DNS rebinding is impossible", as
   expect(await addressWith(forwarded)).toBeUndefined();
   expect(await addressWith({ ...forwarded, "x-forwarded-proto": "https" })).toBe(READER);
 });
+
+test.each(["session", "certificate"])(
+  "a policy's request is marked as such when a %s identifies the peer",
+  async (means) => {
+    await using app = fastify();
+    const peer = { kind: "peer", nodeId: "a".repeat(64), isTrusted: true } as const;
+    const known: RecognisedCallers = new WeakMap();
+    const callerOf = createAuthentication({ holderOf: () => undefined, peerOf: () => peer }, known);
+    app.get("/", async (request) => {
+      if (means === "certificate") recognisePeer(known, request, peer);
+      return callerOf(request);
+    });
+    const headers = { "asfp-copy-access": "Public", ...(means === "session" && { authorization: "ASFP token" }) };
+    expect((await app.inject({ url: "/", headers })).json()).toEqual({ ...peer, policyCopy: "public" });
+  },
+);

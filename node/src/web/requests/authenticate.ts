@@ -24,6 +24,11 @@ export type CallerOf = (request: FastifyRequest) => Caller;
 /** Callers that were authenticated by other means than `Authorization`. */
 export type RecognisedCallers = WeakMap<FastifyRequest, Caller>;
 
+/** Records a peer that a certificate or a signature has identified. */
+export function recognisePeer(known: RecognisedCallers, request: FastifyRequest, peer: PeerCaller): void {
+  known.set(request, withPolicyCopy(peer, request.headers[COPY_ACCESS_HEADER]));
+}
+
 export interface Credentials {
   /** The holder of this token; `undefined` if it is not a token of this archive. */
   readonly holderOf: (offered: string) => TokenCaller | undefined;
