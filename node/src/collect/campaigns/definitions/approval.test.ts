@@ -2,7 +2,7 @@ import Value from "typebox/value";
 import { expect, test } from "vitest";
 import { type CampaignDefinition, isApproved, SignedDefinitionSchema } from "../../../protocol/campaign.ts";
 import { isValidLine } from "../../../protocol/campaign-seeds.ts";
-import { approvalOf, carriedApproval } from "./approval.ts";
+import { approvalOf, carriedApproval, digestOf } from "./approval.ts";
 
 const TERMS = {
   collection: "web",
@@ -31,6 +31,12 @@ test.each([
 ])("the approved version after %s", async (_name, next, approved) => {
   const before = { definition: definition(1, OLD), local: approvalOf(definition(1, OLD)) };
   expect((await carriedApproval(before, next, async (block) => block)).approved).toBe(approved);
+});
+
+test("the approval of one run does not cover a later one", () => {
+  const digestAt = (version: number, started: number) => digestOf(definition(version, OLD, { started }));
+  expect(digestAt(3, 2)).toBe(digestAt(2, 2));
+  expect(digestAt(3, 3)).not.toBe(digestAt(2, 2));
 });
 
 test("no valid definition is approved at a participant that has lost its approval", () => {

@@ -11,8 +11,8 @@ import type { PendingChanges } from "../campaign-service.ts";
 import type { LocalState, StoredCampaign } from "./definition-store.ts";
 
 /** Identifies what a person approves. */
-export const digestOf = ({ id, terms, seeds }: CampaignDefinition): string =>
-  hash("sha256", canonicalJson({ id, terms, blocks: seeds.blocks }));
+export const digestOf = ({ id, terms, seeds, started }: CampaignDefinition): string =>
+  hash("sha256", canonicalJson({ id, terms, blocks: seeds.blocks, started }));
 
 export const approvalOf = ({ version, terms }: CampaignDefinition): LocalState => ({
   approved: version,
