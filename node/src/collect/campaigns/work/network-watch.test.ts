@@ -33,5 +33,10 @@ test("when no site responds, the pauses grow, and sites that stay silent are rep
     nowMs = untilMs;
   }
   expect(pausesMs).toEqual([10_000, 30_000, 90_000, 270_000, 810_000]);
-  expect(watch.postpone(claimedAt(nowMs, "a", "new"), nowMs)).toEqual(new Set(["new"]));
+  expect([watch.postpone(claimedAt(nowMs, "d", "e", "f"), nowMs).size, watch.pausedUntilMs(nowMs)]).toEqual([
+    0,
+    undefined,
+  ]);
+  watch.responded(nowMs);
+  expect(watch.postpone(claimedAt(nowMs, "a", "g", "h"), nowMs)).toEqual(new Set(["g", "h"]));
 });

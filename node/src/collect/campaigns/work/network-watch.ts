@@ -6,9 +6,8 @@ const SILENCE =
   /EAI_AGAIN|ENETUNREACH|ENETDOWN|EHOSTUNREACH|EADDRNOTAVAIL|ETIMEDOUT|time(?:d )?out|in time|no connection to the proxy/i;
 /** So many sites without a response, and no response from any other since they began, suggest an outage. */
 const OUTAGE_SITES = 3;
-/** The pause after each attempt. A site that is silent once more is reported, so that a list of dead sites ends too. */
+/** The pause after each attempt. After the last, silent sites are reported, so that a list of dead sites ends too. */
 const PAUSES_MS = [10_000, 30_000, 90_000, 270_000, 810_000] as const;
-const LONGEST_PAUSE_MS = Math.max(...PAUSES_MS);
 
 export const isSilent = ({ result, bytes, detail = "" }: Pick<SiteProgress, "result" | "bytes" | "detail">): boolean =>
   result === "unreachable" && bytes === 0 && SILENCE.test(detail);
@@ -49,11 +48,13 @@ export class NetworkWatch {
     this.#silentSites += doubtful.length;
     const open = doubtful.map(({ site }) => site).filter((site) => this.postponementsOf(site) < PAUSES_MS.length);
     if (this.#silentSites < OUTAGE_SITES || open.length === 0) return new Set();
-    for (const site of open) this.#postponements.set(site, this.postponementsOf(site) + 1);
     if (this.pausedUntilMs(nowMs) === undefined) {
-      this.#pausedUntilMs = nowMs + (PAUSES_MS[this.#pauses] ?? LONGEST_PAUSE_MS);
+      const pauseMs = PAUSES_MS[this.#pauses];
+      if (pauseMs === undefined) return new Set();
+      this.#pausedUntilMs = nowMs + pauseMs;
       this.#pauses += 1;
     }
+    for (const site of open) this.#postponements.set(site, this.postponementsOf(site) + 1);
     return new Set(open);
   }
 }
