@@ -12,7 +12,8 @@ const ArchiveSchema = Type.Object({
   name: Type.String(),
   trust: Type.Enum(["self", "trusted", "untrusted"]),
   state: Type.Enum([...ARCHIVE_STATES], {
-    description: "`start-pages`: it cannot summarise sites, so only the listed addresses were looked up",
+    description:
+      "`start-pages`: it cannot summarise sites and has no CDX server, so only the listed addresses were looked up",
   }),
   answered: count("Sites for which it has answered"),
   held: count("Sites of which it has pages"),
