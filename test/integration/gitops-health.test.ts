@@ -1,5 +1,5 @@
 /** The health that Argo CD and Flux compute for objects of all kinds, with the status that the operator wrote. */
-import type { KindName } from "@archivestream/crds";
+import { API_VERSION, type KindName } from "@archivestream/crds";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compiledProgram } from "../cluster/go-programs.mjs";
 import { output } from "../run/command.mjs";
@@ -7,6 +7,8 @@ import { type ArgoHealth, startArgoHealth } from "../testkit/argo-health.ts";
 import { federationObjects } from "../testkit/federation-objects.ts";
 import { reportHealthy } from "../testkit/healthy-federation.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator-env.ts";
+import { put } from "../testkit/operator-installation.ts";
+import type { RunningOperator } from "../testkit/running-operator.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
 const DEADLINE = { deadlineMs: 90_000 };
@@ -20,7 +22,23 @@ const STATES = [
   { name: "progressing", argo: "Progressing", flux: "InProgress" },
   { name: "failed", argo: "Degraded", flux: "Failed" },
 ] as const;
-const CASES = KINDS.flatMap((kind) => STATES.map((state) => ({ kind, ...state })));
+const CRAWL_STATES = [
+  { name: "unseen", argo: "Progressing", flux: "InProgress" },
+  { name: "running", argo: "Progressing", flux: "Current" },
+  { name: "complete", argo: "Healthy", flux: "Current" },
+  { name: "failed", argo: "Degraded", flux: "Failed" },
+  { name: "refused", argo: "Degraded", flux: "Failed" },
+] as const;
+const CASES = [
+  ...KINDS.flatMap((kind) => STATES.map((state) => ({ kind, ...state }))),
+  ...CRAWL_STATES.map((state) => ({ kind: "Crawl", ...state })),
+];
+/** What the pod reports of each Crawl, and the condition that results. */
+const CRAWL_REPORTS = [
+  ["running", { phase: "Running", pages: 3 }, "Ready"],
+  ["complete", { phase: "Complete", result: "Finished", pages: 7 }, "Complete"],
+  ["failed", { phase: "Failed", result: "NothingCaptured", pages: 0 }, "Failed"],
+] as const;
 
 const cleanUp = new AsyncDisposableStack();
 const objects = new Map<string, object>();
@@ -38,18 +56,52 @@ async function record(kind: KindName, name: string, reason: RegExp): Promise<voi
   objects.set(`${kind}/${name}`, await waitUntil(`${kind} ${name}`, reached, DEADLINE));
 }
 
+async function createCrawl(name: string, collection: string): Promise<void> {
+  const spec = { nodes: [{ name: "ready" }], collection, seeds: ["https://example.org/"] };
+  const crawl = { apiVersion: API_VERSION, kind: "Crawl", metadata: { namespace: world.namespace, name }, spec };
+  await put(world.admin, crawl, world.signal);
+}
+
+/** Keeps the Crawl as it is when this condition is true. */
+async function recordCrawl(name: string, type: string): Promise<void> {
+  const reached = async () => {
+    const object = await world.get("Crawl", name);
+    const { status } = object as { status?: { conditions?: readonly { type: string; status: string }[] } };
+    if (status?.conditions?.find((one) => one.type === type)?.status !== "True")
+      throw new Error(JSON.stringify(status));
+    return object;
+  };
+  objects.set(`Crawl/${name}`, await waitUntil(`Crawl ${name}`, reached, DEADLINE));
+}
+
+async function recordCrawls(standIn: RunningOperator["standIn"]): Promise<void> {
+  standIn.crawls = ({ crawlVersions = {} }) => ({
+    crawls: Object.entries(crawlVersions).map(([name, version]) => {
+      const [, report] = CRAWL_REPORTS.find(([state]) => name.includes(state)) ?? CRAWL_REPORTS[0];
+      return { name, version, bytes: 0, failures: 0, ...report };
+    }),
+  });
+  for (const [name] of CRAWL_REPORTS) await createCrawl(name, "news");
+  await createCrawl("refused", "maps");
+  for (const [name, , type] of CRAWL_REPORTS) await recordCrawl(name, type);
+  await recordCrawl("refused", "Stalled");
+}
+
 beforeAll(async () => {
   world = cleanUp.use(await operatorEnv({ namespace: freshName("health"), ...DEADLINE }));
   const federation = federationObjects(world);
   const everywhere = { nodeSelector: {}, peerSelector: {}, interval: "10m" };
-  await world.create("ready");
+  await world.create("ready", { allowInCrawls: { collections: ["news"] } });
   await federation.peer("ready", { nodeID: "a".repeat(64), endpoints: ENDPOINTS });
   await federation.policy("ready", everywhere);
   for (const kind of KINDS) objects.set(`${kind}/unseen`, (await world.get(kind, "ready")) ?? {});
+  await createCrawl("unseen", "news");
+  objects.set("Crawl/unseen", (await world.get("Crawl", "unseen")) ?? {});
 
   const { standIn } = await world.startOperator();
   reportHealthy(standIn);
   for (const kind of KINDS) await record(kind, "ready", /^Ready$/);
+  await recordCrawls(standIn);
 
   standIn.held.add(`${world.namespace}/progressing-0`);
   await world.create("progressing");
@@ -74,9 +126,6 @@ describe("Argo CD", () => {
 
   test.each([
     [{}, ["Reconciling"], "Progressing"],
-    [{}, ["Ready"], "Progressing"],
-    [{}, ["Ready", "Complete"], "Healthy"],
-    [{}, ["Ready", "Failed", "Stalled"], "Degraded"],
     [{ suspend: true }, ["Ready", "Suspended"], "Suspended"],
     [{ schedule: "@daily" }, ["Ready"], "Healthy"],
     [{ join: { campaign: "news" } }, ["Ready"], "Healthy"],
