@@ -57,6 +57,12 @@ export interface CaptureRoutesOptions {
   readonly headerBudgetBytes?: number;
   /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
   readonly deadlineMs: number;
+  /** Tells the quality check what a replayed page requested. `status` is the recorded one; absent: no capture. */
+  readonly onLookup?: (lookup: {
+    readonly method: string;
+    readonly url: string;
+    readonly status?: number | undefined;
+  }) => void;
 }
 
 export const CAPTURE_PATH = "/:collection/:stamp/*";
@@ -201,6 +207,7 @@ async function sendCapture(
     return shown && pages.browsable(shown, { collection: view.name, purpose, pathPrefix }, signal);
   };
   const capture = await open();
+  options.onLookup?.({ method: request.method, url, status: capture?.status });
   const isIncomplete = reportHolders(reply, captures, view);
   if (capture === undefined) {
     if (use === "page") return sendMissingPage(reply, { collection, timestamp, url, isIncomplete });

@@ -237,6 +237,7 @@ async function sendPart(
     );
   };
   const capture = await open();
+  options.onLookup?.({ method: request.method, url, status: capture?.status });
   reply.header("cache-control", "no-store");
   if (capture === undefined) {
     return sendMissing(reply, { site, space, url, isPage }, reportHolders(reply, options.captures, view));
@@ -267,6 +268,7 @@ async function sendWithoutWorker(
   const wanted = { url, timestamp: site.timestamp, use: "resource" } as const;
   const open = () => findRequestedCapture(options, view, wanted, deadlineSignal(request, options.deadlineMs));
   const capture = await open();
+  options.onLookup?.({ method: request.method, url, status: capture?.status });
   const type = capture && fieldOf(bodyHeaders(capture), "content-type");
   if (capture === undefined || (isDocument && !HARMLESS_DOCUMENT.test(type ?? ""))) {
     await capture?.[Symbol.asyncDispose]();
