@@ -14,6 +14,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   warc: () => import("./warc.ts"),
   ingest: () => import("./ingest.ts"),
   crawl: () => import("./crawl.ts"),
+  fidelity: () => import("./fidelity.ts"),
   cdx: () => import("./cdx.ts"),
   federation: () => import("./federation.ts"),
   "federated-search": () => import("./federation/federated-search.ts"),

@@ -1,0 +1,48 @@
+/** Crawls a site with a browser, with the calls of `archive-node crawl`, and downloads the WARC files. */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { callRunningNode } from "../../../node/src/start/control/control-client.ts";
+import { startArchiveNode } from "../../testkit/archive-node-process.ts";
+import { DEFAULT_COLLECTION, NodeArchive } from "../../testkit/uploads.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import type { Site } from "./sites/site.ts";
+
+export interface Crawled {
+  /** Of the start page's capture. */
+  readonly timestamp: string;
+  readonly pages: number;
+  readonly failed: number;
+  readonly bytes: number;
+  readonly seconds: number;
+}
+
+const LONGEST_MS = 30 * 60_000;
+
+/** @param ca - of the site's certificate. @param folder - for the WARC files and the node's log */
+export async function crawlSite(site: Site, ca: string, folder: string): Promise<Crawled> {
+  const caFile = join(folder, "ca.pem");
+  await writeFile(caFile, ca);
+  // A node for each crawl: afterwards it would spend processor time on comparing the pages.
+  await using node = await startArchiveNode({ web: true, env: { ARCHIVE_CA_FILE: caFile } });
+  await using _log = { [Symbol.asyncDispose]: () => writeFile(join(folder, "node.log"), node.log()) };
+  const begunMs = performance.now();
+  const limits = { pages: site.pageLimit };
+  const crawl = { seed: site.startUrl, scope: "Host", browser: true, limits, delayMs: 0, perHost: 2 } as const;
+  const id = (await callRunningNode(node.dataDir, "crawl-start", crawl))?.result ?? "";
+  const ended = async () => {
+    const status = (await callRunningNode(node.dataDir, "crawl-status", { id }))?.result;
+    return status?.isOver === true && status;
+  };
+  const status = await waitUntil("the end of the crawl", ended, { deadlineMs: LONGEST_MS, everyMs: 500 });
+  const { timestamp, pages, failed, bytes } = status;
+  if (timestamp === undefined) throw new Error(`the start page was not captured: ${JSON.stringify(status)}`);
+  const seconds = (performance.now() - begunMs) / 1_000;
+  await using archive = new NodeArchive(node);
+  for (const hash of await archive.hashes()) {
+    const url = `${node.webUrl}/api/v1/collections/${DEFAULT_COLLECTION}/warcs/${hash}/content`;
+    const file = await fetch(url, { headers: { authorization: `Bearer ${node.token}` } });
+    if (!file.ok) throw new Error(`${url}: ${file.status}`);
+    await writeFile(join(folder, `${hash.slice(0, 12)}.warc.gz`), await file.bytes());
+  }
+  return { timestamp, pages, failed, bytes, seconds };
+}

@@ -1,0 +1,177 @@
+/** Uses a site as a reader does, live or replayed, and notes what the browser shows and what goes wrong. */
+import { availableParallelism, loadavg } from "node:os";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import type { Browser, BrowserContext, Frame, Page, Request } from "playwright-core";
+import { messageOf } from "../../../node/src/contract/coded-error.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import type { Site } from "./sites/site.ts";
+
+export interface Attempt {
+  readonly name: string;
+  /** Absent if it worked. */
+  readonly failure?: string;
+  /** Failed requests and errors of scripts meanwhile. */
+  readonly problems: readonly string[];
+}
+
+export interface Observation {
+  /** Opening the start page, until its main content is there. */
+  readonly start: Attempt;
+  /** Of the start page. */
+  readonly text: string;
+  /** Not tried without the main content. */
+  readonly actions: readonly Attempt[];
+  /** URLs that the browser requested from hosts that were switched off or never existed. */
+  readonly escaped: readonly string[];
+}
+
+export interface Entrance {
+  readonly url: string;
+  /** The first frame that passes shows the site. */
+  readonly isPage: (frame: Frame) => boolean;
+}
+
+export const START_SCREENSHOT = "start.png";
+
+/** Not the crawler's, as a reader's window is not. */
+const VIEWPORT = { width: 1280, height: 800 };
+const WAIT = { calmMs: 15_000, longestMs: 90_000 };
+/** Actions may set longer timeouts themselves, and a page that hangs ignores all of them. */
+const LONGEST_ATTEMPT_MS = 10 * 60_000;
+const SETTLED_INTERVAL_MS = 400;
+const MAX_PROBLEMS = 100;
+const MAX_MESSAGE_LENGTH = 400;
+
+/** Only failures wait this long. It grows with the load, so that a busy machine gives the same verdicts. */
+function timeoutMs(): number {
+  const [load = 0] = loadavg();
+  return Math.round(Math.min(WAIT.longestMs, WAIT.calmMs * Math.max(1, load / availableParallelism())));
+}
+
+/** @param folder - for a screenshot of the start page, and one after each action */
+export async function observe(
+  browser: Browser,
+  site: Site,
+  entrance: Entrance,
+  folder: string,
+): Promise<Omit<Observation, "escaped">> {
+  await using first = await Visit.begin(browser);
+  let text = "";
+  const start = await first.attempt("start page", join(folder, START_SCREENSHOT), async () => {
+    text = await first.settledText(await first.open(site, entrance));
+  });
+  if (start.failure !== undefined) return { start, text, actions: [] };
+  const actions: Attempt[] = [];
+  for (const [index, { name, run }] of site.actions.entries()) {
+    await using visit = index === 0 ? first : await Visit.begin(browser);
+    const screenshot = join(folder, `${index + 1}-${name.replaceAll(/\W+/g, "-")}.png`);
+    actions.push(await visit.attempt(name, screenshot, async () => run(await visit.open(site, entrance))));
+  }
+  return { start, text, actions };
+}
+
+/** A reader who comes for the first time: without cache, storage or service workers. */
+class Visit implements AsyncDisposable {
+  readonly #page: Page;
+  readonly #problems = new Set<string>();
+  readonly #loading = new Set<Request>();
+  #frame: Frame | undefined;
+
+  static async begin(browser: Browser): Promise<Visit> {
+    const context = await browser.newContext({ viewport: VIEWPORT, locale: "en-US" });
+    return new Visit(await context.newPage());
+  }
+
+  private constructor(page: Page) {
+    this.#page = page;
+    page.setDefaultTimeout(timeoutMs());
+    this.#watch(page.context());
+  }
+
+  /** @returns the site's frame, once it shows the main content */
+  async open(site: Site, { url, isPage }: Entrance): Promise<Frame> {
+    if (this.#frame !== undefined) return this.#frame;
+    await this.#page.goto(url, { waitUntil: "commit" });
+    const find = () => this.#page.frames().find(isPage);
+    const frame = await waitUntil("the frame of this replay mode", find, { deadlineMs: timeoutMs() });
+    if (frame.parentFrame() !== null) await fillWindow(frame);
+    await frame.getByText(site.mainText).filter({ visible: true }).first().waitFor();
+    await site.checkMainContent?.(frame);
+    // Rendered on the server, a page shows its text before its scripts handle clicks.
+    await this.settledText(frame);
+    this.#frame = frame;
+    return frame;
+  }
+
+  /** The text, once nothing loads and it no longer changes. Pages that never rest are taken as they are. */
+  async settledText(frame: Frame): Promise<string> {
+    let text: string | undefined;
+    const isSettled = async () => {
+      const before = text;
+      text = await frame.evaluate<string>("document.body.innerText");
+      return text === before && this.#loading.size === 0;
+    };
+    const options = { deadlineMs: timeoutMs() / 3, everyMs: SETTLED_INTERVAL_MS };
+    await waitUntil("the page to settle", isSettled, options).catch(() => undefined);
+    return text ?? "";
+  }
+
+  async attempt(name: string, screenshot: string, work: () => Promise<void>): Promise<Attempt> {
+    const late = setTimeout(() => void this.#page.close(), LONGEST_ATTEMPT_MS);
+    const result = await work().then(
+      () => ({}),
+      (error: unknown) => ({ failure: oneLine(messageOf(error)) }),
+    );
+    clearTimeout(late);
+    await this.#page.screenshot({ path: screenshot }).catch(() => undefined);
+    return { name, ...result, problems: [...this.#problems] };
+  }
+
+  #watch(context: BrowserContext): void {
+    const note = (problem: string) => {
+      if (this.#problems.size < MAX_PROBLEMS) this.#problems.add(oneLine(problem));
+    };
+    // What a service worker requests, it reports to the page.
+    const isOfPage = (request: Request) => request.serviceWorker() === null;
+    context.on("request", (request) => {
+      if (isOfPage(request) && request.resourceType() !== "media") this.#loading.add(request);
+    });
+    context.on("requestfinished", (request) => this.#loading.delete(request));
+    context.on("requestfailed", (request) => {
+      this.#loading.delete(request);
+      const reason = request.failure()?.errorText;
+      if (isOfPage(request) && reason !== "net::ERR_ABORTED") note(`${reason} ${request.method()} ${request.url()}`);
+    });
+    context.on("response", (response) => {
+      const request = response.request();
+      if (response.status() < 400 || !isOfPage(request)) return;
+      // Nobody may read its body.
+      this.#loading.delete(request);
+      note(`${response.status()} ${request.method()} ${request.url()}`);
+    });
+    context.on("weberror", (error) => note(`uncaught: ${messageOf(error.error())}`));
+    context.on("console", (message) => {
+      const text = message.text();
+      if (message.type() === "error" && !text.startsWith("Failed to load resource")) note(`console: ${text}`);
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#page.context().close();
+  }
+}
+
+/** Gives a framed page the size that the live one had, so that their screenshots can be compared. */
+async function fillWindow(frame: Frame): Promise<void> {
+  const rules = "position:fixed;inset:0;width:100vw;height:100vh;margin:0;padding:0;border:0;z-index:2147483647;";
+  const element = await frame.frameElement();
+  await element.evaluate(
+    (iframe, cssText) => void Object.assign(Reflect.get(iframe, "style") as object, { cssText }),
+    rules.replaceAll(";", "!important;"),
+  );
+}
+
+function oneLine(message: string): string {
+  return stripVTControlCharacters(message).replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
+}
