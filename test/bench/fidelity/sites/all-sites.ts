@@ -1,4 +1,26 @@
 /** The sites of the fidelity bench. */
-import type { Site } from "./site.ts";
 
-export const SITES: readonly Site[] = [];
+import { docsify } from "./docsify.ts";
+import { leaflet } from "./leaflet.ts";
+import { mdbook } from "./mdbook.ts";
+import { mkdocsMaterial } from "./mkdocs-material.ts";
+import { pdfViewer } from "./pdf-viewer.ts";
+import { reveal } from "./reveal.ts";
+import { rustdoc } from "./rustdoc.ts";
+import type { Site } from "./site.ts";
+import { sphinx } from "./sphinx.ts";
+import { swaggerUi } from "./swagger-ui.ts";
+import { videoJs } from "./video-js.ts";
+
+export const SITES: readonly Site[] = [
+  sphinx,
+  mkdocsMaterial,
+  mdbook,
+  rustdoc,
+  swaggerUi,
+  docsify,
+  reveal,
+  leaflet,
+  pdfViewer,
+  videoJs,
+];

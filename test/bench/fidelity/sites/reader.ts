@@ -1,0 +1,52 @@
+/** Steps and checks that the actions of several sites have in common. */
+import type { Frame, Locator } from "playwright-core";
+import { type Chapter, SEARCH_TERM } from "./handbook.ts";
+import type { Action } from "./site.ts";
+
+const KEY_DELAY_MS = 60;
+
+export const visible = (locator: Locator): Locator => locator.filter({ visible: true }).first();
+
+export const see = (within: Frame | Locator, text: string | RegExp): Promise<void> =>
+  visible(within.getByText(text)).waitFor();
+
+export const link = (within: Frame | Locator, name: string): Locator =>
+  visible(within.getByRole("link", { name, exact: true }));
+
+export const button = (within: Frame | Locator, name: string | RegExp): Locator =>
+  visible(within.getByRole("button", { name }));
+
+export const openChapter = ({ title, lead }: Chapter): Action => ({
+  name: "follow a link",
+  run: async (frame) => {
+    await link(frame, title).click();
+    await see(frame, lead);
+  },
+});
+
+export async function typeSearch(field: Locator, term = SEARCH_TERM): Promise<void> {
+  await visible(field).click();
+  await visible(field).pressSequentially(term, { delay: KEY_DELAY_MS });
+}
+
+/** Waits until a JavaScript expression is true in the frame. */
+export async function until(frame: Frame, what: string, expression: string): Promise<void> {
+  try {
+    await frame.waitForFunction(expression, undefined, { polling: 200 });
+  } catch (cause) {
+    throw new Error(`waited in vain for ${what}`, { cause });
+  }
+}
+
+/** There are such images, and all of them have loaded. */
+export function seeImages(frame: Frame, selector: string): Promise<void> {
+  const images = `[...document.querySelectorAll(${JSON.stringify(selector)})]`;
+  return until(frame, selector, `${images}.length > 0 && ${images}.every((i) => i.complete && i.naturalWidth > 0)`);
+}
+
+/** @param share - of the element's width */
+export async function clickAlong(element: Locator, share: number): Promise<void> {
+  await element.hover();
+  const { width, height } = (await element.boundingBox())!;
+  await element.click({ position: { x: width * share, y: height / 2 } });
+}
