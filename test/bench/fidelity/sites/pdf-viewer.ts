@@ -1,4 +1,6 @@
 /** The viewer of pdf.js, which reads a document in a worker, with range requests. */
+import { existsSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { pythonEnv } from "../../../interop/python-env.ts";
 import { CHAPTERS, INTRODUCTION, OPTICS, SEARCH_TERM, TITLE, TOWERS } from "./handbook.ts";
@@ -37,7 +39,9 @@ export const pdfViewer = staticSite({
   install: () =>
     cachedFolder("pdf-viewer", [PACKAGES, PINS, FILES], async (folder) => {
       await writeFiles(folder, FILES);
-      await run(folder, ["cp", "-rL", join(await debianPackages(PACKAGES), "usr/share/javascript/pdf"), HOST]);
+      const viewer = join(await debianPackages(PACKAGES), "usr/share/javascript/pdf");
+      // The package has a broken link.
+      await cp(viewer, join(folder, HOST), { recursive: true, dereference: true, filter: (path) => existsSync(path) });
       await run(folder, [(await pythonEnv(PINS)).python, "write.py", `${HOST}/handbook.pdf`]);
     }),
   actions: [

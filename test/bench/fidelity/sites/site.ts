@@ -29,6 +29,10 @@ export interface Site {
   readonly serve: (folder: string) => Promise<RunningSite>;
 }
 
+/**
+ * What a reader does with the site's own links and controls. No action sends free input to the server, as a search of a
+ * wiki does, since no archive can hold the responses to all inputs.
+ */
 export interface Action {
   /** Such as "search". */
   readonly name: string;

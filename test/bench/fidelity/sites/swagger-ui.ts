@@ -16,7 +16,7 @@ const RESPONSE = {
 const PATHS = CHAPTERS.map(({ slug, title, lead }) => [
   `/${slug}`,
   { get: { summary: `List ${title}`, description: lead, responses: { 200: RESPONSE } } },
-]);
+] as const);
 const FILES = {
   [`${API_HOST}/openapi.json`]: JSON.stringify({
     openapi: "3.0.3",
