@@ -13,6 +13,7 @@ import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { PeerError } from "../../../node/src/platform/outgoing/errors.ts";
 import { sendMail } from "../../../node/src/platform/outgoing/mail-client.ts";
 import { useOutgoingConfig } from "../../../node/src/platform/outgoing/outgoing-settings.ts";
+import { SiteClient } from "../../../node/src/platform/outgoing/sites/site-client.ts";
 import { WebClient } from "../../../node/src/platform/outgoing/web-client.ts";
 import { stoppedConfig } from "../../../node/src/start/archive/last-run.ts";
 import type { CommandParams } from "../../../node/src/start/control/commands.ts";
@@ -106,12 +107,21 @@ function configure(more: OutgoingConfig = {}): void {
 }
 
 async function get(url: string) {
-  const client = new WebClient({ isNamed: () => true, checksCertificates: true });
+  const client = new WebClient({ isNamed: () => true });
   try {
     const response = await client.request("GET", url, {}, AbortSignal.timeout(SOON.deadlineMs));
     return { ...response, text: await response.body.text() };
   } finally {
     await client.close();
+  }
+}
+
+async function crawled(url: string) {
+  const client = new SiteClient({ isNamed: () => true, checksCertificates: true });
+  try {
+    return await client.send({ method: "GET", url, headers: {} }, AbortSignal.timeout(SOON.deadlineMs));
+  } finally {
+    client.close();
   }
 }
 
@@ -129,15 +139,32 @@ describe.skipIf(!hasTinyproxy())("behind tinyproxy", () => {
 
   test("a site never gets the proxy's credentials, and its certificate is checked with the additional CA", async () => {
     configure();
-    const { text, rawHeaders, address } = await get(`${http}/headers`);
+    const { text, rawHeaders } = await get(`${http}/headers`);
     expect(JSON.parse(text)).toMatchObject({ host: new URL(http).host, "cache-control": "no-cache" });
     expect(text).not.toContain("authorization");
-    expect([rawHeaders.join().includes("tinyproxy"), address]).toEqual([false, undefined]);
+    expect(rawHeaders.join()).not.toContain("tinyproxy");
     expect((await get(`${http}/absent`)).status).toBe(404);
-    expect(await get(https)).toMatchObject({ text: "lichen", address: undefined });
-    expect(await get(`${site.url}/moss`)).toMatchObject({ address: "127.0.0.1" });
+    expect(await get(https)).toMatchObject({ text: "lichen" });
     configure({ caFile: "" });
     await expect(get(https)).rejects.toThrow("certificate");
+  });
+
+  test("crawled sites are reported with their own transport, and failures with their cause", async () => {
+    configure({ httpProxy: tlsProxyUrl, httpsProxy: tlsProxyUrl });
+    const fields = (await crawled(`${http}/headers`)).fields.join();
+    expect(fields).not.toContain("tinyproxy");
+    const direct = { address: "127.0.0.1", protocols: ["http/1.1"] };
+    expect((await crawled(`${site.url}/moss`)).transport).toEqual(direct);
+    expect((await crawled(`${http}/moss`)).transport).toEqual({ protocols: [expect.stringMatching(/^http/)] });
+    expect((await crawled(https)).transport).toMatchObject({ address: undefined, protocols: ["http/1.1", "tls/1.3"] });
+    const fails = (url: string, siteCause: string) =>
+      expect(crawled(url)).rejects.toMatchObject({ details: { siteCause } });
+    for (const scheme of ["http", "https"]) await fails(`${scheme}://site.test:${await freePort()}`, "proxy-gateway");
+    await fails(https.replace("site.test", "wiki.corp"), "certificate-wrong-name");
+    configure({ caFile: "" });
+    await fails(https, "certificate-untrusted");
+    configure({ proxyCredentials: "" });
+    for (const url of [http, https]) await fails(url, "proxy-credentials");
   });
 
   test.each(["http", "https"])("errors name the step that failed (%s)", async (scheme) => {

@@ -23,7 +23,6 @@ export class ServiceConnections {
     this.#folder = credentials;
     this.#client = new WebClient({
       isNamed,
-      checksCertificates: true,
       ca: () => this.#authorities,
       lookup,
     });

@@ -12,20 +12,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type StorageError, storageErrorOf } from "../../archive/storage/errors.ts";
 import type { HeaderField } from "../../archive/warc/record.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import type { SiteClient, SiteResponse } from "../../platform/outgoing/sites/site-client.ts";
 import type { WebRequest } from "../../platform/outgoing/web-client.ts";
 import type { CookieJar } from "../crawl/fetch/cookies.ts";
-import {
-  type FetchedPage,
-  headersOf,
-  headOf,
-  receive,
-  requestBytes,
-  storedHeaders,
-} from "../crawl/fetch/fetched-page.ts";
+import { type FetchedPage, headOf, receive, requestBytes, storedHeaders } from "../crawl/fetch/fetched-page.ts";
 import type { Budget, PageFetcher } from "../crawl/fetch/page-fetcher.ts";
 import type { HeadersFor } from "../crawl/fetch/request-headers.ts";
 import type { KnownPayload } from "../crawl/frontier/targets.ts";
 import { sha1Field } from "../crawl/warc/warc-writer.ts";
+import { HostWaits, LONGEST_HOLD_MS, MAX_TRIES } from "./host-waits.ts";
 import type { ProxiedRequest } from "./recording-proxy.ts";
 
 export interface RecorderParts {
@@ -40,6 +35,8 @@ export interface RecorderParts {
   readonly budget: () => Budget;
   readonly cookies: CookieJar;
   readonly record: (upstream: FetchedPage) => Promise<void>;
+  /** Called when a host asks for a pause, so that the crawl's other requests wait too. */
+  readonly pauseHost?: (host: string, pauseMs: number) => void;
 }
 
 /** What was loaded for a page. */
@@ -50,6 +47,8 @@ export interface LoadedResource {
   readonly mime: string;
   /** For recognising the payload in a later response; present only for a complete response to a `GET`. */
   readonly payload: KnownPayload | undefined;
+  /** Why the archive lacks it, or a part. `postponed`: the site named a time at which it is to be requested again. */
+  readonly gap?: "truncated" | "rate-limited" | "postponed" | undefined;
 }
 
 const METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS"]);
@@ -60,6 +59,7 @@ const CONDITIONAL_HEADERS: ReadonlySet<string> = new Set(["if-none-match", "if-m
 /** Response headers not forwarded to the browser, whose connections belong to the proxy. */
 const NOT_FORWARDED = /^(?:connection|keep-alive|proxy-.*|alt-svc|strict-transport-security|upgrade|trailer)$/i;
 const PARTIAL_CONTENT = 206;
+const TOO_MANY_REQUESTS = 429;
 const POLL_MS = 50;
 /** Total length of the URLs in a page's resource list. Some pages keep loading for as long as they are open. */
 const MAX_LOADED_CHARS = 4 * 1024 ** 2;
@@ -78,6 +78,7 @@ export class PageRecorder {
   readonly #abandoned = new Set<ServerResponse>();
   /** Pages that were fetched already, by URL: the browser gets them once. */
   readonly #fetched = new Map<string, FetchedPage>();
+  readonly #waits: HostWaits;
   #loaded: LoadedResource[] = [];
   #loadedChars = 0;
   #lastMs = 0;
@@ -85,6 +86,7 @@ export class PageRecorder {
 
   constructor(parts: RecorderParts) {
     this.#parts = parts;
+    this.#waits = new HostWaits(parts.nowMs);
   }
 
   /** Serves an already recorded page on the browser's first request for it. */
@@ -145,7 +147,9 @@ export class PageRecorder {
     const known = method === "GET" ? this.#fetched.get(url) : undefined;
     if (known !== undefined) {
       this.#fetched.delete(url);
-      response.writeHead(known.status, forwardedHeaders(known.headers));
+      // A truncated page is shown as far as it goes.
+      const headers = known.headers.filter(([name]) => !known.isCut || name.toLowerCase() !== "content-length");
+      response.writeHead(known.status, forwardedHeaders(headers));
       await pipeline(createReadStream(known.body.path), response);
       return;
     }
@@ -161,6 +165,8 @@ export class PageRecorder {
     try {
       await this.#fetch(request, response, AbortSignal.any([this.#lifetime.signal, ending.signal]));
     } finally {
+      // Frees the connection of a response that was not read.
+      ending.abort();
       response.off("close", abandon);
       this.#abandoned.delete(response);
     }
@@ -171,13 +177,13 @@ export class PageRecorder {
     response: ServerResponse,
     signal: AbortSignal,
   ): Promise<void> {
-    const { clientFor, headersFor, folder, nowMs, budget, cookies, record } = this.#parts;
-    const date = new Date(nowMs());
+    const { clientFor, headersFor, folder, budget, cookies, record } = this.#parts;
     const requestHeaders = headersFor(url, wholeRequest(headers));
     const { sent, stored } = requestHeaders;
     const request = { method: method as WebRequest["method"], url, headers: sent, body };
-    const upstream = await clientFor(requestHeaders).send(request, signal);
-    const responseHeaders = headersOf(upstream);
+    const upstream = await this.#sendPatiently(clientFor(requestHeaders), request, signal);
+    if (upstream === undefined) return this.#postpone(request, response);
+    const { date, fields: responseHeaders } = upstream;
     cookies.store(url, responseHeaders);
     response.writeHead(upstream.status, forwardedHeaders(responseHeaders));
     const head = headOf(upstream, storedHeaders(responseHeaders, requestHeaders));
@@ -187,8 +193,10 @@ export class PageRecorder {
       const received = await receive(untilAborted(upstream.body, signal), path, head, allowed.take, (chunk) =>
         forwardChunk(chunk, response),
       );
+      const { earlyEnd } = received;
       const isCut = received.isCut || signal.aborted;
-      if (isCut) response.destroy();
+      // The browser gets what has arrived, and then sees the connection end too.
+      if (isCut) response.write("", () => response.destroy());
       else response.end();
       if (UNRECORDED.has(method)) return;
       await record({
@@ -199,9 +207,10 @@ export class PageRecorder {
         request: requestBytes({ method, url, headers: stored, body }),
         head,
         headers: responseHeaders,
-        address: upstream.address,
+        transport: upstream.transport,
         body: { path, size: received.size },
         isCut,
+        earlyEnd,
         payloadSha1: received.payloadSha1,
         blockSha1: received.blockSha1,
         [Symbol.asyncDispose]: async () => {},
@@ -209,21 +218,79 @@ export class PageRecorder {
       const mime = fieldOf(responseHeaders, "content-type")?.split(";", 1)[0]?.trim() ?? "";
       const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.size > 0;
       const payload = isWhole ? { digest: sha1Field(received.payloadSha1), date: date.toISOString() } : undefined;
-      if (this.#loadedChars >= MAX_LOADED_CHARS) return;
-      this.#loadedChars += url.length;
-      this.#loaded.push({ url, method, status: upstream.status, mime, payload });
+      this.#addLoaded({ url, method, status: upstream.status, mime, payload, gap: gapOf(upstream, received) });
     } finally {
       await rm(path, { force: true });
     }
   }
+
+  /**
+   * Waits for a host that has asked for it, and sends the request again if it is refused as too frequent.
+   *
+   * @returns `undefined` if the page cannot wait as long as the host has asked
+   */
+  async #sendPatiently(
+    client: SiteClient,
+    request: WebRequest,
+    signal: AbortSignal,
+  ): Promise<(SiteResponse & { readonly date: Date }) | undefined> {
+    const { nowMs, pauseHost } = this.#parts;
+    const { host } = new URL(request.url);
+    const endMs = nowMs() + LONGEST_HOLD_MS;
+    for (let tries = 1; tries <= MAX_TRIES; tries += 1) {
+      if (!(await this.#waitFor(host, endMs, signal))) return undefined;
+      const date = new Date(nowMs());
+      const refused = new AbortController();
+      const response = await client.send(request, AbortSignal.any([signal, refused.signal]));
+      const wait = this.#waits.note(host, response, tries);
+      if (wait === "named") pauseHost?.(host, this.#waits.leftMs(host));
+      // After status 503, the site may have acted on the request.
+      const isRepeatable = request.method === "GET" || response.status === TOO_MANY_REQUESTS;
+      if (wait === undefined || !isRepeatable || (wait === "guessed" && tries === MAX_TRIES))
+        return { ...response, date };
+      refused.abort();
+    }
+    return undefined;
+  }
+
+  /** @returns false if the host's pause lasts beyond `endMs` */
+  async #waitFor(host: string, endMs: number, signal: AbortSignal): Promise<boolean> {
+    for (let leftMs = this.#waits.leftMs(host); leftMs > 0; leftMs = this.#waits.leftMs(host)) {
+      if (this.#parts.nowMs() + leftMs > endMs) return false;
+      await delay(leftMs, undefined, { signal });
+    }
+    return true;
+  }
+
+  /** The refusal is not recorded: replay would prefer it to the later response, since it is closer to the page. */
+  #postpone({ method, url }: WebRequest, response: ServerResponse): void {
+    const leftMs = this.#waits.leftMs(new URL(url).host);
+    response
+      .writeHead(TOO_MANY_REQUESTS, { "retry-after": Math.ceil(leftMs / 1_000), "cache-control": "no-store" })
+      .end();
+    const gap = method === "GET" ? "postponed" : "rate-limited";
+    this.#addLoaded({ url, method, status: TOO_MANY_REQUESTS, mime: "", payload: undefined, gap });
+  }
+
+  #addLoaded(resource: LoadedResource): void {
+    if (this.#loadedChars >= MAX_LOADED_CHARS) return;
+    this.#loadedChars += resource.url.length;
+    this.#loaded.push(resource);
+  }
+}
+
+function gapOf({ status }: SiteResponse, { isCut }: { readonly isCut: boolean }): LoadedResource["gap"] {
+  if (status === TOO_MANY_REQUESTS) return "rate-limited";
+  return isCut ? "truncated" : undefined;
 }
 
 /** Ends the body instead of failing when the signal aborts, so that the received part is kept. */
-async function* untilAborted(body: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer, void> {
+async function* untilAborted(body: SiteResponse["body"], signal: AbortSignal): SiteResponse["body"] {
   try {
-    yield* body;
+    return yield* body;
   } catch (error) {
     if (!signal.aborted) throw error;
+    return undefined;
   }
 }
 
@@ -253,6 +320,9 @@ function wholeRequest(headers: ProxiedRequest["headers"]): ProxiedRequest["heade
   );
 }
 
+/** Sites send control characters, which Node.js refuses to pass on. */
 function forwardedHeaders(headers: readonly HeaderField[]): string[] {
-  return headers.flatMap(([name, value]) => (NOT_FORWARDED.test(name) ? [] : [name, value]));
+  return headers.flatMap(([name, value]) =>
+    NOT_FORWARDED.test(name) ? [] : [name, value.replace(/[^\t -~\x80-\xff]/g, " ")],
+  );
 }

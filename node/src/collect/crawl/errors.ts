@@ -4,6 +4,8 @@ import { type CodedErrorOf, errorKind } from "../../contract/coded-error.ts";
 export interface CrawlErrorDetails {
   /** The site is overloaded, or its robots.txt cannot be fetched, so it is unknown what may be crawled. */
   readonly SITE_BUSY: { readonly url: string; readonly status: number; readonly retryAfterMs: number };
+  /** The missing part could forbid anything. */
+  readonly ROBOTS_TRUNCATED: { readonly url: string };
   /** The seed is not a web URL. */
   readonly SEED_UNUSABLE: { readonly seed: string };
   readonly COLLECTION_UNKNOWN: { readonly collection: string };
@@ -29,6 +31,7 @@ export type CrawlErrorCode = keyof CrawlErrorDetails;
 
 const MESSAGES: { readonly [C in CrawlErrorCode]: (details: CrawlErrorDetails[C]) => string } = {
   SITE_BUSY: ({ url, status }) => `${url} responded with status ${status}; it will be retried`,
+  ROBOTS_TRUNCATED: ({ url }) => `${url} was truncated, so it is unknown what may be crawled; it will be retried`,
   SEED_UNUSABLE: ({ seed }) => `"${seed}" cannot be crawled: specify an http or https URL`,
   COLLECTION_UNKNOWN: ({ collection }) => `this archive has no collection "${collection}", or it is a read-only mirror`,
   BROWSER_MISSING: ({ place }) =>

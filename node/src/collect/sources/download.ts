@@ -37,7 +37,7 @@ export class Downloads implements AsyncDisposable {
   constructor(named: readonly string[], { isNamed, authorization = async () => undefined }: DownloadOptions = {}) {
     const urls = named.flatMap((url) => URL.parse(url) ?? []);
     const sites = new Set(urls.flatMap(configuredSites));
-    this.#client = new WebClient({ isNamed: isNamed ?? ((site) => sites.has(site)), checksCertificates: true });
+    this.#client = new WebClient({ isNamed: isNamed ?? ((site) => sites.has(site)) });
     this.#authorization = authorization;
     this.#domains = new Set(urls.map(domainOf));
   }

@@ -14,6 +14,33 @@ const STEP_ADVICE = {
 } as const;
 export type ConnectionStep = keyof typeof STEP_ADVICE;
 
+const SECRETS_NEED_TRUST = "logins and secret headers are sent only to sites with a valid certificate";
+/** Why a request to a crawled site failed, with what to do about it. Reports show these codes. */
+const SITE_ADVICE = {
+  "dns-unknown": STEP_ADVICE.resolve,
+  "dns-failed": "check the name server of this machine, and that of the site",
+  refused: "check the port, and whether the site's server is running",
+  "no-route": "check the network of this machine",
+  "connect-timeout": "the site is down, or a firewall drops the connection",
+  "tls-timeout": "the site is overloaded, or does not speak TLS on this port",
+  "tls-handshake": "check scheme and port; with a login or secret headers, the site needs TLS 1.2",
+  "certificate-expired": SECRETS_NEED_TRUST,
+  "certificate-self-signed": SECRETS_NEED_TRUST,
+  "certificate-wrong-name": SECRETS_NEED_TRUST,
+  "certificate-untrusted": SECRETS_NEED_TRUST,
+  "response-timeout": "the site may be overloaded: try again later",
+  reset: "the site may block crawlers, or expect HTTPS on this port",
+  "empty-response": "the site may block crawlers, or expect HTTPS on this port",
+  "not-http": "check scheme and port",
+  "invalid-response": "browsers refuse it too: tell the site's owner",
+  proxy: STEP_ADVICE.proxy,
+  "proxy-credentials": STEP_ADVICE["proxy-credentials"],
+  "proxy-rules": STEP_ADVICE["proxy-rules"],
+  "proxy-gateway": "check the name, and the log of the proxy",
+  "not-sent": "check the crawl's headers, and the limits and CA file of this node",
+} as const;
+export type SiteCause = keyof typeof SITE_ADVICE;
+
 export interface PeerErrorDetails {
   /** Its addresses cannot be looked up or dialled, or the connection broke. */
   readonly UNREACHABLE: {
@@ -23,6 +50,8 @@ export interface PeerErrorDetails {
     readonly step?: ConnectionStep;
     /** The HTTP status with which a proxy refused. */
     readonly proxyStatus?: number;
+    /** Present for crawled sites. */
+    readonly siteCause?: SiteCause;
   };
   readonly TLS_FAILED: { readonly endpoint: string; readonly reason: string };
   /** Something accepts connections at the endpoint, but no tunnels. `status`: of its HTTP response, if it sent one. */
@@ -56,7 +85,8 @@ export type PeerErrorCode = keyof PeerErrorDetails;
 const ADMISSION_ADVICE = "; ask this node's operator to add yours";
 
 const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) => string } = {
-  UNREACHABLE: ({ endpoint, reason, step = "tcp" }) => `${endpoint} cannot be reached: ${reason}; ${STEP_ADVICE[step]}`,
+  UNREACHABLE: ({ endpoint, reason, step = "tcp", siteCause }) =>
+    `${endpoint} cannot be reached: ${reason}; ${siteCause === undefined ? STEP_ADVICE[step] : SITE_ADVICE[siteCause]}`,
   TLS_FAILED: ({ endpoint, reason }) => `${endpoint}: ${reason}; TLS 1.3 must end at the node itself`,
   NO_TUNNEL: ({ endpoint, reason }) =>
     `${endpoint} accepts no tunnel: ${reason}; check the address, and that its proxy passes WebSockets`,
@@ -89,6 +119,8 @@ const MESSAGES: { readonly [C in PeerErrorCode]: (details: PeerErrorDetails[C]) 
 
 export const PeerError = errorKind<PeerErrorDetails>("PeerError", MESSAGES);
 export type PeerError<C extends PeerErrorCode = PeerErrorCode> = CodedErrorOf<PeerErrorDetails, C>;
+
+export const siteAdvice = (cause: SiteCause): string => SITE_ADVICE[cause];
 
 export function isPeerError(error: unknown, codes: readonly PeerErrorCode[]): boolean {
   return error instanceof PeerError && codes.includes(error.code);

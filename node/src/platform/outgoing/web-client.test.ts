@@ -45,7 +45,7 @@ test.each([
   await using server = createServer((_request, response) => response.end()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = new WebClient({ isNamed: () => isConfigured, networks: "public", checksCertificates: true });
+  const client = new WebClient({ isNamed: () => isConfigured, networks: "public" });
   const message = await client.request("GET", url, {}, AbortSignal.timeout(20_000)).then(
     () => "",
     (error: Error) => error.message,

@@ -1,5 +1,5 @@
 /**
- * The HTTP client for the open web, used by crawls, sources and buckets. Only sites that a user configured may have
+ * The HTTP client for the open web, used by sources, buckets and other services. Only sites that a user configured may have
  * non-public addresses, so that no page can make this node connect to its internal network.
  */
 
@@ -56,29 +56,26 @@ export interface WebResponse {
   readonly rawHeaders: readonly string[];
   /** Without transfer coding, with its content coding. */
   readonly body: Dispatcher.ResponseData["body"];
-  /** The server's address; `undefined` if a proxy connected to it. */
-  readonly address: string | undefined;
 }
 
 /** Which addresses a configured site may have: only `public` ones, or also those in `private` or in listed networks. */
 export type Networks = "public" | "private" | readonly string[];
 
-export interface WebClientOptions {
+/** Which sites may be connected to, and how. */
+export interface RouteOptions {
   /** Whether a user configured this site (`host:port`). */
   readonly isNamed: (site: string) => boolean;
   /** For configured sites. If absent: `private`, plus any IP address that the user wrote literally. */
   readonly networks?: Networks | undefined;
-  /**
-   * Crawls record sites regardless of their certificate. Clients that send secrets or trust the response must verify
-   * it.
-   */
-  readonly checksCertificates: boolean;
-  /** Called for each connection: CA certificates (PEM) that replace the public ones. */
-  readonly ca?: () => string | undefined;
   /** Replaces the system resolver. */
   readonly lookup?: Lookup | undefined;
   /** Replaces the node's proxy. */
   readonly proxy?: OwnProxy | undefined;
+}
+
+export interface WebClientOptions extends RouteOptions {
+  /** Called for each connection: CA certificates (PEM) that replace the public ones. */
+  readonly ca?: () => string | undefined;
 }
 
 export class WebClient {
@@ -89,8 +86,6 @@ export class WebClient {
   /** The proxy that forwards plain HTTP. */
   #forwarder: ChosenProxy | undefined;
   #isClosed = false;
-  /** By `host:port`. */
-  readonly #addresses = new Map<string, string | undefined>();
 
   constructor(options: WebClientOptions) {
     this.#options = options;
@@ -111,10 +106,9 @@ export class WebClient {
   async send(request: WebRequest, signal: AbortSignal): Promise<WebResponse> {
     const url = new URL(request.url);
     try {
-      const proxy = await this.#forwarderFor(url, signal);
+      const proxy = await forwarderFor(this.#rules.targetOf(url), signal);
       if (proxy !== undefined) return await this.#forward(proxy, request, signal);
-      const response = await exchange(this.#agent("site"), "", request, signal);
-      return { ...response, address: this.#addresses.get(siteOf(url)) };
+      return await exchange(this.#agent("site"), "", request, signal);
     } catch (error) {
       if (signal.aborted) throw signal.reason;
       throw requestError(error, request.url);
@@ -127,20 +121,10 @@ export class WebClient {
     await Promise.all(Object.values(this.#agents).map((agent) => agent.destroy()));
   }
 
-  /** Most proxies allow `CONNECT` only to port 443, so they get plain HTTP as requests with the whole URL. */
-  async #forwarderFor(url: URL, signal: AbortSignal): Promise<ChosenProxy | undefined> {
-    if (url.protocol !== "http:") return undefined;
-    const target = this.#targetOf(url);
-    if (!hasProxySetting(target)) return undefined;
-    return (await planConnection(target, AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]))).proxy;
-  }
-
   async #forward(proxy: ChosenProxy, request: WebRequest, signal: AbortSignal): Promise<WebResponse> {
-    const { method, url } = request;
+    const { url } = request;
     this.#forwarder = proxy;
-    // Otherwise the proxy could respond from its cache.
-    const fresh = method === "GET" || method === "HEAD" ? { "cache-control": "no-cache" } : {};
-    const headers = { ...request.headers, ...fresh, ...(await proxyAuthorization(proxy, url)) };
+    const headers = await forwardingHeaders(proxy, request);
     const response = await exchange(this.#agent("proxy"), new URL(url).origin, { ...request, headers }, signal);
     const fields = headersOf(response);
     if (!isProxyError(response.status, fields)) return { ...response, rawHeaders: siteFields(fields).flat() };
@@ -171,17 +155,15 @@ export class WebClient {
     const url = new URL(`${options.protocol}//${options.host}`);
     const deadline = AbortSignal.timeout(CONNECT_MS);
     if (forwarder !== undefined) return connectToProxy(forwarder, url.origin, deadline);
-    const { checksCertificates, ca } = this.#options;
     const isTls = url.protocol === "https:";
-    const authorities = isTls && checksCertificates ? await trustedAuthorities(ca?.()) : {};
-    const plan = await planConnection(this.#targetOf(url), deadline);
+    const authorities = isTls ? await trustedAuthorities(this.#options.ca?.()) : {};
+    const plan = await planConnection(this.#rules.targetOf(url), deadline);
     const socket = (await connectAsPlanned(plan, deadline)).setKeepAlive(true, PROBE_AFTER_MS);
-    this.#addresses.set(siteOf(url), plan.proxy === undefined ? socket.remoteAddress : undefined);
     if (!isTls) return socket;
     const secure = undici().buildConnector({
       ...authorities,
       timeout: CONNECT_MS,
-      rejectUnauthorized: checksCertificates,
+      rejectUnauthorized: true,
     });
     return new Promise((resolve, reject) => {
       secure({ ...options, httpSocket: socket }, (error, secured) =>
@@ -189,21 +171,22 @@ export class WebClient {
       );
     });
   }
+}
 
-  #targetOf(url: URL): SocketTarget {
-    const { isNamed, lookup, proxy } = this.#options;
-    const site = siteOf(url);
-    const colon = site.lastIndexOf(":");
-    const [host, port] = [site.slice(0, colon), Number(site.slice(colon + 1))];
-    return {
-      url,
-      rule: this.#rules.ruleOf(host, port),
-      remedy: isNamed(site) ? REMEDIES.configured : REMEDIES.other,
-      onResolved: (addresses) => this.#rules.found(host, port, addresses),
-      lookup,
-      proxy,
-    };
-  }
+/** Most proxies allow `CONNECT` only to port 443, so they get plain HTTP as requests with the whole URL. */
+export async function forwarderFor(target: SocketTarget, signal: AbortSignal): Promise<ChosenProxy | undefined> {
+  if (target.url.protocol !== "http:" || !hasProxySetting(target)) return undefined;
+  return (await planConnection(target, AbortSignal.any([signal, AbortSignal.timeout(CONNECT_MS)]))).proxy;
+}
+
+/** The headers of a request that a proxy forwards. */
+export async function forwardingHeaders(
+  proxy: ChosenProxy,
+  { method, url, headers }: WebRequest,
+): Promise<WebRequest["headers"]> {
+  // Otherwise the proxy could respond from its cache.
+  const fresh = method === "GET" || method === "HEAD" ? { "cache-control": "no-cache" } : {};
+  return { ...headers, ...fresh, ...(await proxyAuthorization(proxy, url)) };
 }
 
 /** @param prefix - precedes the path in the request line */
@@ -225,7 +208,6 @@ async function exchange(agent: Agent, prefix: string, request: WebRequest, signa
     // The library's types do not follow `responseHeaders`.
     rawHeaders: response.headers as unknown as readonly string[],
     body: response.body,
-    address: undefined,
   };
 }
 
@@ -240,12 +222,27 @@ function requestError(error: unknown, endpoint: string): PeerError {
 
 /** Decides which addresses a site may have, based on whether it was configured and on its earlier addresses. */
 export class SiteRules {
-  readonly #options: Pick<WebClientOptions, "isNamed" | "networks">;
+  readonly #options: RouteOptions;
   /** Configured sites that have resolved to public addresses only. */
   readonly #public = new Set<string>();
 
-  constructor(options: Pick<WebClientOptions, "isNamed" | "networks">) {
+  constructor(options: RouteOptions) {
     this.#options = options;
+  }
+
+  targetOf(url: URL): SocketTarget {
+    const { isNamed, lookup, proxy } = this.#options;
+    const site = siteOf(url);
+    const colon = site.lastIndexOf(":");
+    const [host, port] = [site.slice(0, colon), Number(site.slice(colon + 1))];
+    return {
+      url,
+      rule: this.ruleOf(host, port),
+      remedy: isNamed(site) ? REMEDIES.configured : REMEDIES.other,
+      onResolved: (addresses) => this.found(host, port, addresses),
+      lookup,
+      proxy,
+    };
   }
 
   /** Prevents DNS rebinding: a site that once had only public addresses may not resolve to a private one later. */

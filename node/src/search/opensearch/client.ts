@@ -36,7 +36,6 @@ export class OpenSearchClient implements AsyncDisposable {
     this.#config = config;
     this.#web = new WebClient({
       isNamed: () => true,
-      checksCertificates: true,
       ca: () => (caFile === undefined ? undefined : readFileSync(caFile, "utf8")),
     });
     this.#client = new Client({

@@ -49,7 +49,7 @@ async function post(
   const { webhookFile, webhookFormat } = destination.value;
   const url = webhookFile === undefined ? savedSecret(destination, parts) : await urlIn(webhookFile, destination);
   // A configured URL may be in a private network. Redirects are not followed.
-  const client = new WebClient({ isNamed: allowedSites(destination, parts) ?? (() => true), checksCertificates: true });
+  const client = new WebClient({ isNamed: allowedSites(destination, parts) ?? (() => true) });
   const link = linkTo(event, parts);
   const message = {
     event,

@@ -47,7 +47,6 @@ export class OpenIdLogin implements Component {
     const named = new Set(configuredSites(new URL(config.issuer)));
     this.#web = new WebClient({
       isNamed: (site) => named.has(site),
-      checksCertificates: true,
       ca: () => this.#authorities,
     });
   }

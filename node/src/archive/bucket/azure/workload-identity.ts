@@ -56,7 +56,7 @@ async function requestToken(identity: AzureIdentity, scope: string): Promise<Acc
     client_assertion_type: "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
     client_assertion: (await readFile(tokenFile, "utf8")).trim(),
   });
-  const client = new WebClient({ isNamed: () => true, checksCertificates: true });
+  const client = new WebClient({ isNamed: () => true });
   try {
     const { status, body } = await client.send(
       {

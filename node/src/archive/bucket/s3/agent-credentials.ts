@@ -39,7 +39,7 @@ export function agentCredentials(agent: CredentialAgent): () => Promise<Temporar
 
 async function requestKeys({ url, tokenFile, token }: CredentialAgent): Promise<TemporaryKeys> {
   const authorization = tokenFile === undefined ? token : (await readFile(tokenFile, "utf8")).trim();
-  const client = new WebClient({ isNamed: () => true, checksCertificates: true });
+  const client = new WebClient({ isNamed: () => true });
   try {
     const headers = authorization === undefined ? {} : { authorization };
     const { status, body } = await client.request("GET", url, headers, AbortSignal.timeout(REQUEST_MS));

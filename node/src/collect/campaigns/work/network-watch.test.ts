@@ -1,16 +1,26 @@
 import { expect, test } from "vitest";
+import { PeerError } from "../../../platform/outgoing/errors.ts";
+import { namedFailure } from "../../../platform/outgoing/sites/site-failure.ts";
+import { failureOf } from "../../crawl/run/site-failures.ts";
 import { isSilent, NetworkWatch } from "./network-watch.ts";
 
 const claimedAt = (claimedMs: number, ...sites: string[]) => sites.map((site) => ({ site, claimedMs }));
 
+const failed = (details: Partial<PeerError<"UNREACHABLE">["details"]>, code?: string) =>
+  new PeerError("UNREACHABLE", { endpoint: "", reason: "", ...details }, { cause: code && { code } });
+
 test.each([
-  ["a.org cannot be looked up (EAI_AGAIN)", true],
-  ["connect ENETUNREACH", true],
-  ["no response in time", true],
-  ["a.org cannot be looked up (ENOTFOUND)", false],
-  ["connect ECONNREFUSED", false],
-  ["status 500", false],
-])("%s may be an outage: %s", (detail, expected) => {
+  ["a name server that does not respond", failed({ step: "resolve" }, "EAI_AGAIN"), true],
+  ["a missing route", failed({ step: "tcp" }, "ENETUNREACH"), true],
+  ["a connection that is not accepted", failed({ step: "tcp" }, "ABORT_ERR"), true],
+  ["a proxy that cannot be reached", failed({ step: "proxy" }, "ECONNREFUSED"), true],
+  ["a timeout at the proxy", failed({ step: "tcp", proxyStatus: 504 }), true],
+  ["an unknown name", failed({ step: "resolve" }, "ENOTFOUND"), false],
+  ["a refused connection", failed({ step: "tcp" }, "ECONNREFUSED"), false],
+  ["a refusal of the proxy", failed({ step: "proxy-rules", proxyStatus: 403 }), false],
+  ["a site that quotes a timeout", failed({ siteCause: "not-http", reason: "connect-timeout: timed out" }), false],
+])("whether %s may be an outage", (_name, error, expected) => {
+  const { detail } = failureOf(namedFailure(error, "http://a.example/"));
   expect(isSilent({ result: "unreachable", bytes: 0, detail })).toBe(expected);
 });
 

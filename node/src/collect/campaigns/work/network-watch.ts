@@ -1,16 +1,23 @@
 /** Tells sites that do not respond from an outage of this archive's own network. Times are epoch milliseconds. */
+import type { SiteCause } from "../../../platform/outgoing/errors.ts";
 import type { SiteProgress } from "../../crawl/sites/site-source.ts";
 
 /** Failures in which nothing came back, not even a refusal or the answer that a name does not exist. */
-const SILENCE =
-  /EAI_AGAIN|ENETUNREACH|ENETDOWN|EHOSTUNREACH|EADDRNOTAVAIL|ETIMEDOUT|time(?:d )?out|in time|no connection to the proxy/i;
+const SILENCE: readonly SiteCause[] = [
+  "dns-failed",
+  "no-route",
+  "connect-timeout",
+  "tls-timeout",
+  "response-timeout",
+  "proxy",
+];
 /** So many sites without a response, and no response from any other since they began, suggest an outage. */
 const OUTAGE_SITES = 3;
 /** The pause after each attempt. After the last, silent sites are reported, so that a list of dead sites ends too. */
 const PAUSES_MS = [10_000, 30_000, 90_000, 270_000, 810_000] as const;
 
 export const isSilent = ({ result, bytes, detail = "" }: Pick<SiteProgress, "result" | "bytes" | "detail">): boolean =>
-  result === "unreachable" && bytes === 0 && SILENCE.test(detail);
+  result === "unreachable" && bytes === 0 && SILENCE.some((cause) => detail.startsWith(`${cause}: `));
 
 export class NetworkWatch {
   #respondedMs = 0;

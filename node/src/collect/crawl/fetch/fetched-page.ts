@@ -3,7 +3,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { HeaderField } from "../../../archive/warc/record.ts";
-import type { WebClient, WebResponse } from "../../../platform/outgoing/web-client.ts";
+import type { EarlyEnd, ResponseHead } from "../../../platform/outgoing/sites/exchange.ts";
+import type { SiteClient, Transport } from "../../../platform/outgoing/sites/site-client.ts";
 import { BODY } from "../warc/warc-writer.ts";
 import type { RequestHeaders } from "./request-headers.ts";
 
@@ -39,18 +40,20 @@ export interface FetchedPage extends AsyncDisposable {
   readonly head: Buffer;
   /** Each character of a value stands for a byte. */
   readonly headers: readonly HeaderField[];
-  readonly address: string | undefined;
+  readonly transport?: Transport;
   /** The body, without transfer coding. Removed with the page. */
   readonly body: { readonly path: string; readonly size: number };
   /** True if the body was truncated. */
   readonly isCut: boolean;
+  /** Present if the site truncated it, rather than a limit of the crawl. */
+  readonly earlyEnd?: EarlyEnd | undefined;
   readonly payloadSha1: Buffer;
   /** SHA-1 of head and body together. */
   readonly blockSha1: Buffer;
 }
 
 export interface FetchParts {
-  readonly client: WebClient;
+  readonly client: SiteClient;
   /** Folder for response bodies. */
   readonly folder: string;
   readonly now: () => Date;
@@ -63,17 +66,18 @@ export async function fetchPage(
   allowance: Allowance,
   signal: AbortSignal,
 ): Promise<FetchedPage> {
-  const within = AbortSignal.any([signal, AbortSignal.timeout(LONGEST_MS)]);
+  const failed = new AbortController();
+  const within = AbortSignal.any([signal, failed.signal, AbortSignal.timeout(LONGEST_MS)]);
   const date = now();
   const cookie = cookies === "" ? {} : { cookie: cookies };
-  const response = await client.request("GET", url, { ...requestHeaders.sent, ...cookie }, within);
-  const headers = headersOf(response);
+  const response = await client.send({ method: "GET", url, headers: { ...requestHeaders.sent, ...cookie } }, within);
+  const headers = response.fields;
   const head = headOf(response, storedHeaders(headers, requestHeaders));
   const path = join(folder, `${randomUUID()}${BODY}`);
   const remove = () => rm(path, { force: true });
   try {
     const received = await receive(response.body, path, head, allowance);
-    const { status, address } = response;
+    const { status, transport } = response;
     const body = { path, size: received.size };
     const stored = {
       connection: "keep-alive",
@@ -88,20 +92,25 @@ export async function fetchPage(
       request: requestBytes({ method: "GET", url, headers: stored }),
       head,
       headers,
-      address,
+      transport,
       body,
       isCut: received.isCut,
+      earlyEnd: received.earlyEnd,
       payloadSha1: received.payloadSha1,
       blockSha1: received.blockSha1,
       [Symbol.asyncDispose]: remove,
     };
   } catch (error) {
+    failed.abort();
     await remove();
     throw error;
   }
 }
 
-/** @param pass - called with each chunk and awaited before the next */
+/**
+ * @param body - returns why it ended early, if it did
+ * @param pass - called with each chunk and awaited before the next
+ */
 export async function receive(
   body: AsyncIterable<Buffer>,
   path: string,
@@ -113,8 +122,12 @@ export async function receive(
   const block = createHash("sha1").update(head);
   let size = 0;
   let isCut = false;
+  let earlyEnd = undefined as EarlyEnd | undefined;
+  const chunks = async function* () {
+    earlyEnd = (yield* body) as EarlyEnd | undefined;
+  };
   await using file = await open(path, "wx");
-  for await (const chunk of body) {
+  for await (const chunk of chunks()) {
     const wanted = chunk.subarray(0, await allowance(chunk.length));
     payload.update(wanted);
     block.update(wanted);
@@ -124,14 +137,8 @@ export async function receive(
     isCut = wanted.length < chunk.length;
     if (isCut) break;
   }
-  return { size, isCut, payloadSha1: payload.digest(), blockSha1: block.digest() };
-}
-
-/** The body is kept without its transfer coding, so the headers must not claim one. */
-export function headersOf({ rawHeaders }: WebResponse): FetchedPage["headers"] {
-  const headers: HeaderField[] = [];
-  for (let at = 0; at < rawHeaders.length; at += 2) headers.push([rawHeaders[at] ?? "", rawHeaders[at + 1] ?? ""]);
-  return headers.filter(([name]) => name.toLowerCase() !== "transfer-encoding");
+  isCut ||= earlyEnd !== undefined;
+  return { size, isCut, earlyEnd, payloadSha1: payload.digest(), blockSha1: block.digest() };
 }
 
 /** The response headers that are archived. */
@@ -140,12 +147,11 @@ export function storedHeaders(headers: FetchedPage["headers"], { isLoggedIn }: R
 }
 
 export function headOf(
-  { status, statusText }: Pick<WebResponse, "status" | "statusText">,
+  { version = "1.1", status, statusText }: Pick<ResponseHead, "status" | "statusText"> & Partial<ResponseHead>,
   headers: FetchedPage["headers"],
 ): Buffer {
   const lines = headers.map(([name, value]) => `${name}: ${value}\r\n`);
-  const startLine = `HTTP/1.1 ${status} ${statusText}\r\n`;
-  return Buffer.concat([Buffer.from(startLine), Buffer.from(`${lines.join("")}\r\n`, "latin1")]);
+  return Buffer.from(`HTTP/${version} ${status} ${statusText}\r\n${lines.join("")}\r\n`, "latin1");
 }
 
 /** As it was sent. Each character of a header stands for a byte. */

@@ -16,6 +16,7 @@ interface HostState {
   running: number;
   nextMs: number;
   failures: number;
+  pausedUntilMs?: number;
 }
 
 export class HostThrottle {
@@ -49,11 +50,18 @@ export class HostThrottle {
     state.nextMs = Math.max(state.nextMs, this.#nowMs() + delayMs);
   }
 
+  /** The host has asked for a pause in a response that had no turn, such as one to a script of a page. */
+  pause(host: string, pauseMs: number): void {
+    const state = this.#of(host);
+    state.nextMs = Math.max(state.nextMs, this.#nowMs() + pauseMs);
+    state.pausedUntilMs = state.nextMs;
+  }
+
   /** Returns an unused turn: no request was sent, so no delay applies. */
   unused(host: string): void {
     const state = this.#of(host);
     state.running -= 1;
-    state.nextMs = this.#nowMs();
+    state.nextMs = Math.max(this.#nowMs(), state.pausedUntilMs ?? 0);
   }
 
   /**

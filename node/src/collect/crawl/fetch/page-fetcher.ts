@@ -1,5 +1,6 @@
 /** Fetches pages for one crawl, and truncates bodies that would exceed its limit or fill the volume. */
-import { WebClient, type WebClientOptions } from "../../../platform/outgoing/web-client.ts";
+import { SiteClient } from "../../../platform/outgoing/sites/site-client.ts";
+import type { RouteOptions } from "../../../platform/outgoing/web-client.ts";
 import type { FreeSpace } from "../run/free-space.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
@@ -20,8 +21,8 @@ export interface FetcherParts {
   /** Whether a user specified this site, `host:port`. */
   readonly isNamed: (site: string) => boolean;
   /** Networks that those sites may be in. */
-  readonly networks?: WebClientOptions["networks"];
-  readonly proxy?: WebClientOptions["proxy"];
+  readonly networks?: RouteOptions["networks"];
+  readonly proxy?: RouteOptions["proxy"];
   readonly headersFor: HeadersFor;
 }
 
@@ -32,9 +33,9 @@ export interface Budget extends Disposable {
 
 export class PageFetcher {
   readonly cookies: CookieJar;
-  /** Accepts any certificate. */
-  readonly #client: WebClient;
-  readonly #checkingClient: WebClient;
+  /** Accepts any certificate, and old versions of TLS. */
+  readonly #client: SiteClient;
+  readonly #checkingClient: SiteClient;
   readonly #parts: FetcherParts;
   /** Bytes of all pages that are being fetched. */
   #inFlightBytes = 0;
@@ -43,12 +44,12 @@ export class PageFetcher {
     this.cookies = new CookieJar(parts.nowMs);
     this.#parts = parts;
     const { isNamed, networks, proxy } = parts;
-    this.#client = new WebClient({ isNamed, networks, proxy, checksCertificates: false });
-    this.#checkingClient = new WebClient({ isNamed, networks, proxy, checksCertificates: true });
+    this.#client = new SiteClient({ isNamed, networks, proxy, checksCertificates: false });
+    this.#checkingClient = new SiteClient({ isNamed, networks, proxy, checksCertificates: true });
   }
 
   /** The client to use for a request with these headers. */
-  readonly clientFor = ({ isSecret }: RequestHeaders): WebClient => (isSecret ? this.#checkingClient : this.#client);
+  readonly clientFor = ({ isSecret }: RequestHeaders): SiteClient => (isSecret ? this.#checkingClient : this.#client);
 
   /** @param maxBytes - limit for this response, in addition to the crawl's limits */
   budget(maxBytes: number): Budget {
@@ -94,7 +95,8 @@ export class PageFetcher {
 
   /** Aborts running requests. */
   async close(): Promise<void> {
-    await Promise.all([this.#client.close(), this.#checkingClient.close()]);
+    this.#client.close();
+    this.#checkingClient.close();
   }
 
   #count(bytes: number): void {

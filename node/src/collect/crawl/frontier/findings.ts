@@ -49,11 +49,13 @@ export class Findings {
   /** @param url - of the document */
   recordOmissions(url: string, omissions: readonly Omission[]): void {
     for (const [kind, all] of Map.groupBy(omissions, (omission) => omission.kind)) {
+      const urls = new Set(all.map((omission) => omission.url ?? url));
+      const [example = url] = urls;
       prepared(
         this.#database,
-        `INSERT INTO omissions VALUES (:kind, :url, 1, :links)
-         ON CONFLICT (kind) DO UPDATE SET documents = documents + 1, links = links + excluded.links`,
-      ).run({ kind, url, links: all.reduce((sum, { links }) => sum + links, 0) });
+        `INSERT INTO omissions VALUES (:kind, :example, :documents, :links)
+         ON CONFLICT (kind) DO UPDATE SET documents = documents + excluded.documents, links = links + excluded.links`,
+      ).run({ kind, example, documents: urls.size, links: all.reduce((sum, { links }) => sum + links, 0) });
     }
   }
 

@@ -23,7 +23,6 @@ async function linksIn(text: string, headers: FetchedPage["headers"], target: Pa
     request: Buffer.alloc(0),
     head: Buffer.alloc(0),
     headers,
-    address: undefined,
     body: { path, size: text.length },
     isCut: false,
     payloadSha1: Buffer.alloc(20),

@@ -49,6 +49,7 @@ const OMISSION_TEXTS = {
   nesting: "frame, style sheet or sitemap index that is nested too deeply",
   "queue-full": "document whose links did not fit into the queue",
   truncated: "response that was truncated",
+  "rate-limited": "request of a page that the site refused as too frequent",
 } as const;
 export type OmissionKind = keyof typeof OMISSION_TEXTS;
 

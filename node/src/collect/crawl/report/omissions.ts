@@ -5,6 +5,8 @@ export interface Omission {
   readonly kind: OmissionKind;
   /** Links that are not followed; 0 if their number is unknown. */
   readonly links: number;
+  /** Of a resource that the browser loaded. Default: that of the page. */
+  readonly url?: string;
 }
 
 /** @returns nothing if no link is left out */

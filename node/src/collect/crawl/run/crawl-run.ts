@@ -4,11 +4,13 @@ import { isDeepStrictEqual } from "node:util";
 import { type StorageError, storageErrorOf } from "../../../archive/storage/errors.ts";
 import { urlMatcher } from "../../../platform/config/url-patterns.ts";
 import { PeerError } from "../../../platform/outgoing/errors.ts";
+import { CrawlError } from "../errors.ts";
 import { ownProxyOf } from "../fetch/crawl-proxy.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
 import { PageFetcher } from "../fetch/page-fetcher.ts";
 import { crawlHeadersWithLogin, hasSecrets, robotNameOf } from "../fetch/request-headers.ts";
 import { hostMatcher, MAX_ROBOTS_BYTES, type RobotsText, SiteRules } from "../fetch/robots.ts";
+import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
@@ -318,9 +320,11 @@ export class CrawlRun {
   async #robots(url: string): Promise<RobotsText> {
     let at = url;
     for (let redirects = 0; redirects <= MAX_ROBOTS_REDIRECTS; redirects += 1) {
-      await using page = await this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal);
-      const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES;
-      if (page.status >= 500 || page.status === 429 || isPart) throw busy(page);
+      const get = () => this.#fetcher.get(at, MAX_ROBOTS_BYTES, this.#signal);
+      await using page = await withSecondTry(get, this.#config.delayMs, this.#signal);
+      if (page.status >= 500 || page.status === 429) throw busy(page);
+      const isPart = page.isCut && page.body.size < MAX_ROBOTS_BYTES && page.isAllThereIs !== true;
+      if (isPart && page.status < 300) throw new CrawlError("ROBOTS_TRUNCATED", { url: at });
       await this.#records.record(page);
       const moved = redirection(page);
       const { status } = page;

@@ -2,8 +2,10 @@ import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
+import type { HostThrottle } from "../fetch/host-throttle.ts";
 import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
 import type { SiteRules } from "../fetch/robots.ts";
+import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
 import {
   type FetchResult,
@@ -29,6 +31,7 @@ import { hasMoved } from "../scope/moved-site.ts";
 import type { Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { sha1Field } from "../warc/warc-writer.ts";
+import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
 
 import type { RunRecords } from "./run-records.ts";
@@ -41,6 +44,7 @@ export interface PageCapturesParts {
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
+  readonly turns: HostThrottle;
   readonly scopeOf: (target: Target) => Scope;
   /** Hosts with queued URLs. Those of new links are added. */
   readonly hosts: Set<string>;
@@ -77,8 +81,9 @@ export class PageCaptures {
     const { clientFor, cookies } = parts.fetcher;
     const requests = { clientFor, headersFor: parts.headersFor, isExcluded: parts.isExcluded, cookies };
     const { folder, nowMs } = parts;
+    const pauseHost = (host: string, pauseMs: number) => parts.turns.pause(host, pauseMs);
     const { steps, login, browserPod: pod } = config;
-    this.#browser = new PageBrowser({ ...requests, folder, nowMs, budget, record, steps, login, pod });
+    this.#browser = new PageBrowser({ ...requests, folder, nowMs, budget, record, pauseHost, steps, login, pod });
   }
 
   /** Whether the crawl has a saved session that the sites still accept. */
@@ -94,7 +99,9 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    await using page = await this.#parts.fetcher.get(target.url, this.#config.limits.bytes, signal);
+    const get = () => this.#parts.fetcher.get(target.url, this.#config.limits.bytes, signal);
+    const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
+    await using page = await withSecondTry(get, pauseMs, signal);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
     const found = await this.#parts.reader.read(page, target, this.#following(target));
     if (found.isMissing) {
@@ -223,9 +230,12 @@ export class PageCaptures {
     const text = records.secrets?.hideInText(rendered.text) ?? rendered.text;
     records.addSiteFiles(target, await records.write(renderedRecords(page.url, { ...rendered, text })));
     const { problem } = found;
+    const linked = { ...plain, ...withRenderedLinks(found, rendered.links, target, this.#following(target)) };
+    const gaps = gapsIn(rendered.loaded, target);
     return {
-      ...plain,
-      ...withRenderedLinks(found, rendered.links, target, this.#following(target)),
+      ...linked,
+      links: [...linked.links, ...gaps.links],
+      omissions: [...linked.omissions, ...gaps.omissions],
       bytes,
       loaded: rendered.loaded.flatMap(({ url, status, mime, payload }) =>
         payload === undefined ? [] : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) },

@@ -1,19 +1,27 @@
 import { messageOf } from "../../../contract/coded-error.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { requestedWaitMs } from "../../../contract/retry-after.ts";
-import { PeerError } from "../../../platform/outgoing/errors.ts";
+import { PeerError, siteAdvice } from "../../../platform/outgoing/errors.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import { MAX_ATTEMPTS, type QueuedTarget, type Target } from "../frontier/targets.ts";
 import { unread } from "../report/omissions.ts";
 
 export function failureOf(error: unknown): { detail: string; isRefused: boolean; retryAfterMs: number } {
-  const refusal = error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN" ? error.details.reason : undefined;
   return {
-    detail: refusal ?? messageOf(error),
-    isRefused: refusal !== undefined,
+    detail: detailOf(error),
+    isRefused: error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN",
     retryAfterMs: error instanceof CrawlError && error.code === "SITE_BUSY" ? error.details.retryAfterMs : 0,
   };
+}
+
+/** That of a failed request begins with the code of its cause. The report names the URL. */
+function detailOf(error: unknown): string {
+  if (!(error instanceof PeerError)) return messageOf(error);
+  if (error.code === "ADDRESS_FORBIDDEN") return `address-filtered: ${error.details.reason}`;
+  if (error.code !== "UNREACHABLE" || error.details.siteCause === undefined) return error.message;
+  const { siteCause, reason } = error.details;
+  return `${siteCause}: ${reason}; ${siteAdvice(siteCause)}`;
 }
 
 export const missingList = ({ isListed }: Target) => unread("list-unread", isListed === true);

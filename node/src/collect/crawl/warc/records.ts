@@ -13,9 +13,13 @@ const SAME_PAYLOAD = "http://netpreserve.org/warc/1.1/revisit/identical-payload-
 
 /** @param original - the capture with the same payload, perhaps of another URL; it is not stored again */
 export function recordsOf(page: FetchedPage, original: Original | undefined): readonly NewRecord[] {
-  const { url, date, address, request } = page;
+  const { url, date, transport, request } = page;
   const id = newRecordId();
-  const fields = { "WARC-IP-Address": address };
+  const fields = {
+    "WARC-IP-Address": transport?.address,
+    "WARC-Protocol": transport?.protocols,
+    "WARC-Cipher-Suite": transport?.cipherSuite,
+  };
   const common = { url, date, id, contentType: "application/http; msgtype=response" };
   const payload = { ...fields, "WARC-Payload-Digest": sha1Field(page.payloadSha1) };
   const isSame = original !== undefined && !page.isCut && page.body.size > 0;
@@ -24,11 +28,14 @@ export function recordsOf(page: FetchedPage, original: Original | undefined): re
     : {
         ...common,
         type: "response",
-        fields: { ...payload, "WARC-Truncated": page.isCut ? "unspecified" : undefined },
+        fields: { ...payload, "WARC-Truncated": page.isCut ? (page.earlyEnd ?? "unspecified") : undefined },
         block: { head: page.head, body: page.body, sha1: page.blockSha1 },
       };
   const requestRecord = { url, date, contentType: "application/http; msgtype=request", block: blockOf(request) };
-  return [response, { ...requestRecord, type: "request", fields: { ...fields, "WARC-Concurrent-To": id } }];
+  // Requests are sent as HTTP/1.1, whichever version of HTTP/1 the server responds with.
+  const sentWith = transport?.protocols.map((name) => (name.startsWith("http/") ? "http/1.1" : name));
+  const requestFields = { ...fields, "WARC-Protocol": sentWith, "WARC-Concurrent-To": id };
+  return [response, { ...requestRecord, type: "request", fields: requestFields }];
 }
 
 function referring({ url, date }: Original): NonNullable<NewRecord["fields"]> {
@@ -58,7 +65,9 @@ export function renderedRecords(
   url: string,
   { title, text, screenshot, date, loaded }: RenderedPage,
 ): readonly NewRecord[] {
-  const urls = Object.fromEntries(loaded.map((one) => [one.url, { status: one.status, mime: one.mime }]));
+  const urls = Object.fromEntries(
+    loaded.filter((one) => one.gap !== "postponed").map((one) => [one.url, { status: one.status, mime: one.mime }]),
+  );
   const list = JSON.stringify({ url, title, ts: date.toISOString(), urls });
   const record = (name: string, contentType: string, content: string | Buffer): NewRecord => ({
     type: "resource",

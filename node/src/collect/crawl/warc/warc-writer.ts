@@ -34,7 +34,8 @@ export interface NewRecord {
   /** Related records have the same id. */
   readonly id?: string;
   readonly contentType: string;
-  readonly fields?: Readonly<Record<string, string | undefined>>;
+  /** A field with several values is repeated. */
+  readonly fields?: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly block: Block;
 }
 
@@ -192,7 +193,7 @@ export async function recoverOpenFiles(folder: string, noted: OpenFile | undefin
 
 async function* recordBytes({ type, url, date, id, contentType, fields = {}, block }: NewRecord) {
   const size = block.head.length + (block.body?.size ?? 0);
-  const all: Readonly<Record<string, string | undefined>> = {
+  const all: NonNullable<NewRecord["fields"]> = {
     "WARC-Type": type,
     "WARC-Target-URI": url,
     "WARC-Date": date.toISOString(),
@@ -202,7 +203,7 @@ async function* recordBytes({ type, url, date, id, contentType, fields = {}, blo
     "Content-Type": contentType,
     "Content-Length": String(size),
   };
-  const lines = Object.entries(all).flatMap(([name, value]) => (value === undefined ? [] : [`${name}: ${value}\r\n`]));
+  const lines = Object.entries(all).flatMap(([name, value = []]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
   yield Buffer.from(`WARC/1.1\r\n${lines.join("")}\r\n`);
   yield block.head;
   if (block.body !== undefined) yield* createReadStream(block.body.path) as AsyncIterable<Buffer>;

@@ -63,6 +63,7 @@ export const de: typeof en = {
     nesting: "Zu tief verschachtelte Frames, Stylesheets oder Sitemaps",
     "queue-full": "Dokumente, deren Links nicht in die Warteschlange passten",
     truncated: "Abgeschnittene Antworten",
+    "rate-limited": "Anfragen von Seiten, die die Website als zu häufig abgelehnt hat",
   },
   notFollowed: (links) => `${count(links, "Link", "Links")} nicht verfolgt`,
   seeds: (urls) => count(urls, "Start-URL", "Start-URLs"),

@@ -69,6 +69,7 @@ export const en = {
     nesting: "Frames, style sheets or sitemaps that are nested too deeply",
     "queue-full": "Documents whose links did not fit into the queue",
     truncated: "Truncated responses",
+    "rate-limited": "Requests of pages that the site refused as too frequent",
   } satisfies Record<OmissionKind, string>,
   notFollowed: (links: number) => `${count(links, "link", "links")} not followed`,
   seeds: (urls: number) => count(urls, "start URL", "start URLs"),

@@ -1,0 +1,133 @@
+/** Sends requests over one HTTP/2 connection, many at a time. */
+import { STATUS_CODES } from "node:http";
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
+import type { Socket } from "node:net";
+import { ByteReader } from "./byte-reader.ts";
+import {
+  type Connection,
+  type Deadlines,
+  type Field,
+  hasBody,
+  KEEP_ALIVE_MS,
+  MAX_HEAD_BYTES,
+  type WireRequest,
+  type WireResponse,
+} from "./exchange.ts";
+import { endedFailure, siteFailure } from "./site-failure.ts";
+
+/** The default of 64 KiB would limit a download to that much per round trip. */
+const WINDOW_BYTES = { stream: 2 * 1024 ** 2, connection: 16 * 1024 ** 2 };
+const MAX_FIELDS = 2_000;
+const HTTP1_ONLY = /^(?:host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade|te|http2-settings)$/;
+/** With these codes, the server states that it has not processed the request. */
+const UNPROCESSED: readonly unknown[] = [constants.NGHTTP2_REFUSED_STREAM, constants.NGHTTP2_HTTP_1_1_REQUIRED];
+
+export class Http2Connection implements Connection {
+  readonly #session: ClientHttp2Session;
+  readonly #avoid: () => void;
+  #isUsed = false;
+  #running = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
+
+  /** @param avoid - called when the site is to be asked with HTTP/1.1 from now on */
+  constructor(socket: Socket, url: URL, avoid: () => void) {
+    this.#avoid = avoid;
+    this.#session = connect(url.origin, {
+      createConnection: () => socket,
+      maxHeaderListPairs: MAX_FIELDS,
+      maxSessionMemory: 64,
+      settings: { enablePush: false, initialWindowSize: WINDOW_BYTES.stream, maxHeaderListSize: MAX_HEAD_BYTES },
+    });
+    // Its streams get the error too.
+    this.#session.on("error", () => undefined);
+    this.#session.once("connect", () => {
+      if (!this.#session.destroyed) this.#session.setLocalWindowSize(WINDOW_BYTES.connection);
+    });
+  }
+
+  get isReady(): boolean {
+    return !this.#session.closed && !this.#session.destroyed;
+  }
+
+  async send(request: WireRequest, deadlines: Deadlines, signal: AbortSignal): Promise<WireResponse | undefined> {
+    signal.throwIfAborted();
+    const wasUsed = this.#isUsed;
+    const stream = this.#open(request, signal);
+    const reader = new ByteReader(stream);
+    const timer = setTimeout(() => reader.timeOut(), deadlines.headMs);
+    const raw = await new Promise<readonly string[] | undefined>((resolve) => {
+      stream.once("response", (_headers: unknown, _flags: unknown, rawHeaders?: string[]) => resolve(rawHeaders));
+      stream.once("close", () => resolve(undefined));
+    });
+    clearTimeout(timer);
+    if (raw === undefined) {
+      signal.throwIfAborted();
+      return this.#unanswered(request, stream, reader, wasUsed);
+    }
+    this.#isUsed = true;
+    const all = Array.from({ length: raw.length / 2 }, (_, at): Field => [raw[2 * at] ?? "", raw[2 * at + 1] ?? ""]);
+    const field = (wanted: string) => all.find(([name]) => name === wanted)?.[1];
+    const status = Number(field(":status"));
+    const length = hasBody(request.method, status) ? Number(field("content-length")) : 0;
+    const fields = all.filter(([name]) => !name.startsWith(":"));
+    const body = bodyOf({ stream, reader, length }, deadlines.silenceMs, signal);
+    return { version: "1.1", status, statusText: STATUS_CODES[status] ?? "", fields, protocol: "h2", body };
+  }
+
+  #open({ method, target, headers, body }: WireRequest, signal: AbortSignal): ClientHttp2Stream {
+    const fields = Object.fromEntries(Object.entries(headers).filter(([name]) => !HTTP1_ONLY.test(name)));
+    const stream = this.#session.request(
+      { ":method": method, ":authority": headers["host"], ":scheme": "https", ":path": target, ...fields },
+      { endStream: body === undefined, signal },
+    );
+    if (body !== undefined) stream.end(body);
+    this.#running += 1;
+    clearTimeout(this.#idleTimer);
+    stream.once("close", () => {
+      this.#running -= 1;
+      if (this.#running === 0) this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
+    });
+    return stream;
+  }
+
+  /** The HTTP/2 library refuses some responses that browsers accept, so HTTP/1.1 gets a chance too. */
+  #unanswered({ method }: WireRequest, stream: ClientHttp2Stream, reader: ByteReader, wasUsed: boolean): undefined {
+    if (reader.isTimedOut) {
+      // The connection may be dead. Other responses on it can still finish.
+      this.#session.close();
+      throw siteFailure("response-timeout", "it got the request, but did not respond in time");
+    }
+    const isStale = wasUsed && !this.isReady;
+    if (!isStale) this.#avoid();
+    this.#session.close();
+    if (method === "GET" || method === "HEAD" || UNPROCESSED.includes(stream.rstCode)) return undefined;
+    throw endedFailure(reader.error);
+  }
+}
+
+interface Incoming {
+  readonly stream: ClientHttp2Stream;
+  readonly reader: ByteReader;
+  /** As stated; `NaN` if it is not. */
+  readonly length: number;
+}
+
+async function* bodyOf(
+  { stream, reader, length }: Incoming,
+  silenceMs: number,
+  signal: AbortSignal,
+): WireResponse["body"] {
+  let size = 0;
+  try {
+    for (let chunk = await reader.read(silenceMs); chunk !== undefined; chunk = await reader.read(silenceMs)) {
+      size += chunk.length;
+      yield chunk;
+    }
+    if (size === length) return undefined;
+    signal.throwIfAborted();
+    if (reader.isTimedOut) return "time";
+    return size < length || reader.error !== undefined || stream.rstCode ? "disconnect" : undefined;
+  } finally {
+    reader.destroy();
+  }
+}
