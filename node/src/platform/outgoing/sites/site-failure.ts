@@ -51,11 +51,11 @@ export function endedFailure(error: unknown): PeerError {
 
 /** Any error of a request, as one that names the URL and the cause. */
 export function namedFailure(error: unknown, endpoint: string): PeerError {
-  if (error instanceof PeerError && error.code !== "UNREACHABLE") return error;
   if (!(error instanceof PeerError)) {
     const details = { endpoint, reason: messageOf(error), siteCause: "not-sent" } as const;
     return new PeerError("UNREACHABLE", details, { cause: error });
   }
+  if (error.code !== "UNREACHABLE") return error;
   const { details, cause } = error;
   const [siteCause, reason] =
     details.siteCause === undefined ? connectionFailure(details, cause) : [details.siteCause, details.reason];
