@@ -1,9 +1,11 @@
 /** Steps and checks that the actions of several sites have in common. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { Frame, Locator } from "playwright-core";
 import { type Chapter, SEARCH_TERM } from "./handbook.ts";
 import type { Action } from "./site.ts";
 
 const KEY_DELAY_MS = 60;
+const CLICK_AGAIN_MS = 3_000;
 
 export const visible = (locator: Locator): Locator => locator.filter({ visible: true }).first();
 
@@ -49,4 +51,20 @@ export async function clickAlong(element: Locator, share: number): Promise<void>
   await element.hover();
   const { width, height } = (await element.boundingBox())!;
   await element.click({ position: { x: width * share, y: height / 2 } });
+}
+
+/** Clicks again while nothing happens, as readers do: a button from the server works only once its script has loaded. */
+export async function clickUntilSeen(frame: Frame, name: string | RegExp, result: Locator): Promise<void> {
+  const seen = visible(result).waitFor();
+  const ended = seen.then(
+    () => true,
+    () => true,
+  );
+  do {
+    // The result may cover the button.
+    await button(frame, name)
+      .click({ timeout: CLICK_AGAIN_MS })
+      .catch(() => undefined);
+  } while (!(await Promise.race([ended, delay(CLICK_AGAIN_MS, false)])));
+  await seen;
 }

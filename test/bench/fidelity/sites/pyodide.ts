@@ -1,0 +1,35 @@
+/**
+ * The part of the Pyodide distribution that a notebook needs. npm has the interpreter only, so the wheels come from
+ * PyPI, in the versions of Pyodide's lock file.
+ */
+import { createHash } from "node:crypto";
+import { cp, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { cachedFolder, npmPackages, run } from "./packages.ts";
+
+interface Lock {
+  readonly packages: Readonly<
+    Record<string, { file_name: string; sha256: string; version: string; depends: string[] }>
+  >;
+}
+
+/** @param wheels - names of packages that are pure Python, as their dependencies must be */
+export function pyodideDistribution(version: string, wheels: readonly string[]): Promise<string> {
+  return cachedFolder("pyodide", [version, wheels], async (folder) => {
+    await cp(join(await npmPackages([`pyodide@${version}`]), "pyodide"), folder, { recursive: true });
+    const lockFile = join(folder, "pyodide-lock.json");
+    const lock = JSON.parse(await readFile(lockFile, "utf8")) as Lock;
+    const names = new Set(wheels);
+    for (const name of names) for (const other of lock.packages[name]!.depends) names.add(other.replaceAll("_", "-"));
+    const pins = [...names].map((name) => `${name}==${lock.packages[name]!.version}`);
+    const options = ["--quiet", "--no-deps", "--only-binary=:all:", "--python-version=3.14"];
+    await run(folder, ["python3", "-m", "pip", "download", ...options, ...pins]);
+    // Pyodide builds some wheels again, so their hashes differ.
+    for (const name of names) {
+      const entry = lock.packages[name]!;
+      const wheel = await readFile(join(folder, entry.file_name));
+      entry.sha256 = createHash("sha256").update(wheel).digest("hex");
+    }
+    await writeFile(lockFile, JSON.stringify(lock));
+  });
+}
