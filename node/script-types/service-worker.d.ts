@@ -11,5 +11,7 @@ interface WorkerGlobalScope {
   readonly cookieStore?: CookieStore;
   /** By language. The server puts them before the script. */
   readonly texts: Readonly<Record<string, WorkerTexts>>;
+  /** Set on the replay host. */
+  readonly shared?: { readonly resumePage: string; readonly archive: string };
 }
 type WorkerTexts = typeof import("../src/web/features/sites/texts.en.ts").en;

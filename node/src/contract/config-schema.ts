@@ -266,6 +266,16 @@ export const NodeConfigSchema = Type.Object({
       "x-absent": "the address of each request",
     }),
   ),
+  replayHost: Type.Optional(
+    Type.String({
+      maxLength: 260,
+      description:
+        "One more host name, on which pages of public collections run without rewritten URLs, such as " +
+        "`https://replay.example.org`. It needs `publicUrl`, and must have the same registered domain. A proxy must " +
+        "forward it to `listen.web` and preserve `Host`.",
+      "x-absent": "readers without `archivedSites` see pages with rewritten URLs",
+    }),
+  ),
   archivedSites: Type.Optional(
     Type.Object(
       {

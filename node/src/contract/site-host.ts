@@ -13,6 +13,10 @@
  * site among the captures with such keys (`web/requests/site-request.ts`).
  *
  *     20240506070809---example-minutes--of--t---d3f1c0a9b7e5d2468ace0
+ *
+ * On the replay host, which all sites share, the beginning of a path names the site instead.
+ *
+ *     /.archivestream/open/default/20240506070809/https://my-site.example
  */
 import { hash } from "node:crypto";
 import { ALL_ARCHIVES, archivedPath } from "./replay-path.ts";
@@ -124,6 +128,8 @@ export interface SiteSpace {
   readonly scheme: "http:" | "https:";
   /** What follows the label of each site, with the port: `localhost:8080`. */
   readonly domain: string;
+  /** `domain` is the replay host: all sites share it, and have no labels. */
+  readonly isShared?: true;
   /** Origin of the archive's own pages: `http://localhost:8080`. */
   readonly archive: string;
   /** Precedes their paths, such as `/wayback`. */
@@ -154,6 +160,42 @@ export function siteOrigin(space: SiteSpace, site: ArchivedSite): string | undef
   return label === undefined ? undefined : labelOrigin(space, label);
 }
 
+/** All hosts of the space, as a source of a content security policy. */
+export function policySource({ scheme, domain, isShared }: SiteSpace): string {
+  return `${scheme}//${isShared ? "" : "*."}${domain}`;
+}
+
+/** Precedes the name of a site on the replay host. */
+export const OPEN_PATH = "/.archivestream/open/";
+/** Some proxies merge the slashes after the scheme. */
+const SITE_NAME = /^([\w.-]{1,255})\/(\d{14})\/(https?:)\/{1,2}([^/?#\\@]+)(.*)$/s;
+
+/**
+ * @param text - collection, time and URL, as they follow `OPEN_PATH`
+ * @returns the site, and the path and query in it
+ */
+export function readSiteName(text: string): { readonly site: ArchivedSite; readonly path: string } | undefined {
+  const [, collection, timestamp = "", scheme, host, rest = ""] = SITE_NAME.exec(text) ?? [];
+  const origin = URL.parse(`${scheme}//${host}`)?.origin;
+  if (collection === undefined || origin === undefined) return undefined;
+  return { site: { collection, timestamp, origin }, path: rest.startsWith("/") ? rest : `/${rest}` };
+}
+
+/**
+ * What precedes the paths of a site in its replay URLs.
+ *
+ * @returns `undefined` for a site whose host cannot be named
+ */
+export function siteRoot(space: SiteSpace, site: ArchivedSite): string | undefined {
+  if (!space.isShared) return siteOrigin(space, site);
+  return `${policySource(space)}${OPEN_PATH}${site.collection}/${site.timestamp}/${site.origin}`;
+}
+
+/** What precedes the original URL in links from the replay host to other sites. They can be copied and cited. */
+export function linkRoot(space: SiteSpace, when: Pick<ArchivedSite, "collection" | "timestamp">): string {
+  return archiveUrl(space, archivedPath(when.collection, `${when.timestamp}mp_`, ""));
+}
+
 /**
  * The replay URL of an archived URL. A site whose host cannot be named is shown by the archive itself, with rewritten addresses.
  *
@@ -167,7 +209,7 @@ export function siteAddress(
   isFramed = false,
 ): string {
   const { collection, timestamp } = when;
-  const shown = siteOrigin(space, { collection, timestamp, origin });
+  const shown = siteRoot(space, { collection, timestamp, origin });
   if (shown !== undefined) return shown + pathname + search + hash;
   return archiveUrl(space, archivedPath(collection, `${timestamp}${isFramed ? "if_" : ""}`, href));
 }

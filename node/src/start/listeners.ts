@@ -3,15 +3,11 @@
 import type { Registry } from "prom-client";
 import { AccessPolicy } from "../archive/access.ts";
 import type { ArchiveServices } from "../archive/archive.ts";
-import { siteOf } from "../collect/crawl/scope/scope.ts";
-import { archivedSitesProblem } from "../contract/archived-sites-check.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
-import { pathPrefixOf } from "../contract/public-url.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { forwardersOf } from "../platform/config/forwarders.ts";
 import { type HostPort, parseHostPort } from "../platform/config/host-port.ts";
-import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import { createAdminApp } from "../web/admin-app.ts";
 import { createDeferredApp } from "../web/deferred-app.ts";
@@ -23,7 +19,7 @@ import { UploadSlots } from "../web/limits/upload-slots.ts";
 import { Listener } from "../web/listener.ts";
 import { createMetricsApp } from "../web/metrics-app.ts";
 import { createArchiveApp, createReplayApp, type PublicAppOptions } from "../web/public-app.ts";
-import { SiteHosts } from "../web/requests/site-request.ts";
+import { configuredHosts } from "./replay-hosts.ts";
 
 /** Minimum upload rate: 16 KiB per 20 s of waiting, so that a very slow client cannot occupy a slot for long. */
 const UPLOAD_PACE = { windowMs: 20_000, windowBytes: 16 * 1024 };
@@ -80,7 +76,8 @@ export async function readerListeners(
 ): Promise<readonly PublicListener[]> {
   const { config, embedded } = loaded;
   const { replay, web } = config.listen;
-  const sites = new SiteHosts(separateSites(config, shared.state), pathPrefixOf(config.publicUrl));
+  const sites = configuredHosts(config);
+  for (const problem of sites.problems) shared.state.note()(problem);
   const options = { ...shared, forwardedBy: forwardersOf(config).web };
   const listeners: PublicListener[] = [];
   if (replay !== undefined) {
@@ -110,27 +107,6 @@ export async function readerListeners(
 async function webApp(options: PublicAppOptions, { host }: HostPort) {
   if (host === "localhost") return createArchiveApp(options);
   return createDeferredApp(options, () => createArchiveApp(options));
-}
-
-/**
- * Archived scripts could set cookies for an archive on the same registered domain. In that case the setting is ignored
- * and sites are shown with rewritten URLs, so that a misconfiguration does not prevent startup.
- */
-function separateSites(
-  { archivedSites }: Pick<NodeConfig, "archivedSites">,
-  state: NodeState,
-): NodeConfig["archivedSites"] {
-  if (archivedSites === undefined) return undefined;
-  const problem = archivedSitesProblem({ archivedSites });
-  if (problem !== undefined) {
-    state.note()(`archivedSites has no effect: ${problem.path}: ${problem.problem}`);
-    return undefined;
-  }
-  const { url, archive } = archivedSites;
-  if (siteOf(url.replace("*.", "")) !== siteOf(archive)) return archivedSites;
-  const message = `archivedSites has no effect, since ${url} and ${archive} have the same registered domain; choose another one for the sites`;
-  state.note()(message);
-  return undefined;
 }
 
 export async function adminListener(

@@ -1,10 +1,11 @@
 /**
- * Serves archived sites on their own hosts. They share a listener with the archive's pages and are distinguished by the
+ * Serves archived sites on their own hosts and on the replay host. These share a listener with the archive's pages and are distinguished by the
  * `Host` header, so a client that reaches one also reaches the other, even through a forwarded port.
  */
 
 import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
+import { OPEN_PATH } from "../contract/site-host.ts";
 import { type AppOptions, createApp } from "./app.ts";
 import { siteCallers } from "./features/sites/access-routes.ts";
 import { siteProbeRoutes } from "./features/sites/probe-routes.ts";
@@ -46,7 +47,8 @@ export async function createSites(
   return {
     answer: (request, response) => {
       const { url = "/" } = request;
-      if (!url.startsWith(SITE_PATH)) request.url = `${START_PATH}?path=${encodeURIComponent(url)}`;
+      if (!url.startsWith(SITE_PATH) || url.startsWith(OPEN_PATH))
+        request.url = `${START_PATH}?path=${encodeURIComponent(url)}`;
       return sites.routing(request, response);
     },
     close: () => sites.close(),

@@ -62,6 +62,7 @@ const TRANSLATIONS: readonly Translation[] = [
   { in: "/login", from: "clientID", to: "clientId" },
   { in: "", from: "storage/objectStore", to: "objectStore" },
   { in: "", from: "endpoint/archivedSites", to: "archivedSites" },
+  { in: "", from: "endpoint/replayHost", to: "replayHost" },
 ];
 
 /**

@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import type { NodeConfig } from "../../contract/config-schema.ts";
+import { replayHostProblem } from "../../contract/replay-mode.ts";
 import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
@@ -32,6 +33,7 @@ export interface ServeOptions extends OfferedFederationOptions {
   readonly metrics: string | undefined;
   readonly mtls?: string | undefined;
   readonly publicUrl?: string | undefined;
+  readonly replayHost?: string | undefined;
   /** Seed URLs of a crawl, in addition to the crawls in the file. */
   readonly crawl?: readonly string[] | undefined;
   /** Files with the URL of Redis and with its CA. */
@@ -105,7 +107,12 @@ export function resolveConfig(options: ServeOptions, file: ConfigFile | undefine
     listen: listenWith(base.listen, options),
     ...coordinationOf(options),
     ...publicOriginOf(base, options.publicUrl),
+    ...(options.replayHost === undefined ? {} : { replayHost: options.replayHost }),
   };
+  const problem = options.replayHost === undefined ? undefined : replayHostProblem(config)?.problem;
+  if (problem !== undefined) {
+    throw new StartError("BAD_USAGE", { reason: `--replay-host ${options.replayHost}: ${problem}` });
+  }
   const digest = `sha256:${createHash("sha256")
     .update(file?.bytes ?? JSON.stringify(config))
     .digest("hex")}`;

@@ -6,7 +6,7 @@ import iconv from "iconv-lite";
 import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
-import { SiteAddresses } from "../sites/site-addresses.ts";
+import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { ArchivedAddresses, type PageLocation } from "./archived-addresses.ts";
 import { firstMarkup } from "./first-markup.ts";
@@ -81,7 +81,9 @@ function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode
 
 /** URLs of scripts, styles and images stay unchanged, because the service worker intercepts requests to any host. */
 function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decode: Decode): MarkupRules {
-  const addresses = new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
+  const addresses = site.space.isShared
+    ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
+    : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const first = siteMarkup(place, site, cookies);
   return { addresses, decode, first, firstWithin: first, firstSandboxed: policyMarkup(site.space) };
 }

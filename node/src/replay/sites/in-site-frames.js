@@ -157,14 +157,16 @@ const frameSandbox = (value, frame) => {
   if (text !== null && isSandboxed(String(value))) setAttribute.call(frame, "srcdoc", policyMarkup + text);
   return value;
 };
+/** @param {string} value */
+const embeddedSource = (value) => shownAddress(String(value), true);
 /**
  * @param {string} value
  * @param {HTMLLinkElement} link
  */
 const linkSource = (value, link) =>
-  page.isBlank === true || AUTO_FETCHED.test(link.rel) ? shownAddress(String(value)) : value;
+  page.isBlank === true || AUTO_FETCHED.test(link.rel) ? embeddedSource(value) : value;
 /** @param {string} value */
-const partSource = (value) => (page.isBlank === true ? shownAddress(String(value)) : value);
+const partSource = (value) => (page.isBlank === true ? embeddedSource(value) : value);
 /** @param {string} value */
 const scriptType = (value) => (/speculationrules/i.test(value) ? "text/plain" : value);
 /** @type {Record<string, SetterChange>} */
@@ -174,19 +176,19 @@ const CHANGES = {
   "iframe srcdoc": (value, frame) =>
     innerStart(getAttribute.call(frame, "sandbox")) + (frame.isConnected ? rewriteMarkup(value, true) : value),
   "iframe sandbox": frameSandbox,
-  "embed src": (value) => shownAddress(String(value)),
-  "object data": (value) => shownAddress(String(value)),
+  "embed src": embeddedSource,
+  "object data": embeddedSource,
   "link href": linkSource,
   "img src": partSource,
   "script src": partSource,
-  "source src": (value) => shownAddress(String(value)),
+  "source src": embeddedSource,
   "script type": scriptType,
 };
 for (const [of, change] of Object.entries(CHANGES)) {
   const [element, name] = /** @type {[string, string]} */ (of.split(" "));
   replaceSetter(document.createElement(element).constructor, name, change);
 }
-replaceSetter(HTMLMediaElement, "src", (value) => shownAddress(String(value)));
+replaceSetter(HTMLMediaElement, "src", embeddedSource);
 replaceSetter(HTMLLinkElement, "rel", (value, link) => {
   if (AUTO_FETCHED.test(value)) rewriteAttribute(link, "href");
   return value;
@@ -264,6 +266,19 @@ if (page.isBlank === true) {
   );
 }
 
+/** On the replay host, a worker that is made from text tells the service worker its site. */
+const textWorkerStart = () => {
+  const site = /** @type {string} */ (page.site);
+  return `fetch("${ownHost}${OWN}client?site=${encodeURIComponent(site)}").catch(() => {});${workerStart(site)}`;
+};
+/**
+ * Browsers identify a shared worker by its URL and name, and on the replay host the URL does not tell the site.
+ * @param {WorkerOptions | string} [options]
+ */
+const ofThisSite = (options) => {
+  const given = typeof options === "string" ? { name: options } : options;
+  return { ...given, name: prefix() + (given?.name ?? "") };
+};
 // Workers must be same-origin, and those from `data:` or `blob:` URLs have no service worker.
 for (const name of ["Worker", "SharedWorker"]) {
   const Native = /** @type {Patched} */ (window)[name];
@@ -273,7 +288,7 @@ for (const name of ["Worker", "SharedWorker"]) {
     if (!/^(?:data|blob):/i.test(address)) return shownAddress(String(address));
     const inner = readInner(address);
     if (inner === undefined) return address;
-    const text = `delete self.WebTransport;${inner.responseText}`;
+    const text = `delete self.WebTransport;${isShared ? textWorkerStart() : ""}${inner.responseText}`;
     return URL.createObjectURL(new Blob([text], { type: "text/javascript" }));
   };
   /** @type {Patched} */ (window)[name] = class extends Native {
@@ -282,7 +297,7 @@ for (const name of ["Worker", "SharedWorker"]) {
      * @param {WorkerOptions} [options]
      */
     constructor(address, options) {
-      super(workerUrl(address), options);
+      super(workerUrl(address), isShared && name === "SharedWorker" ? ofThisSite(options) : options);
     }
   };
 }

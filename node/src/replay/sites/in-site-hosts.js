@@ -1,6 +1,6 @@
 /**
- * Runs in the browser, before anything else in an archived page that is shown on its own host. Maps between replay
- * hosts and sites, by the rules of `contract/site-host.ts`.
+ * Runs in the browser, before anything else in an archived page that is shown on its own host or on the replay host.
+ * Maps between replay URLs and original ones, by the rules of `contract/site-host.ts`.
  */
 
 /**
@@ -11,11 +11,13 @@
  * @property {string} capturedAt
  * @property {string} url
  * @property {{ origin: string, label: string }} own
- * @property {{ scheme: string, domain: string, archive: string, pathPrefix: string }} space
+ * @property {{ scheme: string, domain: string, archive: string, pathPrefix: string, isShared?: boolean }} space
  * @property {string[]} cookies
  * @property {Record<string, ToolbarTexts>} texts
  * @property {string} policy
  * @property {boolean} [isBlank]
+ * @property {string} [site] - on the replay host: `COLLECTION/TIME/ORIGIN`
+ * @property {string} [referringOrigin] - on the replay host: of the site that led to this page
  */
 /** @typedef {typeof import("./toolbar.en.ts").en} ToolbarTexts */
 /** @typedef {{ label?: string, origin?: string }} Site */
@@ -27,7 +29,21 @@ const page = JSON.parse(element.dataset.page);
 const source = element.textContent;
 element.remove();
 const suffix = `.${page.space.domain}`;
-const ownHost = `${page.space.scheme}//${page.own.label}${suffix}`;
+const isShared = page.space.isShared === true;
+const ownHost = `${page.space.scheme}//${isShared ? page.space.domain : page.own.label + suffix}`;
+const OWN = "/.archivestream/";
+/** On the replay host, windows have their `SitePage` under this key. */
+// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
+const PAGE = Symbol.for("archivestream");
+/**
+ * On the replay host the archive's page is on top, and its frame stands for the top of the archived page.
+ * @param {Window} inner
+ * @returns {Window}
+ */
+const outermostOf = (inner) =>
+  inner.frameElement ? outermostOf(/** @type {Window} */ (inner.frameElement.ownerDocument.defaultView)) : inner;
+// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
+const outermost = /** @type {Window} */ (isShared ? outermostOf(window) : globalThis.top);
 /** @param {string} address */
 const parse = (address, base = document.baseURI) => {
   try {
@@ -91,8 +107,8 @@ const labelOf = ({ origin, protocol, hostname, port }) => {
  * The original origin of a replay host. Other origins are returned unchanged.
  * @param {string} origin
  */
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const recordedOrigin = (origin) => {
+  if (isShared) return origin === ownHost ? page.own.origin : origin;
   const host = parse(origin)?.host ?? "";
   if (!host.endsWith(suffix)) return origin;
   const label = host.slice(0, -suffix.length);
@@ -109,17 +125,53 @@ const recordedOrigin = (origin) => {
  * @param {URL} url
  */
 const isLive = ({ protocol, host, origin }) =>
-  /^https?:$/.test(protocol) && !host.endsWith(suffix) && origin !== page.space.archive;
+  /^https?:$/.test(protocol) &&
+  !(isShared ? origin === ownHost : host.endsWith(suffix)) &&
+  origin !== page.space.archive;
+
+/** Precedes the original URL where the replay host must be told the site. */
+const namedRoot = () => `${ownHost}${OWN}open/${page.collection}/${page.timestamp}/`;
+/** Precedes the original URL in links that leave the replay host's frame, or that seem to. */
+const linkRoot = () => `${page.space.archive}${page.space.pathPrefix}/${page.collection}/${page.timestamp}mp_/`;
+
+/**
+ * The original URL of a replay URL. Other URLs are only made absolute.
+ * @param {string} address
+ */
+const originalAddress = (address) => {
+  const url = parse(address);
+  if (url === undefined || !/^https?:$/.test(url.protocol)) return url?.href ?? address;
+  const root = isShared ? [namedRoot(), linkRoot()].find((start) => url.href.startsWith(start)) : undefined;
+  if (root !== undefined) return url.href.slice(root.length);
+  return recordedOrigin(url.origin) + url.href.slice(url.href.indexOf("/", url.protocol.length + 2));
+};
+
+/**
+ * `shownAddress` on the replay host.
+ * @param {string} address
+ * @param {boolean} isEmbedded
+ */
+const sharedAddress = (address, isEmbedded) => {
+  const url = address === "" ? undefined : parse(address);
+  if (url === undefined || url.href.startsWith(ownHost + OWN) || !(isEmbedded || isLive(url))) return address;
+  const original = parse(originalAddress(address));
+  if (original === undefined || !isLive(original)) return address;
+  if (isEmbedded) return namedRoot() + original.href;
+  const isOwn = original.origin === page.own.origin;
+  return isOwn ? ownHost + original.href.slice(original.origin.length) : linkRoot() + original.href;
+};
 
 /**
  * The replay URL for a URL of the live web. Other URLs are returned unchanged.
  * @param {string} address
+ * @param {boolean} [isEmbedded] - it is for a frame, or for a request that bypasses the service worker
  */
 // biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
-const shownAddress = (address, isFramed = false) => {
+const shownAddress = (address, isEmbedded = false) => {
+  if (isShared) return sharedAddress(address, isEmbedded);
   const url = parse(address);
   if (url === undefined || !isLive(url)) return address;
   const label = labelOf(url);
   if (label !== undefined) return `${page.space.scheme}//${label}${suffix}${url.pathname}${url.search}${url.hash}`;
-  return `${page.space.archive}${page.space.pathPrefix}/${page.collection}/${page.timestamp}${isFramed ? "if_" : ""}/${url.href}`;
+  return `${page.space.archive}${page.space.pathPrefix}/${page.collection}/${page.timestamp}${isEmbedded ? "if_" : ""}/${url.href}`;
 };

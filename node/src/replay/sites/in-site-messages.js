@@ -2,11 +2,6 @@
  * Lets pages and frames of different sites exchange messages using their original origins. Runs in the browser after
  * `in-site-links.js`.
  */
-/** @param {string} address */
-const originalUrl = (address) => {
-  const url = parse(address);
-  return url === undefined ? address : recordedOrigin(url.origin) + url.pathname + url.search;
-};
 /**
  * Rewrites the target origin of a message. Pages that the archive itself serves have an opaque origin.
  * @param {Patched} target
@@ -16,16 +11,32 @@ const shownTarget = (target) => {
   if (typeof target === "object" && target?.targetOrigin !== undefined)
     return { ...target, targetOrigin: shownTarget(target.targetOrigin) };
   if (!/^https?:/i.test(target)) return target;
+  if (isShared) return parse(target)?.origin === page.own.origin ? ownHost : target;
   const { origin } = parse(shownAddress(String(target))) ?? {};
   return origin === page.space.archive ? "*" : origin;
 };
-replaceMethod(
-  window,
-  "postMessage",
-  (native) =>
-    (message, target, ...rest) =>
-      native.call(window, message, shownTarget(target), ...rest),
-);
+/**
+ * Browsers take the source of a message from the script that calls `postMessage`, so a function of this window would make
+ * this window the source. The replacement therefore consists of built-in functions: `push` passes the arguments to the
+ * setters of their indexes, and then sets `length`, which sends the message.
+ * @param {PatchedMethod} native
+ */
+const withShownTarget = (native) => {
+  /** @type {unknown[]} */
+  const parts = [];
+  const start = () => {
+    parts.length = 0;
+    return 0;
+  };
+  const collector = Object.create(null, {
+    length: { get: start, set: Reflect.apply.bind(undefined, native, window, parts) },
+    0: { set: (/** @type {unknown} */ message) => parts.push(message) },
+    1: { set: (/** @type {unknown} */ target) => parts.push(shownTarget(target)) },
+    2: { set: (/** @type {unknown} */ transfer) => parts.push(transfer) },
+  });
+  return Array.prototype.push.bind(collector);
+};
+replaceMethod(window, "postMessage", withShownTarget);
 
 /** @param {Window} other */
 const isForeign = (other) => {
@@ -64,22 +75,32 @@ for (const name of /** @type {const} */ (["parent", "opener"])) {
 /**
  * @param {object} owner
  * @param {string} name
- * @param {(value: Patched) => unknown} change
+ * @param {(value: Patched, owner: Patched) => unknown} change
  */
 const replaceGetter = (owner, name, change) => {
   const held = /** @type {NativeGetter} */ (Object.getOwnPropertyDescriptor(owner, name));
   /** @this {object} */
   const get = function () {
-    return change(held.get.call(this));
+    return change(held.get.call(this), this);
   };
   Object.defineProperty(owner, name, { ...held, get });
 };
-replaceGetter(MessageEvent.prototype, "origin", recordedOrigin);
+/** @type {(origin: string, event: MessageEvent) => string} */
+const senderOrigin = (origin, { source }) => {
+  const sender = isShared && origin === ownHost && source !== null && !isForeign(/** @type {Window} */ (source));
+  return (sender && /** @type {Patched} */ (source)[PAGE]?.own.origin) || recordedOrigin(origin);
+};
+replaceGetter(MessageEvent.prototype, "origin", senderOrigin);
 replaceGetter(MessageEvent.prototype, "source", reachable);
 // On a first visit, the referrer is the page that installs the service worker, so it is replaced.
 /** @param {string} address */
 const before = (address) => {
-  if (address !== location.href.replace(/#.*/s, "")) return address === "" ? "" : originalUrl(address);
+  if (address === "") return "";
+  // On the replay host, the referrer does not tell its site.
+  const { referringOrigin = page.own.origin } = page;
+  if (referringOrigin !== page.own.origin) return `${referringOrigin}/`;
+  if (originalAddress(address) !== originalAddress(location.href).replace(/#.*/s, "")) return originalAddress(address);
+  if (isShared) return "";
   const around = location.ancestorOrigins?.[0];
   return around === undefined ? "" : `${recordedOrigin(around)}/`;
 };

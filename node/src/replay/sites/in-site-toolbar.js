@@ -9,7 +9,6 @@ const STYLE = `
   a { color: #fff; text-underline-offset: 0.2em; }
   @media print { :host { display: none !important; } }
 `;
-const OWN = "/.archivestream/";
 /**
  * The index ignores case and session ids. Compared now, before the page's scripts change its location.
  * @param {URL} url
@@ -47,17 +46,20 @@ const showToolbar = () => {
     missing: add(bar, "a", texts.missing),
     clock: add(bar, "a", isAtPresent ? texts.captureClock : texts.presentClock),
   };
+  // The archive's page around the frame has the date and the other captures.
+  if (window !== top) links.calendar.remove();
   if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
   // Single-page applications change their URL while they are open.
   const lead = () => {
     const here = location.pathname + location.search;
+    const named = isShared ? `${OWN}open/${page.site}${here}` : here;
     links.calendar.href = `${page.space.archive}${page.space.pathPrefix}/${page.collection}/*/${recordedOrigin(location.origin)}${here}`;
-    links.missing.href = `${OWN}missing?page=${encodeURIComponent(here)}`;
-    links.clock.href = `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${encodeURIComponent(here)}`;
+    links.missing.href = `${OWN}missing?page=${encodeURIComponent(named)}`;
+    links.clock.href = `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${encodeURIComponent(named)}`;
   };
   lead();
   for (const type of ["pointerover", "focusin"]) bar.addEventListener(type, lead);
   document.documentElement.append(host);
 };
 // Only the top-level page has a toolbar.
-if (window === window.top && page.isBlank !== true) addEventListener("DOMContentLoaded", showToolbar);
+if (window === outermost && page.isBlank !== true) addEventListener("DOMContentLoaded", showToolbar);

@@ -3,7 +3,14 @@
  * archived sites. All other URLs stay unchanged, because the service worker handles them. Pure.
  */
 import type { Purpose } from "../../contract/replay-path.ts";
-import { type SiteSpace, siteAddress, siteOrigin } from "../../contract/site-host.ts";
+import {
+  type ArchivedSite,
+  linkRoot,
+  policySource,
+  type SiteSpace,
+  siteAddress,
+  siteOrigin,
+} from "../../contract/site-host.ts";
 import type { PageAddresses, PageLocation } from "../rewriting/archived-addresses.ts";
 
 /** Browsers strip these characters from URLs. */
@@ -31,7 +38,7 @@ export class SiteAddresses implements PageAddresses {
   }
 
   of(address: string, purpose: Purpose, element = ""): string | undefined {
-    if (purpose !== "mp" && purpose !== "if" && !BYPASSING_WORKER.has(`${element} ${purpose}`)) return undefined;
+    if (!isChanged(purpose, element)) return undefined;
     const written = address.replace(STRIPPED, "").trim();
     const target = HOST.test(written) ? URL.parse(written, this.#place.url) : null;
     if (target === null) return undefined;
@@ -45,4 +52,47 @@ export class SiteAddresses implements PageAddresses {
   rebase(address: string): string | undefined {
     return this.of(address, "mp");
   }
+}
+
+/** Frames and media, which need the name of their site even if their URL is relative. */
+const NAMED = /^(?:audio|embed|i?frame|object|source|video)$/;
+
+/**
+ * The same for the replay host. Links within the site get its origin. Links to other sites get that of the archive, so
+ * that the page's scripts treat them as external; `in-site-navigation.js` opens them on the replay host.
+ */
+export class SharedHostAddresses implements PageAddresses {
+  readonly #space: SiteSpace;
+  readonly #site: ArchivedSite;
+  #base: string;
+
+  constructor(space: SiteSpace, site: ArchivedSite, pageUrl: string) {
+    this.#space = space;
+    this.#site = site;
+    this.#base = site.origin + (URL.parse(pageUrl)?.pathname ?? "/");
+  }
+
+  of(address: string, purpose: Purpose, element = ""): string | undefined {
+    if (!isChanged(purpose, element)) return undefined;
+    const written = address.replace(STRIPPED, "").trim();
+    const isAbsolute = HOST.test(written);
+    if (!isAbsolute && (!NAMED.test(element) || /^(?:#|$)/.test(written))) return undefined;
+    const target = URL.parse(written, this.#base);
+    if (target === null || !/^https?:$/.test(target.protocol)) return undefined;
+    if (purpose !== "mp") return siteAddress(this.#space, this.#site, target);
+    const isOwn = target.origin === this.#site.origin;
+    return written.replace(HOST, isOwn ? policySource(this.#space) : linkRoot(this.#space, this.#site) + target.origin);
+  }
+
+  /** A base on another site stays, because paths that begin with a slash would lose the name of that site. */
+  rebase(address: string): string | undefined {
+    const base = URL.parse(address, this.#base);
+    const shown = base?.origin === this.#site.origin ? this.of(address, "mp") : undefined;
+    this.#base = base?.href ?? this.#base;
+    return shown;
+  }
+}
+
+function isChanged(purpose: Purpose, element: string): boolean {
+  return purpose === "mp" || purpose === "if" || BYPASSING_WORKER.has(`${element} ${purpose}`);
 }

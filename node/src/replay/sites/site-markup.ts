@@ -1,15 +1,31 @@
-/** Builds the elements that are inserted at the start of a page that is shown on its own host. */
-import { type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
+/** Builds the elements that are inserted at the start of a page that is shown on its own host or on the replay host. */
+import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
 import { inPageScript } from "../rewriting/first-markup.ts";
 import { de } from "./toolbar.de.ts";
 import { en } from "./toolbar.en.ts";
 
-const siteScript = inPageScript(
-  ["hosts", "links", "messages", "frames", "time", "toolbar"].map(
-    (part) => new URL(`./in-site-${part}.js`, import.meta.url),
-  ),
-);
+/** In the order in which they run. */
+const PARTS = [
+  "hosts",
+  "entry",
+  "links",
+  "messages",
+  "frames",
+  "navigation",
+  "databases",
+  "storage",
+  "time",
+  "identity",
+  "toolbar",
+];
+/** Browsers do their work for sites on separate hosts. */
+const FOR_REPLAY_HOST: ReadonlySet<string> = new Set(["entry", "navigation", "databases", "storage"]);
+
+const scriptOf = (parts: readonly string[]) =>
+  inPageScript(parts.map((part) => new URL(`./in-site-${part}.js`, import.meta.url)));
+const ownHostScript = scriptOf(PARTS.filter((part) => !FOR_REPLAY_HOST.has(part)));
+const replayHostScript = scriptOf(PARTS);
 
 export function siteMarkup(
   { collection, timestamp: capturedAt, url }: PageLocation,
@@ -19,6 +35,7 @@ export function siteMarkup(
   // Browsers do not shorten names themselves, so the page gets that of its own site.
   const own = { origin, label: siteLabel({ collection, timestamp, origin }) };
   const texts = { en, de };
+  const siteScript = space.isShared ? replayHostScript : ownHostScript;
   return siteScript({ collection, timestamp, capturedAt, url, own, space, cookies, texts, policy: framePolicy(space) });
 }
 
@@ -30,7 +47,7 @@ export function policyMarkup(space: SiteSpace): string {
 }
 
 /** Such a frame may load from the hosts of archived sites, but not from the live web. */
-function framePolicy({ scheme, domain, archive }: SiteSpace): string {
-  const sites = `${scheme}//*.${domain}`;
-  return `default-src ${sites} data: blob: 'unsafe-inline' 'unsafe-eval'; frame-src ${sites} ${archive} blob:`;
+function framePolicy(space: SiteSpace): string {
+  const sites = policySource(space);
+  return `default-src ${sites} data: blob: 'unsafe-inline' 'unsafe-eval'; frame-src ${sites} ${space.archive} blob:`;
 }

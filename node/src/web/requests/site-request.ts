@@ -1,12 +1,17 @@
-/** Reads from the header `Host` which archived site a browser asks for. */
+/** Reads which archived site a browser asks for: from the header `Host`, or on the replay host from the URL. */
 import type { IncomingMessage } from "node:http";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { OriginService } from "../../archive/captures/captured-origins.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
+import { type ReplayMode, replayModeOf } from "../../contract/replay-mode.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import {
   type ArchivedSite,
+  linkRoot,
+  OPEN_PATH,
+  policySource,
   readShortened,
+  readSiteName,
   type ShortenedLabel,
   type SiteSpace,
   siteDigest,
@@ -18,11 +23,15 @@ import { HttpProblem } from "../responses/problem.ts";
 /** Reserved path prefix that no archived site uses. */
 export const SITE_PATH = "/.archivestream/";
 
-export interface SiteRequest {
-  /** First label of the host. */
-  readonly label: string;
+export interface ShownSite {
   readonly site: ArchivedSite;
   readonly space: SiteSpace;
+}
+
+/** A request to a site's own host. */
+export interface SiteRequest extends ShownSite {
+  /** First label of the host. */
+  readonly label: string;
 }
 
 /** Chromium and Firefox resolve all subdomains of localhost to the local machine, regardless of DNS. */
@@ -38,37 +47,71 @@ export function isLocalHost(host: string | undefined): boolean {
 /** Sites with shortened names that are kept in memory. */
 const CACHED_SITES = 10_000;
 
-/** The hosts on which a node shows archived sites: below `localhost`, and below the configured name if there is one. */
+/** The hosts on which a node shows archived sites: below `localhost`, below the configured name, and the replay host. */
 export class SiteHosts {
   /** The configured domain, for remote readers. */
   readonly configured: SiteSpace | undefined;
+  /** The replay host. */
+  readonly shared: SiteSpace | undefined;
+  /** Why configured hosts are not used. */
+  readonly problems: readonly string[];
   /** By digest, oldest first. */
   readonly #shortened = new Map<string, Omit<ArchivedSite, "timestamp">>();
   readonly #pathPrefix: string;
 
   /** @param pathPrefix - of the archive's own pages */
-  constructor(configured?: NodeConfig["archivedSites"], pathPrefix = "") {
+  constructor(
+    configured?: NodeConfig["archivedSites"],
+    pathPrefix = "",
+    shared?: { readonly url: string; readonly archive: string },
+    problems: readonly string[] = [],
+  ) {
+    this.shared = shared && { ...spaceOf(shared), pathPrefix, isShared: true };
+    this.problems = problems;
     this.configured = configured && { ...spaceOf(configured), pathPrefix };
     this.#pathPrefix = pathPrefix;
   }
 
+  /** The mode of readers on other machines. */
+  modeOf(isPublic: boolean): ReplayMode {
+    return replayModeOf({ archivedSites: this.configured, replayHost: this.shared }, isPublic);
+  }
+
   /**
-   * Whether this is a top-level navigation in a browser that can show the page on the site's own host. Other clients do
+   * Whether this is a top-level navigation in a browser that can show the page on one of these hosts. Other clients do
    * not send `Sec-Fetch-Dest`.
    */
   areFor({ headers }: Pick<IncomingMessage, "headers">): boolean {
     if (headers["sec-fetch-dest"] !== "document") return false;
-    return this.configured !== undefined || isLocalHost(headers.host);
+    return this.modeOf(true) !== "Rewriting" || isLocalHost(headers.host);
   }
 
   /** All these hosts, as sources of a content security policy. */
   get policySources(): readonly string[] {
-    return ["http://*.localhost:*", ...(this.configured === undefined ? [] : [`https://*.${this.configured.domain}`])];
+    return [
+      "http://*.localhost:*",
+      ...[this.configured, this.shared].flatMap((space) => (space ? policySource(space) : [])),
+    ];
   }
 
   /** Whether the host is in a domain for archived sites, even if its label is invalid. */
   includes(host: string | undefined): boolean {
-    return this.#spaceBelow(domainOf(host)) !== undefined;
+    return this.spaceOf(host) !== undefined;
+  }
+
+  spaceOf(host: string | undefined): SiteSpace | undefined {
+    const isShared = this.shared !== undefined && hostnameOf(host) === hostnameOf(this.shared.domain);
+    return isShared ? this.shared : this.#spaceBelow(domainOf(host));
+  }
+
+  /**
+   * @param name - of the site; only the replay host needs it
+   * @throws {HttpProblem} `not-found` if the request names no site
+   */
+  shown(host: string | undefined, name = ""): ShownSite {
+    const space = this.spaceOf(host);
+    const site = space?.isShared && readSiteName(name)?.site;
+    return space && site ? { site, space } : this.required(host);
   }
 
   /** Call it before `requested`, which knows a shortened name only after this look-up. Other names need none. */
@@ -110,9 +153,10 @@ export class SiteHosts {
   }
 
   /** Converts a URL that a page requests, which may use a site's replay host, back to the archived URL. */
-  recordedUrl(address: string): string | undefined {
+  recordedUrl(address: string, shown: ShownSite): string | undefined {
     const url = URL.parse(address);
     if (url === null) return undefined;
+    if (shown.space.isShared) return recordedOnSharedHost(url, shown);
     const site = this.requested(url.host)?.site;
     return (site?.origin ?? url.origin) + url.pathname + url.search;
   }
@@ -131,6 +175,21 @@ export class SiteHosts {
   }
 }
 
+function recordedOnSharedHost({ origin, pathname, search }: URL, { site, space }: ShownSite): string {
+  const path = pathname + search;
+  if (origin === policySource(space)) {
+    const named = path.startsWith(OPEN_PATH) ? readSiteName(path.slice(OPEN_PATH.length)) : undefined;
+    return named === undefined ? site.origin + path : named.site.origin + named.path;
+  }
+  const root = linkRoot(space, site);
+  return (origin + path).startsWith(root) ? (origin + path).slice(root.length) : origin + path;
+}
+
+/** No spelling of the replay host may lead to the archive's own pages. */
+function hostnameOf(host = ""): string {
+  return host.toLowerCase().replace(/\.?(?::\d*)?$/, "");
+}
+
 function firstLabel(host: string | undefined): string {
   return host?.toLowerCase().split(".", 1)[0] ?? "";
 }
@@ -141,7 +200,8 @@ function domainOf(host: string | undefined): string {
 }
 
 function spaceOf({ url, archive }: NonNullable<NodeConfig["archivedSites"]>): Omit<SiteSpace, "pathPrefix"> {
-  return { scheme: "https:", domain: new URL(url.replace("*.", "")).host, archive: new URL(archive).origin };
+  const { protocol, host } = new URL(url.replace("*.", ""));
+  return { scheme: protocol === "http:" ? protocol : "https:", domain: host, archive: new URL(archive).origin };
 }
 
 export interface SiteIndex {

@@ -16,16 +16,18 @@ declare module "fastify" {
 /**
  * @param page - renders the page in the language of the request; a string is sent as it is
  * @param imageSources - other hosts from which the page may load images
+ * @param frameSources - the same for frames
  */
 export function sendPage(
   reply: FastifyReply,
   page: string | ((language: Language) => string),
   imageSources: readonly string[] = [],
+  frameSources: readonly string[] = [],
 ): FastifyReply {
   const vary = reply.getHeader("vary");
   return reply
     .headers({
-      "content-security-policy": contentSecurityPolicy(imageSources),
+      "content-security-policy": contentSecurityPolicy(imageSources, frameSources),
       // Live sites that a reader visits next get no referrer, but the archive's own forms still send their origin.
       "referrer-policy": "same-origin",
       "cache-control": "private, no-cache",

@@ -3,7 +3,7 @@
  * worker removes. Without it they would apply to the worker's request instead of the page. Pure.
  */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
-import { type ArchivedSite, type SiteSpace, siteAddress } from "../../contract/site-host.ts";
+import { type ArchivedSite, policySource, type SiteSpace, siteAddress } from "../../contract/site-host.ts";
 import { bodyHeaders, otherFields, PREFIX } from "./capture-headers.ts";
 import { type Header, needed, withinBudget } from "./header-budget.ts";
 
@@ -41,8 +41,8 @@ function prefixed(fields: readonly Header[]): readonly Header[] {
  * The service worker intercepts HTTP requests to any host. Whatever bypasses it is blocked: frames, forms and embedded
  * documents of the live web, and sockets.
  */
-function sitePolicy({ scheme, domain, archive }: SiteSpace): string {
-  const sites = `${scheme}//*.${domain} ${archive}`;
+function sitePolicy(space: SiteSpace): string {
+  const sites = `${policySource(space)} ${space.archive}`;
   return [
     "default-src http: https: data: blob: 'unsafe-inline' 'unsafe-eval'",
     // `data:` is not allowed, because no service worker controls such a document.

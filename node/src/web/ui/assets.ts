@@ -36,15 +36,18 @@ export function digestOf(text: string): string {
   return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 }
 
-/** @param imageSources - other hosts from which the page may load images */
-export function contentSecurityPolicy(imageSources: readonly string[]): string {
+/**
+ * @param imageSources - other hosts from which the page may load images
+ * @param frameSources - the same for frames
+ */
+export function contentSecurityPolicy(imageSources: readonly string[], frameSources: readonly string[]): string {
   return [
     "default-src 'none'",
     `style-src ${STYLE_DIGEST}`,
     `script-src ${[...scriptDigests].sort().join(" ")}`,
     ["img-src", ...imageSources, "'self' data:"].join(" "),
     // For the archived page, and for the toolbar's requests after the reader follows a link.
-    "frame-src 'self'",
+    ["frame-src 'self'", ...frameSources].join(" "),
     "connect-src 'self'",
     "form-action 'self'",
     "base-uri 'none'",

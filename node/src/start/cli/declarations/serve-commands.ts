@@ -18,6 +18,9 @@ export const SERVE_COMMANDS = {
       "--mtls HOST:PORT": "HTTPS for peers that present a client certificate.",
       "--public-url URL":
         "The address at which readers and peers open the archive behind a proxy. It can have a path prefix.",
+      "--replay-host URL":
+        "One more host name in the domain of `--public-url`, on which pages of public collections run without " +
+        "rewritten URLs.",
       "--trust Public|Private":
         "Who may peer: every archive that proves its key, or only those that were added here. Default: the " +
         "previous setting; in a new folder `Public` with `--seed`, otherwise `Private`.",

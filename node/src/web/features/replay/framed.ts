@@ -4,6 +4,7 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { policySource } from "../../../contract/site-host.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
@@ -52,7 +53,9 @@ export async function sendFramed(
     return sendPage(reply, (language) => replayPage({ ...shown, isRestricted: true, site: undefined }, language));
   }
   const site = await hostOf(collection, capture, options, signal);
-  return sendPage(reply, (language) => replayPage({ ...shown, site }, language), siteHosts);
+  const replayHost = options.sites?.shared;
+  const frameSources = replayHost && [policySource(replayHost)];
+  return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
 }
 
 /**

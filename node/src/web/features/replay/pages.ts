@@ -1,6 +1,6 @@
 /** The replay page: a toolbar that describes the capture, above a frame that shows it. Pure. */
 import { archivedPath, replayPath } from "../../../contract/replay-path.ts";
-import type { SiteSpace } from "../../../contract/site-host.ts";
+import { type SiteSpace, siteAddress } from "../../../contract/site-host.ts";
 import { pageScript } from "../../ui/assets.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
@@ -14,6 +14,7 @@ export const REPLAY_TEXTS: Catalog<typeof en> = { en, de };
 const BAR_SCRIPT = pageScript(new URL("./replay-bar.js", import.meta.url));
 /** Runs before the toolbar's script, and redirects to the page's own host if that is on this machine. */
 const SITE_SCRIPT = pageScript(new URL("./replay-site.js", import.meta.url));
+const HOST_SCRIPT = pageScript(new URL("./replay-host.js", import.meta.url));
 
 /** The host on which browsers see the page. */
 export interface SiteHost {
@@ -38,6 +39,8 @@ export interface ReplayPage {
   readonly isIncomplete?: boolean;
   /** Absent: the page is shown here only. */
   readonly site: SiteHost | undefined;
+  /** Shows the page in the frame. Only for public pages. */
+  readonly replayHost?: SiteSpace | undefined;
   /** Times of the captures before and after this one. */
   readonly previous: string | undefined;
   readonly next: string | undefined;
@@ -45,17 +48,30 @@ export interface ReplayPage {
 
 /** Archived scripts are untrusted, so they run without `allow-same-origin`. */
 const SANDBOX = "allow-scripts allow-forms allow-modals allow-downloads";
+/** The replay host has an origin of its own. Its pages still may not navigate the archive's page. */
+const HOST_SANDBOX = `${SANDBOX} allow-same-origin allow-pointer-lock allow-popups allow-popups-to-escape-sandbox`;
 
 export function replayPage(page: ReplayPage, language: Language): string {
   const t = REPLAY_TEXTS[language];
   const { collection, place = collection, isRestricted = false, url, timestamp, site } = page;
   const sandbox = isRestricted ? SANDBOX : `${SANDBOX} allow-popups`;
+  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" src="${archivedPath(place, `${timestamp}mp_`, url)}"></iframe>`;
   const body = html`${site && siteScript(url, site)}
 ${bar(page, language)}
-<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" src="${archivedPath(place, `${timestamp}mp_`, url)}"></iframe>
+${hostFrame(page, rewritten, language) ?? rewritten}
 <script data-root="/">${BAR_SCRIPT}</script>`;
   const title = `${t.title(url, FORMATS[language].day(timestamp))} – ${LAYOUT_TEXTS[language].name}`;
   return documentOf(title, body, "framing", language);
+}
+
+/** @param rewritten - the frame for browsers that cannot use the replay host */
+function hostFrame(page: ReplayPage, rewritten: Html, language: Language): Html | undefined {
+  const { replayHost } = page;
+  const url = URL.parse(page.url);
+  if (replayHost === undefined || url === null || !/^https?:$/.test(url.protocol)) return undefined;
+  return html`<noscript id="rewritten">${rewritten}</noscript>
+<iframe id="archived" class="on-host" title="${REPLAY_TEXTS[language].frame}" sandbox="${HOST_SANDBOX}" allow="autoplay; clipboard-write; fullscreen" src="${siteAddress(replayHost, page, url)}"></iframe>
+<script data-archive="${replayHost.archive}">${HOST_SCRIPT}</script>`;
 }
 
 function siteScript(url: string, { label, space, code }: SiteHost): Html {

@@ -18,7 +18,7 @@ import { PRIVATE } from "../../login/private-responses.ts";
 import type { SiteAccess } from "../../login/site-access.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
-import { SITE_PATH, type SiteHosts, type SiteRequest } from "../../requests/site-request.ts";
+import { type ShownSite, SITE_PATH, type SiteHosts } from "../../requests/site-request.ts";
 import { HttpProblem } from "../../responses/problem.ts";
 
 export interface SiteAccessOptions {
@@ -45,10 +45,10 @@ const Enter = Type.Object({ code: Type.Optional(Type.String()), path: Type.Strin
 /**
  * Identifies callers on the hosts of archived sites. Archived scripts can read every response of their host, so the reader's address opens
  * nothing there by itself. The cookie counts for requests of the host's own pages only: browsers also send it when another archived site
- * loads an image or a script from this host.
+ * loads an image or a script from this host. On the replay host everybody is anonymous, because all sites share its origin.
  */
 export function siteCallers({ sites, siteAccess, callerOf }: Omit<SiteAccessOptions, "access">): CallerOf {
-  return (request) => {
+  const onOwnHost: CallerOf = (request) => {
     const caller = callerOf(request);
     if (caller.kind !== "anonymous") return caller;
     const { host, "sec-fetch-site": from, "sec-fetch-dest": destination } = request.headers;
@@ -58,6 +58,7 @@ export function siteCallers({ sites, siteAccess, callerOf }: Omit<SiteAccessOpti
     if ("login" in reader) return { kind: "token", grants: grantsOf("reader", requested.site.collection) };
     return { kind: "anonymous", address: request.ip };
   };
+  return (request) => (sites.spaceOf(request.headers.host)?.isShared ? ANONYMOUS : onOwnHost(request));
 }
 
 export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = async (app, options) => {
@@ -70,7 +71,7 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
   });
 
   app.all(`${SITE_PATH}authorize`, { config: PUBLIC, schema: { querystring: Authorize } }, async (request, reply) => {
-    return sendForCode(request, reply, request.query.path, sites);
+    return sendForCode(request, reply, sites.required(request.headers.host), request.query.path, sites);
   });
 
   app.all(`${SITE_PATH}delegate`, { config: PUBLIC, schema: { querystring: Delegate } }, async (request, reply) => {
@@ -103,7 +104,7 @@ export const siteAccessRoutes: FastifyPluginAsyncTypebox<SiteAccessOptions> = as
 /** Whether the host names a collection that this request may not read, or one that could be such a collection. */
 export function needsCode(
   request: FastifyRequest,
-  { site }: SiteRequest,
+  { site }: ShownSite,
   { access, callerOf }: Pick<SiteAccessOptions, "access" | "callerOf">,
 ): boolean {
   const isOneCollection = site.collection !== ALL_ARCHIVES && site.collection !== access.waybackName;
@@ -114,13 +115,17 @@ export function needsCode(
 export function sendForCode(
   request: FastifyRequest,
   reply: FastifyReply,
+  own: ShownSite,
   path: string,
   sites: SiteHosts,
 ): FastifyReply {
-  const own = sites.required(request.headers.host);
   const from = sites.requested(URL.parse(request.headers.referer ?? "")?.host);
   reply.header("cache-control", PRIVATE);
-  if (from === undefined || from.label === own.label || !isSameCollection(own, from)) {
+  if (
+    from === undefined ||
+    (from.site.origin === own.site.origin && from.site.timestamp === own.site.timestamp) ||
+    !isSameCollection(own, from)
+  ) {
     return reply.redirect(archiveAddress(request, own, path));
   }
   const query = { host: String(request.headers.host), path };
@@ -128,7 +133,7 @@ export function sendForCode(
 }
 
 /** For a request that the browser sends itself. The service worker names the parent of a frame in a parameter. */
-export function refuseForeignFrame({ headers }: FastifyRequest, own: SiteRequest, options: FrameOptions): void {
+export function refuseForeignFrame({ headers }: FastifyRequest, own: ShownSite, options: FrameOptions): void {
   if (FRAMES.has(headers["sec-fetch-dest"])) refuseForeignParent(own, headers.referer ?? "", options);
 }
 
@@ -138,7 +143,7 @@ export function refuseForeignFrame({ headers }: FastifyRequest, own: SiteRequest
  *
  * @param parent - URL of the page that loads the frame
  */
-export function refuseForeignParent(own: SiteRequest, parent: string, { access, sites }: FrameOptions): void {
+export function refuseForeignParent(own: ShownSite, parent: string, { access, sites }: FrameOptions): void {
   const { collection } = own.site;
   if (collection === ALL_ARCHIVES || collection === access.waybackName) return;
   if (!access.isRefused(ANONYMOUS, collection)) return;
@@ -147,7 +152,7 @@ export function refuseForeignParent(own: SiteRequest, parent: string, { access, 
   throw new HttpProblem("cross-site", "only pages of the same collection may show this page in a frame");
 }
 
-function isSameCollection(one: SiteRequest, other: SiteRequest): boolean {
+function isSameCollection(one: ShownSite, other: ShownSite): boolean {
   return one.site.collection === other.site.collection && one.space.domain === other.space.domain;
 }
 
@@ -162,7 +167,7 @@ function localPath(path: string): string {
 }
 
 /** The same page as the archive itself shows it. */
-function archiveAddress({ headers }: FastifyRequest, { site, space }: SiteRequest, path: string): string {
+function archiveAddress({ headers }: FastifyRequest, { site, space }: ShownSite, path: string): string {
   const modifier = headers["sec-fetch-dest"] === "document" ? "" : "if_";
   return archiveUrl(space, archivedPath(site.collection, site.timestamp + modifier, site.origin + localPath(path)));
 }

@@ -1,7 +1,7 @@
 /**
  * The routes on the host of an archived site: a page that installs its service worker, the worker script, and the
  * captures that the worker requests. Browsers isolate each host from all others, so archived scripts can run
- * unmodified.
+ * unmodified. The replay host has the same routes; there the parameter `site` names the site.
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
@@ -12,13 +12,13 @@ import type { OriginService } from "../../../archive/captures/captured-origins.t
 import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
-import { archiveUrl } from "../../../contract/site-host.ts";
+import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../../contract/site-host.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PRIVATE } from "../../login/private-responses.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
 import { languageOf } from "../../requests/language.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
-import { SITE_PATH, type SiteRequest } from "../../requests/site-request.ts";
+import { type ShownSite, SITE_PATH } from "../../requests/site-request.ts";
 import { bodyHeaders } from "../../responses/capture-headers.ts";
 import { findRequestedCapture } from "../../responses/find-requested-capture.ts";
 import { fitsHeader } from "../../responses/header-budget.ts";
@@ -39,7 +39,7 @@ import {
   sendForCode,
   siteAccessRoutes,
 } from "./access-routes.ts";
-import { SITE_START_POLICY, SITE_WORKER_SCRIPT, siteStartPage } from "./pages.ts";
+import { SITE_START_POLICY, siteResumePage, siteStartPage, siteWorkerScript } from "./pages.ts";
 
 const CaptureQuery = Type.Object({
   url: Type.String(),
@@ -82,7 +82,12 @@ export interface SiteRoutesOptions extends Omit<CaptureRoutesOptions, "sites">, 
 }
 
 export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (app, options) => {
-  const siteOf = ({ headers }: FastifyRequest): SiteRequest => options.sites.required(headers.host);
+  const siteOf = ({ headers, query }: FastifyRequest): ShownSite =>
+    options.sites.shown(headers.host, String((query as { readonly site?: unknown }).site));
+  const spaceOf = (request: FastifyRequest): SiteSpace => {
+    const space = options.sites.spaceOf(request.headers.host);
+    return space?.isShared ? space : siteOf(request).space;
+  };
 
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
@@ -96,33 +101,27 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
   await app.register(siteAccessRoutes, options);
 
   app.all(`${SITE_PATH}start`, { config: PUBLIC, schema: { querystring: StartQuery } }, async (request, reply) => {
-    const requested = siteOf(request);
-    const { site, space } = requested;
-    const { path } = request.query;
+    const space = spaceOf(request);
+    const asked = request.query.path;
+    const named = asked.startsWith(OPEN_PATH) ? readSiteName(asked.slice(OPEN_PATH.length)) : undefined;
+    const page = space.isShared ? named : { site: siteOf(request).site, path: asked };
+    if (page === undefined) return sendStartPage(reply.code(404), siteResumePage(space, languageOf(request)));
+    const { site, path } = page;
+    const requested = { site, space };
     if (PARTS.has(String(request.headers["sec-fetch-dest"]))) {
       return sendWithoutWorker(request, reply, { site, space, url: site.origin + path, isPage: false }, options);
     }
-    if (needsCode(request, requested, options)) return sendForCode(request, reply, path, options.sites);
+    if (needsCode(request, requested, options)) return sendForCode(request, reply, requested, path, options.sites);
     refuseForeignFrame(request, requested, options);
-    return reply
-      .type("text/html; charset=utf-8")
-      .headers({ "cache-control": "no-store", "content-security-policy": SITE_START_POLICY })
-      .send(
-        siteStartPage(
-          archiveUrl(space, `/${site.collection}/${site.timestamp}`),
-          site.origin,
-          sentForm(request),
-          languageOf(request),
-        ),
-      );
+    return sendStartPage(reply, siteStartPage(requested, path, sentForm(request), languageOf(request)));
   });
 
   app.get(`${SITE_PATH}worker.js`, { config: PUBLIC }, async (request, reply) => {
-    siteOf(request);
+    const script = siteWorkerScript(spaceOf(request), languageOf(request));
     return reply
       .type("text/javascript; charset=utf-8")
       .headers({ "cache-control": "no-cache", "service-worker-allowed": "/" })
-      .send(SITE_WORKER_SCRIPT);
+      .send(script);
   });
 
   // Scripts in a page can neither compute a shortened name nor read one.
@@ -141,7 +140,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
 
   // Target of a toolbar link. Scripts may also call it; it only changes the clock that they see.
   app.get(`${SITE_PATH}clock`, { config: PUBLIC, schema: { querystring: Clock } }, async (request, reply) => {
-    const { space } = siteOf(request);
+    const space = spaceOf(request);
     const { is, page } = request.query;
     const own = `${space.scheme}//${request.headers.host}`;
     const target = URL.parse(page, own);
@@ -158,7 +157,7 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     { config: { ...PUBLIC, ...COSTLY }, schema: { querystring: UrlQuery } },
     async (request) => {
       const { site, space } = siteOf(request);
-      const url = options.sites.recordedUrl(request.query.url);
+      const url = options.sites.recordedUrl(request.query.url, { site, space });
       if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
       const view = options.access.view(options.callerOf(request), site.collection);
       const found = await lookUpMissing(request, options, view, { url, timestamp: site.timestamp });
@@ -170,14 +169,21 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
 
   app.all(`${SITE_PATH}capture`, { config: PUBLIC, schema: { querystring: CaptureQuery } }, async (request, reply) => {
     refuseNavigation(request);
-    const url = options.sites.recordedUrl(request.query.url);
-    if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
     const requested = siteOf(request);
+    const url = options.sites.recordedUrl(request.query.url, requested);
+    if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
     const { parent } = request.query;
     if (parent !== undefined) refuseForeignParent(requested, parent, options);
     return sendPart(request, reply, { ...requested, url, isPage: request.query.for === "page" }, options);
   });
 };
+
+function sendStartPage(reply: FastifyReply, page: string): FastifyReply {
+  return reply
+    .type("text/html; charset=utf-8")
+    .headers({ "cache-control": "no-store", "content-security-policy": SITE_START_POLICY })
+    .send(page);
+}
 
 /** All hosts of archived sites that the routes may need to resolve. */
 function namedHosts({ headers, query }: FastifyRequest): ReadonlySet<string | undefined> {
@@ -201,7 +207,7 @@ function refuseNavigation({ headers }: FastifyRequest): void {
   }
 }
 
-interface ResourceRequest extends Pick<SiteRequest, "site" | "space"> {
+interface ResourceRequest extends ShownSite {
   readonly url: string;
   readonly isPage: boolean;
 }

@@ -1,9 +1,9 @@
 // Starts the service worker of an archived site, and then shows the requested page. No archived page is shown without
 // it, since requests could then reach the live web.
 (async () => {
-  const { archive, origin, form } = /** @type {ScriptWith<{ archive: string, origin: string, form?: string }>} */ (
-    document.currentScript
-  ).dataset;
+  const { archive, url, shared, form } =
+    /** @type {ScriptWith<{ archive: string, url: string, shared?: string, form?: string }>} */ (document.currentScript)
+      .dataset;
   const LAST_START_KEY = "archivestream-start";
   const RELOAD_LOOP_MS = 5_000;
   // Some private windows have no service workers, and some embedded frames have none that responds.
@@ -40,7 +40,8 @@
     if (form === undefined) location.reload();
     else resubmitForm(JSON.parse(form));
   } catch {
-    const mark = window === top ? "" : "if_";
-    location.replace(`${archive}${mark}/${origin}${location.pathname}${location.search}#rewritten`);
+    const isInArchivePage = shared !== undefined && parent === top && frameElement === null;
+    const framed = isInArchivePage ? `mp_/${url}${location.hash}` : `if_/${url}#rewritten`;
+    location.replace(archive + (window === top ? `/${url}#rewritten` : framed));
   }
 })();

@@ -1,5 +1,5 @@
 // The service worker of an archived site. It serves all requests of the site's pages, to any host, from the archive.
-const OWN = "/.archivestream/";
+// On the replay host it serves all sites, and `site` is the name from `site-worker-clients.js`.
 const RECORDED = "x-archive-orig-";
 /** Responses with these statuses have no body. */
 const BODILESS = [101, 204, 205, 304];
@@ -24,20 +24,54 @@ const headersOf = ({ headers }) => {
 // Resources that a page requested and the archive lacks. Stored in a cache, because the browser may terminate this
 // worker between requests.
 const MISSING = "archivestream-missing";
+const MAX_MISSING = 2_000;
+let missingCount = 0;
 /** @param {string} page */
 const placeOf = (page, address = "") => `${OWN}missing/${encodeURIComponent(page)}/${encodeURIComponent(address)}`;
 /**
  * @param {string} clientId
  * @param {string} address
+ * @param {string} [site]
  */
-const noteMissing = async (clientId, address) => {
+const noteMissing = async (clientId, address, site) => {
   const client = await clients.get(clientId);
   if (client === undefined) return;
   const { pathname, search } = new URL(client.url);
-  await (await caches.open(MISSING)).put(placeOf(pathname + search, address), new Response());
+  const root = site === undefined || pathname.startsWith(OPEN) ? "" : OPEN + site;
+  const cache = await caches.open(MISSING);
+  await cache.put(placeOf(root + pathname + search, originalOf(address, site)), new Response());
+  if (missingCount++ % 100 === 0)
+    for (const key of (await cache.keys()).slice(0, -MAX_MISSING)) await cache.delete(key);
+};
+/**
+ * The original of a URL on the replay host.
+ * @param {string} address
+ * @param {string} [site]
+ */
+const originalOf = (address, site) => {
+  if (site === undefined || !address.startsWith(`${location.origin}/`)) return address;
+  const path = address.slice(location.origin.length);
+  return (path.startsWith(OPEN) ? path.slice(OPEN.length) : site + path).split("/").slice(2).join("/");
 };
 /** @param {string} text */
 const escaped = (text) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const LANGUAGE =
+  navigator.languages.map((tag) => /** @type {string} */ (tag.split("-")[0])).find((code) => code in self.texts) ??
+  "en";
+/**
+ * @param {string} title
+ * @param {string} body
+ */
+const ownPage = (title, body) => {
+  const text = `<!doctype html><html lang="${LANGUAGE}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+<meta name="color-scheme" content="light dark"><title>${title}</title>
+<style>body{font:1rem/1.5 system-ui,sans-serif;max-width:48rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
+<h1>${title}</h1>${body}</html>`;
+  const policy = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+  return new Response(text, {
+    headers: { "content-type": "text/html; charset=utf-8", "content-security-policy": policy },
+  });
+};
 /** @param {string} page */
 const listMissing = async (page) => {
   // A path that begins with two slashes would be another host.
@@ -45,31 +79,42 @@ const listMissing = async (page) => {
   const start = placeOf(page);
   const paths = (await (await caches.open(MISSING)).keys()).map(({ url }) => new URL(url).pathname);
   const found = paths.flatMap((path) => (path.startsWith(start) ? [decodeURIComponent(path.slice(start.length))] : []));
-  const stored = await fetch(`${OWN}missing-in-source?url=${encodeURIComponent(back)}`).catch(() => undefined);
+  const asked = new URLSearchParams({ url: back, site: siteIn(back) ?? "" });
+  const stored = await fetch(`${OWN}missing-in-source?${asked}`).catch(() => undefined);
   /** @type {SourceReport} */
   const { missing = [], substituted = [], complete = false, check } = stored?.ok === true ? await stored.json() : {};
   for (const { url } of missing) if (!found.includes(url)) found.push(url);
   /** @param {string[]} addresses */
   const itemsOf = (addresses) => addresses.map((address) => `<li>${escaped(address)}</li>`).join("");
   const items = itemsOf(found);
-  const language =
-    navigator.languages.map((tag) => /** @type {string} */ (tag.split("-")[0])).find((code) => code in self.texts) ??
-    "en";
-  const t = /** @type {WorkerTexts} */ (self.texts[language]);
+  const t = /** @type {WorkerTexts} */ (self.texts[LANGUAGE]);
   const nothing = complete ? t.complete : t.noneRequested;
   const summary = items === "" ? nothing : t.missing;
   const others = substituted.length === 0 ? "" : `<p>${t.substituted}</p><ul>${itemsOf(substituted)}</ul>`;
   const rest = complete ? "" : `<p>${t.unchecked}</p>`;
-  const more = check === undefined ? "" : `<p><a href="${escaped(check)}">${t.check}</a></p>`;
-  const text = `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<meta name="color-scheme" content="light dark"><title>${t.title}</title>
-<style>body{font:1rem/1.5 system-ui,sans-serif;max-width:48rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
-<h1>${t.title}</h1><p>${summary}</p>
-<ul>${items}</ul>${others}${rest}${more}<p><a href="${escaped(back)}">${t.back}</a></p></html>`;
-  const policy = "default-src 'none'; style-src 'unsafe-inline'";
-  return new Response(text, {
-    headers: { "content-type": "text/html; charset=utf-8", "content-security-policy": policy },
-  });
+  // The archive's pages cannot be shown in a frame.
+  const target = self.shared === undefined ? "" : ' target="_blank"';
+  const more = check === undefined ? "" : `<p><a href="${escaped(check)}"${target}>${t.check}</a></p>`;
+  return ownPage(
+    t.title,
+    `<p>${summary}</p>\n<ul>${items}</ul>${others}${rest}${more}<p><a href="${escaped(back)}">${t.back}</a></p>`,
+  );
+};
+
+/**
+ * Browsers show no PDF file in a sandboxed frame, such as that of the replay host.
+ * @param {string} address
+ * @param {string} site
+ */
+const documentLink = (address, site) => {
+  const t = /** @type {WorkerTexts} */ (self.texts[LANGUAGE]);
+  const url = originalOf(address, site);
+  const report = JSON.stringify({ archivestream: "page", url, timestamp: site.split("/")[1] });
+  return ownPage(
+    t.document,
+    `<p>${escaped(url)}</p><p><a href="${escaped(address)}" target="_blank">${t.openDocument}</a></p>
+<script data-report="${escaped(report)}">parent.postMessage(JSON.parse(document.currentScript.dataset.report), "${self.shared?.archive}")</script>`,
+  );
 };
 
 /**
@@ -97,11 +142,15 @@ const withCallback = async (asked, recorded, found) => {
 /** WebTransport bypasses this worker. In pages, and in workers created from text, `in-site-frames.js` disables it. */
 const WITHOUT_TRANSPORT = "delete self.WebTransport;";
 
-/** Workers see the time of the capture, as pages do through `in-site-time.js`. The host name starts with that time. */
-const clock = async () => {
+/**
+ * Workers see the time of the capture, as pages do through `in-site-time.js`. A site's own host name starts with that time.
+ * @param {string} [site]
+ */
+const clock = async (site) => {
+  const timestamp = site?.split("/")[1] ?? location.hostname.slice(0, 14);
   const chosen = await self.cookieStore?.get("archivestream-clock");
   const [year, month, ...ofDay] = /** @type {[number, number, ...number[]]} */ (
-    /** @type {string[]} */ (location.hostname.slice(0, 14).match(/^\d{4}|\d\d/g)).map(Number)
+    /** @type {string[]} */ (timestamp.match(/^\d{4}|\d\d/g)).map(Number)
   );
   const capturedMs = Date.UTC(year, month - 1, ...ofDay);
   if (chosen?.value === "present" || Number.isNaN(capturedMs)) return "";
@@ -131,10 +180,12 @@ let credentials = "omit";
 /**
  * Forwards a page's request to the archive.
  * @param {Request} request
+ * @param {string} [site]
  */
-const ask = async (request) => {
+const ask = async (request, site) => {
   const isPage = request.mode === "navigate";
   const asked = new URLSearchParams({ url: request.url, for: isPage ? "page" : "part" });
+  if (site !== undefined) asked.set("site", site);
   if (isPage && request.destination !== "document") asked.set("parent", request.referrer);
   /** @type {[string, string][]} */
   const headers = SENT.flatMap((name) =>
@@ -149,7 +200,7 @@ const ask = async (request) => {
     );
   const hasCookies = credentials !== "omit";
   const found = await send();
-  if (hasCookies || !isRefused(found)) return found;
+  if (hasCookies || site !== undefined || !isRefused(found)) return found;
   credentials = "same-origin";
   return send();
 };
@@ -165,39 +216,85 @@ const isMissing = ({ destination }, { headers }, status) =>
 
 /**
  * @param {Request} request
- * @param {string} clientId
+ * @param {Headers} headers
  */
-const answerRecorded = async (request, clientId) => {
-  const found = await ask(request);
+const isFramedDocument = ({ destination }, headers) =>
+  /frame$/.test(destination) &&
+  /^application\/pdf/i.test(headers.get("content-type") ?? "") &&
+  !/^attachment/i.test(headers.get("content-disposition") ?? "");
+
+/**
+ * @param {Request} request
+ * @param {string} clientId
+ * @param {string} [site]
+ */
+const answerRecorded = async (request, clientId, site) => {
+  const found = await ask(request, site);
   if (isRefused(found) && request.mode === "navigate") {
     const { pathname, search } = new URL(request.url);
-    return Response.redirect(`${OWN}authorize?path=${encodeURIComponent(pathname + search)}`, 307);
+    // From the replay host, `start` leads back to the archive.
+    return Response.redirect(
+      `${OWN}${site === undefined ? "authorize" : "start"}?path=${encodeURIComponent(pathname + search)}`,
+      307,
+    );
   }
   const status = found.status === 206 ? 206 : Number(found.headers.get("archive-status") ?? found.status);
-  if (isMissing(request, found, status)) await noteMissing(clientId, request.url);
+  if (isMissing(request, found, status)) await noteMissing(clientId, request.url, site);
   const target = found.headers.get("archive-location");
   // A long target is in the body.
   if (target !== null) return Response.redirect(target || (await found.text()), status);
+  return pageResponse(request, found, status, site);
+};
+
+/**
+ * @param {Request} request
+ * @param {Response} found
+ * @param {number} status - as recorded
+ * @param {string} [site]
+ */
+const pageResponse = async (request, found, status, site) => {
   const recorded = found.headers.get("archive-url");
   const isScript = request.destination === "script" && recorded !== null;
   const headers = headersOf(found);
+  if (site !== undefined && isFramedDocument(request, headers)) {
+    await found.body?.cancel();
+    return documentLink(request.url, site);
+  }
+  // The browser's memory cache would give one site the file that another has at the same path.
+  if (site !== undefined) headers.set("cache-control", "no-store");
   /** @type {BodyInit | null} */
   let body = isScript ? await withCallback(request.url, recorded, found) : found.body;
   if (/worker$/.test(request.destination)) {
-    body = new Blob([WITHOUT_TRANSPORT, await clock(), await found.blob()]);
+    body = new Blob([
+      WITHOUT_TRANSPORT,
+      await clock(site),
+      site === undefined ? "" : workerStart(site),
+      await found.blob(),
+    ]);
     headers.delete("content-length");
   }
   // A new response has no URL of its own and takes that of the request, against which modules resolve their imports.
   return new Response(BODILESS.includes(status) ? null : body, { status, headers });
 };
 
-/**
- * @param {Request} request
- * @param {string} clientId
- */
-const answer = (request, clientId) => {
+/** @param {FetchEvent} event */
+const answerShared = async (event) => {
+  const { request, clientId } = event;
+  const site = await siteOfEvent(event);
+  if (site !== undefined) return answerRecorded(request, clientId, site);
+  // The resume page would repeat a form as a GET request.
+  if (request.mode !== "navigate" || request.method !== "GET") return Response.error();
+  return new Response(self.shared?.resumePage, { headers: { "content-type": "text/html; charset=utf-8" } });
+};
+
+/** @param {FetchEvent} event */
+const answer = (event) => {
+  const { request, clientId } = event;
   const { origin, pathname, searchParams } = new URL(request.url);
-  if (origin !== location.origin || !pathname.startsWith(OWN)) return answerRecorded(request, clientId);
+  if (origin !== location.origin || !pathname.startsWith(OWN) || pathname.startsWith(OPEN))
+    return self.shared === undefined ? answerRecorded(request, clientId) : answerShared(event);
+  if (pathname === `${OWN}client`)
+    return rememberClient(clientId, searchParams.get("site") ?? "").then(() => new Response());
   return pathname === `${OWN}missing` ? listMissing(searchParams.get("page") ?? "/") : fetch(request);
 };
 
@@ -211,6 +308,6 @@ const isAuthorization = ({ mode, url }) =>
 addEventListener("install", () => skipWaiting());
 addEventListener("activate", (event) => event.waitUntil(clients.claim()));
 addEventListener("fetch", (event) => {
-  const { request, clientId } = event;
-  if (/^https?:/.test(request.url) && !isAuthorization(request)) event.respondWith(answer(request, clientId));
+  const { request } = event;
+  if (/^https?:/.test(request.url) && !isAuthorization(request)) event.respondWith(answer(event));
 });

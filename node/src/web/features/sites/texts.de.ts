@@ -9,4 +9,8 @@ export const de: typeof en = {
   unchecked: "Einige Verweise der Seite ließen sich nicht prüfen.",
   check: "Diese Aufnahme im Archiv prüfen",
   back: "Zurück zur Seite",
+  noSite: "Aus dieser Adresse geht nicht hervor, zu welcher archivierten Website sie gehört.",
+  toArchive: "Archiv öffnen",
+  document: "PDF-Datei",
+  openDocument: "In einem neuen Tab öffnen",
 };

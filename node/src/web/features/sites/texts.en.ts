@@ -7,4 +7,8 @@ export const en = {
   unchecked: "Some references of the page could not be checked.",
   check: "Check this capture in the archive",
   back: "Back to the page",
+  noSite: "This address does not say which archived site it belongs to.",
+  toArchive: "Open the archive",
+  document: "PDF file",
+  openDocument: "Open it in a new tab",
 };
