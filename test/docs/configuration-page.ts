@@ -24,7 +24,7 @@ is corrected; at the top level, all collections of the file are. A rule of \`log
 
 For an ArchiveNode, the operator writes this file from its [spec](archivenode.md). These names of the spec also work in
 the file: \`embargo\`; \`crawl\` with \`politeness\`, \`limits.duration\` and sizes such as \`10Gi\`; \`ingest\` with \`http\`,
-\`wasapi\` and \`s3\`; \`backup.retention\`; \`login.clientID\`; \`storage.objectStore\`; \`endpoint.archivedSites\`.
+\`wasapi\` and \`s3\`; \`backup.retention\`; \`login.clientID\`; \`storage.objectStore\`; \`endpoint.archivedSites\`; \`endpoint.replayHost\`.
 Durations have a unit: \`90s\`, \`12h\`, \`30d\`, \`2 weeks\`. Without \`embargoSeconds\` and \`exclude\`, a collection hides
 nothing.
 

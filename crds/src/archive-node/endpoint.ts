@@ -67,6 +67,13 @@ export const endpoint = object(
     absent: "Inside the cluster, by a ClusterIP Service.",
     cel: [
       cel({
+        id: "endpoint-replay-host-public-url",
+        rule: "!has(self.replayHost) || (has(self.publicURL) && self.publicURL.startsWith('https://'))",
+        message: "endpoint.replayHost needs the archive's own address: set endpoint.publicURL to an https URL",
+        fieldPath: ".replayHost",
+        reason: "FieldValueInvalid",
+      }),
+      cel({
         id: "endpoint-mtls-own-address",
         rule: "!has(self.advertised) || !has(self.mtls) || !has(self.mtls.advertised) || self.mtls.advertised != self.advertised",
         message:
@@ -159,11 +166,19 @@ export const endpoint = object(
           },
         },
       ),
+      replayHost: string(
+        {
+          description:
+            "One more host name, on which pages of public collections run without rewritten addresses, such as `https://replay.example.org`. It must have the registered domain of `endpoint.publicURL`. An Ingress or Gateway must route it to port 8080 and preserve `Host`. A change restarts the pods.",
+          absent: "Without `archivedSites`, readers see pages with rewritten addresses.",
+        },
+        { maxLength: 260, pattern: "^https://[a-z0-9-]+(\\.[a-z0-9-]+)+(:[0-9]{1,5})?/?$" },
+      ),
       archivedSites: object(
         {
           description:
             "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods.",
-          absent: "Readers see pages with rewritten addresses, except through `kubectl port-forward`.",
+          absent: "Readers get `replayHost`, or pages with rewritten addresses, except through `kubectl port-forward`.",
         },
         {
           required: {
@@ -187,7 +202,7 @@ export const endpoint = object(
       gateway: object(
         {
           description:
-            "Routes of the Gateway API: an HTTPRoute to `web` for the hosts of `endpoint.publicURL`, `endpoint.advertised` and `endpoint.archivedSites`, which serves readers and peers. If `endpoint.advertised` names a host, also a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough. They are created if the cluster has these kinds (TLSRoute: Gateway API 1.5).",
+            "Routes of the Gateway API: an HTTPRoute to `web` for the hosts of `endpoint.publicURL`, `endpoint.advertised`, `endpoint.replayHost` and `endpoint.archivedSites`, which serves readers and peers. If `endpoint.advertised` names a host, also a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough. They are created if the cluster has these kinds (TLSRoute: Gateway API 1.5).",
         },
         {
           required: {

@@ -144,6 +144,15 @@ export const ArchiveNodeStatusSchema = object(
         ),
         { maxItems: 6 },
       ),
+      replay: object(
+        { description: "How readers see archived pages, as the pods report it.", absent: "No pod has reported it." },
+        {
+          required: {
+            mode: enumOf({ description: "The mode for public collections." }, ["SiteHosts", "ReplayHost", "Rewriting"]),
+            message: string({ description: "What it means, and what the next better mode needs." }, { maxLength: 512 }),
+          },
+        },
+      ),
       certificate,
       trust,
       federation,

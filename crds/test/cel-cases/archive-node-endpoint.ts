@@ -46,6 +46,13 @@ export const ARCHIVE_NODE_ENDPOINT_CASES: Readonly<Record<string, RuleCases>> = 
       { why: "an address alone", spec: endpoint({ mtls: { advertised: "https://archive.example:8445" } }) },
     ],
   ),
+  "endpoint-replay-host-public-url": node(
+    [{ why: "both", spec: endpoint({ publicURL: "https://www.example.org", replayHost: "https://replay.example.org" }) }],
+    [
+      { why: "no public URL", spec: endpoint({ replayHost: "https://replay.example.org" }) },
+      { why: "plain HTTP", spec: endpoint({ publicURL: "http://www.example.org", replayHost: "https://replay.example.org" }) },
+    ],
+  ),
   "endpoint-mtls-own-address": node(
     [
       { why: "two ports", spec: both("https://archive.example", "https://archive.example:8445") },

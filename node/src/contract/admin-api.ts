@@ -117,6 +117,8 @@ export const AdminStatusSchema = Type.Object({
   ]),
   /** The reason for `Degraded`, or a warning in any other phase, with how to fix it. Empty if there is none. */
   message: Type.String({ maxLength: 1024 }),
+  /** One of `REPLAY_MODES`: how readers on other machines see public collections. Absent on older nodes. */
+  replayMode: Type.Optional(Type.String({ maxLength: 32 })),
   trust: ObservedDocumentSchema,
   federation: ObservedDocumentSchema,
   /** Absent on older nodes, which cannot take a settings document. */

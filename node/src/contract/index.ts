@@ -2,6 +2,7 @@
 export * from "./access-token.ts";
 export * from "./admin-api.ts";
 export * from "./archived-sites-check.ts";
+export * from "./replay-mode.ts";
 export * from "./backup-requests.ts";
 export * from "./browser-pods.ts";
 export * from "./canonical-json.ts";

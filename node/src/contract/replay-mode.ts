@@ -5,6 +5,17 @@ import type { NodeConfig } from "./config-schema.ts";
 export const REPLAY_MODES = ["SiteHosts", "ReplayHost", "Rewriting"] as const;
 export type ReplayMode = (typeof REPLAY_MODES)[number];
 
+/** For administrators: what each mode means, and what the next better one needs. */
+export const REPLAY_ADVICE: Readonly<Record<ReplayMode, string>> = {
+  SiteHosts: "Readers see each archived site on its own host.",
+  ReplayHost:
+    "Readers see public collections on the replay host, and others with rewritten URLs. To give each site its own host, " +
+    "set archivedSites: it needs a second registered domain with wildcard DNS and a wildcard certificate.",
+  Rewriting:
+    "Readers on other machines see pages with rewritten URLs, in which many web applications fail. To improve that, " +
+    "set replayHost: it needs one more host name in the archive's domain.",
+};
+
 /** Browsers run service workers over plain HTTP only for these names. */
 const ORIGIN = /^(?:https:\/\/[a-z0-9.-]+|http:\/\/[a-z0-9.-]+\.localhost)(?::\d+)?\/?$/;
 

@@ -4,10 +4,12 @@ import packageJson from "../../package.json" with { type: "json" };
 import type { AdminStatus } from "../contract/admin-api.ts";
 import { wholeSeconds } from "../contract/whole-seconds.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
+import type { LoadedConfig } from "../platform/config/config.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
+import { configuredHosts } from "./replay-hosts.ts";
 
 export function nodeStatus(
-  configDigest: string,
+  { config, digest: configDigest }: Pick<LoadedConfig, "config" | "digest">,
   identity: NodeIdentity,
   state: NodeState,
   ofParts: Partial<AdminStatus>,
@@ -19,6 +21,7 @@ export function nodeStatus(
     configDigest,
     phase: state.phase,
     message: state.message,
+    replayMode: configuredHosts(config).modeOf(true),
     trust: identity.trust.observed,
     federation: identity.federation.observed,
     certificate: { notAfter: wholeSeconds(keys.tls.notAfter), serial: keys.tls.serial },

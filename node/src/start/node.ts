@@ -377,7 +377,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   // The listeners.
   const ofMember = memberStatus(loaded, identity);
   const status = () =>
-    nodeStatus(loaded.digest, identity, state, {
+    nodeStatus(loaded, identity, state, {
       ...buckets.status(),
       ...shared.status(),
       ...archive.searchStatus(),
@@ -408,6 +408,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     work,
     nodeId,
     publicUrl: config.publicUrl,
+    hasReplayHost: config.replayHost !== undefined,
     services: {
       ...services,
       ...owned,

@@ -126,7 +126,7 @@ export async function createReplica(loaded: LoadedConfig, primaryUrl: string, lo
     status: () => {
       const { behind } = follower;
       const ofReplica = { member: "replica", ...(behind === undefined ? {} : { behind }) } as const;
-      return nodeStatus(loaded.digest, identity, state, {
+      return nodeStatus(loaded, identity, state, {
         ...ofReplica,
         ...ofMember(),
         settings: ofOperator.report(),
@@ -219,6 +219,7 @@ async function publicListeners({
     services,
     work,
     publicUrl: config.publicUrl,
+    hasReplayHost: config.replayHost !== undefined,
     nodeId,
     federated: responses.before(
       createReplicaSearch({

@@ -68,6 +68,8 @@ export interface AppOptions {
   readonly forwardedBy?: ForwardedBy;
   /** The address at which readers open the archive. Absent: links use the address of each request. */
   readonly publicUrl?: string | undefined;
+  /** Archived scripts run in the archive's registered domain. */
+  readonly hasReplayHost?: boolean;
   /** Default: the path of `publicUrl`. */
   readonly pathPrefix?: string;
   /** Tracks each request, so that a stopping node can let it finish. */
@@ -145,6 +147,7 @@ export function createApp(options: AppOptions): FastifyInstance {
   app.server.on("checkContinue", (request, response) => app.server.emit("request", request, response));
   routeUpgrades(app.server);
   addLinks(app, publicUrl, pathPrefix);
+  app.decorateRequest("hasReplayHost", options.hasReplayHost === true);
   addHooks(app, options);
   limitBodyTime(app, options.bodyMs ?? HTTP_LIMITS.bodyMs);
   return app;

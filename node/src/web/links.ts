@@ -14,6 +14,8 @@ declare module "fastify" {
     readonly publicUrl?: string | undefined;
     /** Precedes every path in a link, such as `/wayback`. Empty if there is none. */
     readonly pathPrefix: string;
+    /** Archived scripts run in the archive's registered domain. */
+    readonly hasReplayHost?: boolean;
   }
 }
 

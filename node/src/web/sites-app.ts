@@ -38,7 +38,7 @@ export async function createSites(
 ): Promise<{ readonly answer: RequestListener; readonly close: () => Promise<void> }> {
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
   // The paths on these hosts are those of the archived sites.
-  const sites = createApp({ ...options, pathPrefix: "", listener: `${options.listener}-sites` });
+  const sites = createApp({ ...options, pathPrefix: "", hasReplayHost: false, listener: `${options.listener}-sites` });
   enforceRoles(sites);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);

@@ -153,6 +153,23 @@ test("the replay host serves none of the archive's pages, and ignores tokens and
   }
 });
 
+test("archived scripts can neither use a login nor plant one, and administrators see the mode", async () => {
+  const form = { "content-type": "application/x-www-form-urlencoded" };
+  const own = { ...form, "sec-fetch-site": "same-origin", origin: archive };
+  const sibling = { ...form, "sec-fetch-site": "same-site", origin: replayHost };
+  const fields = new URLSearchParams({ token: node.token, name: "Ada" }).toString();
+  expect((await ask(archive, "/login", sibling, fields)).status).toBe(403);
+  const { headers } = await ask(archive, "/login", own, fields);
+  const [cookie = ""] = headers["set-cookie"]?.find((line) => line.startsWith("__Host-archive-session"))?.split(";") ?? [];
+  expect((await ask(archive, "/state", { cookie })).text).toContain("Replay host");
+  const secret = `/room/${TIME}id_/https://secret.example/`;
+  expect((await ask(archive, secret, { cookie })).status).toBe(200);
+  expect((await ask(archive, secret, { cookie, "sec-fetch-site": "same-site" })).status).toBe(401);
+  expect((await ask(archive, "/logout", { ...sibling, cookie }, "a=b")).status).toBe(403);
+  for (const planted of ["", "__Secure-"])
+    expect((await ask(archive, secret, { cookie: cookie.replace("__Host-", planted) })).status).toBe(401);
+});
+
 describe.skipIf(!hasBrowser())("in a browser", { timeout: 90_000 }, () => {
   let browser: Browser;
   let context: BrowserContext;

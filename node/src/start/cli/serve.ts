@@ -17,6 +17,8 @@ import { KeptPorts } from "../../web/kept-ports.ts";
 import { LiveConfig } from "../live-config.ts";
 import { createNode } from "../node.ts";
 import { createReplica } from "../replica.ts";
+import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
+import { configuredHosts } from "../replay-hosts.ts";
 import { assumeRole, type Role, roleChanged } from "../role.ts";
 import { displayAddress, type Node } from "../running-node.ts";
 import type { Input } from "./declarations/all-commands.ts";
@@ -99,10 +101,13 @@ function announce(loaded: LoadedConfig, node: Node, logger: Logger): void {
     const link = `${origin}/login?code=${node.logins.newCode()}`;
     process.stdout.write(`To log in with a browser, open this link within 10 minutes. It works once:\n  ${link}\n`);
   }
+  const replayMode = configuredHosts(loaded.config).modeOf(true);
+  // Without a public address, readers are usually on this machine, where each site has its own host.
+  if (loaded.embedded && loaded.config.publicUrl !== undefined) process.stdout.write(`${REPLAY_ADVICE[replayMode]}\n`);
   process.stdout.write(
     `archive-node ready url=https://${displayAddress(node.boundTo())} node=${nodeId} cacert=${caFile} token=${node.identity.tokenFile}${web === undefined ? "" : ` web=http://${displayAddress(web)}`}\n`,
   );
-  logger.info({ nodeId, listen: node.boundTo() }, "node started");
+  logger.info({ nodeId, listen: node.boundTo(), replayMode }, "node started");
 }
 
 function stopSignal(): AbortSignal {

@@ -13,6 +13,8 @@ export interface Connection {
   readonly headers: IncomingHttpHeaders;
   readonly publicUrl?: string | undefined;
   readonly pathPrefix?: string;
+  /** Archived scripts run in the archive's registered domain, where they can set any cookie without the prefix `__Host-`. */
+  readonly hasReplayHost?: boolean;
 }
 
 /**
@@ -53,10 +55,17 @@ export function deletionCookies(connection: Connection, purpose: Purpose): strin
  */
 export function sealedCookiesOf(connection: Connection, purpose: Purpose): readonly string[] {
   const pairs = connection.headers.cookie?.split(/; */) ?? [];
-  return [true, false].flatMap((isSecure) => {
+  return (mayBePlanted(connection) ? [true] : [true, false]).flatMap((isSecure) => {
     const start = `${nameOf(connection, { purpose, isSecure })}=`;
     return pairs.filter((pair) => pair.startsWith(start)).map((pair) => pair.slice(start.length));
   });
+}
+
+/** Whether a cookie with the plain name may come from the replay host. The archive sets one only at `localhost`. */
+function mayBePlanted(connection: Connection): boolean {
+  const { host, "x-forwarded-for": forwarded } = connection.headers;
+  const isDirect = isLocalHost(host) && forwarded === undefined && protocolOf(connection) !== "https";
+  return connection.hasReplayHost === true && !isDirect;
 }
 
 interface Kind {
@@ -71,9 +80,13 @@ function cookieText(connection: Connection, kind: Kind, value: string, lifeSecon
   return `${nameOf(connection, kind)}=${value}; ${attributes}`;
 }
 
-/** Other applications on the same host get no cookie of the archive. An ID token is large, so only the logout gets it. */
-function pathOf({ pathPrefix = "" }: Connection, purpose: Purpose): string {
-  return purpose === "logout" ? `${pathPrefix}/logout` : pathPrefix || "/";
+/**
+ * Other applications on the same host get no cookie of the archive, unless it needs `__Host-`. An ID token is large, so
+ * only the logout gets it.
+ */
+function pathOf({ pathPrefix = "", hasReplayHost }: Connection, purpose: Purpose): string {
+  if (purpose === "logout") return `${pathPrefix}/logout`;
+  return hasReplayHost === true ? "/" : pathPrefix || "/";
 }
 
 /**
@@ -89,5 +102,7 @@ function nameOf(connection: Connection, { purpose, isSecure }: Kind): string {
   const port = /:(\d+)$/.exec(connection.headers.host ?? "")?.[1];
   // `__Host-` requires the path `/`.
   const prefix = pathOf(connection, purpose) === "/" ? "__Host-" : "__Secure-";
-  return `${isSecure ? prefix : ""}archive-${purpose}${port === undefined ? "" : `-${port}`}`;
+  // The name takes over from the path in telling archives on one host apart.
+  const place = connection.hasReplayHost === true ? (connection.pathPrefix ?? "").replaceAll("/", "-") : "";
+  return `${isSecure ? prefix : ""}archive-${purpose}${place}${port === undefined ? "" : `-${port}`}`;
 }

@@ -18,6 +18,7 @@ import {
   type NodeConfig,
   NodeConfigSchema,
   publicUrlProblem,
+  replayHostProblem,
   type TrustDocument,
   TrustDocumentSchema,
   withoutEntries,
@@ -212,7 +213,7 @@ function sequencedAs<T extends object>(
 
 function configProblem(config: NodeConfig): DocumentProblem | undefined {
   const found =
-    schemaProblem("config", NodeConfigSchema, config) ?? publicUrlProblem(config) ?? archivedSitesProblem(config);
+    schemaProblem("config", NodeConfigSchema, config) ?? publicUrlProblem(config) ?? archivedSitesProblem(config) ?? replayHostProblem(config);
   return found && { document: "config", ...found };
 }
 

@@ -15,6 +15,7 @@ export interface Commands {
   readonly resolveBackup: (backup: string, nodeId: string) => string;
   readonly changePeers?: string;
   readonly changePolicies?: string;
+  readonly changeReplay: string;
   readonly changeBackups: string;
   readonly changeCertificate: string | undefined;
 }
@@ -27,6 +28,12 @@ const STANDALONE: Commands = {
   backUp: "archive-node backup --data DIR",
   resolveBackup: (backup, nodeId) => `archive-node restore --backup ${backup} --archive ${nodeId} --data DIR
 # Or: archive-node backup --supersede ${backup} --data DIR`,
+  changeReplay: `publicUrl: https://archive.DOMAIN
+replayHost: https://replay.DOMAIN
+# Or, with a second domain:
+archivedSites:
+  url: https://*.OTHER_DOMAIN
+  archive: https://archive.DOMAIN`,
   changeBackups: `backup:
   destination: FOLDER_WITH_BUCKET_SETTINGS
   schedule: 30 2 * * *`,
@@ -85,6 +92,15 @@ spec:
   collections:
     include: [COLLECTION]
   interval: 10m`,
+    changeReplay: `${edit}
+spec:
+  endpoint:
+    publicURL: https://archive.DOMAIN
+    replayHost: https://replay.DOMAIN
+    # Or, with a second domain:
+    archivedSites:
+      url: https://*.OTHER_DOMAIN
+      archive: https://archive.DOMAIN`,
     changeBackups: `${edit}
 spec:
   backup:

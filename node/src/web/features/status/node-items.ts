@@ -1,5 +1,6 @@
 /** Describes the node, its files, backups, certificates and open tasks for the status page. Pure. */
 import { EXPORT_WARNING } from "../../../contract/identity-export.ts";
+import { REPLAY_MODES } from "../../../contract/replay-mode.ts";
 import { joined, urlText } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
 import { html } from "../../ui/html.ts";
@@ -144,4 +145,11 @@ export function taskItems(page: StatePage, language: Language): readonly StateIt
     ...failedCrawls.map((name) => task(t.crawl(name), t.crawlFailed, "/crawls", t.crawlStep)),
     ...unusableSessions.map((name) => task(t.session(name), t.sessionUnusable, "/crawls/sessions", t.sessionStep)),
   ];
+}
+
+/** How readers on other machines see archived pages, and what the next better mode needs. */
+export function replayItems({ status }: StatePage, language: Language): readonly StateItem[] {
+  const t = STATE_TEXTS[language].replay;
+  const mode = REPLAY_MODES.find((known) => known === status.replayMode) ?? "Rewriting";
+  return [{ name: t.readers, level: mode === "Rewriting" ? "waiting" : "good", ...t.modes[mode] }];
 }

@@ -14,7 +14,7 @@ import { POLICY_TEXTS } from "../policies/forms.ts";
 import { STATE_TEXTS, type StateItem, type StatePage } from "./archive-state.ts";
 import { commandsFor } from "./commands.ts";
 import { copyItems, peerItems } from "./federation-items.ts";
-import { backupItems, certificateItems, damagedItems, nodeItems, taskItems } from "./node-items.ts";
+import { backupItems, certificateItems, damagedItems, nodeItems, replayItems, taskItems } from "./node-items.ts";
 import { restrictionItems } from "./restriction-items.ts";
 
 interface Section {
@@ -57,6 +57,7 @@ function sectionsOf(page: StatePage, language: Language): readonly Section[] {
   const campaigns = campaignStateItems(page.campaigns ?? { campaigns: [] }, language);
   return [
     { ...t.node, items: nodeItems(page, language) },
+    { heading: t.replay.heading, items: replayItems(page, language), howToChange: howTo(commands.changeReplay) },
     {
       ...t.peers,
       items: peerItems(page, language),

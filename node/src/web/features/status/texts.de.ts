@@ -34,6 +34,29 @@ export const de: typeof en = {
     unavailable: "Nicht verfügbar",
     unchecked: "Noch nicht geprüft",
   },
+  replay: {
+    heading: "Archivierte Seiten",
+    readers: "Zugriff von anderen Rechnern",
+    modes: {
+      SiteHosts: {
+        state: "Eigene Hosts",
+        reason: "Jede archivierte Website läuft auf einem eigenen Host, in allen Sammlungen.",
+      },
+      ReplayHost: {
+        state: "Wiedergabe-Host",
+        reason:
+          "Seiten öffentlicher Sammlungen laufen auf dem Wiedergabe-Host. Andere Sammlungen werden mit umgeschriebenen URLs angezeigt.",
+        nextStep:
+          "Eigene Hosts gelten für alle Sammlungen und trennen die Websites voneinander. Sie benötigen eine zweite registrierte Domain mit Wildcard-DNS und Wildcard-Zertifikat.",
+      },
+      Rewriting: {
+        state: "Umgeschriebene URLs",
+        reason: "Viele Webanwendungen funktionieren in diesem Modus nicht.",
+        nextStep:
+          "Richten Sie einen Wiedergabe-Host ein. Er benötigt einen weiteren Hostnamen in der Domain des Archivs, mit Zertifikat.",
+      },
+    },
+  },
   peers: {
     heading: "Partnerarchive",
     empty: "Dieses Archiv hat keine Partnerarchive.",

@@ -32,6 +32,24 @@ export const en = {
     unavailable: "Unavailable",
     unchecked: "Not checked yet",
   },
+  replay: {
+    heading: "Archived pages",
+    readers: "Readers on other machines",
+    modes: {
+      SiteHosts: { state: "Site hosts", reason: "Each archived site runs on its own host, in all collections." },
+      ReplayHost: {
+        state: "Replay host",
+        reason: "Pages of public collections run on the replay host. Other collections are shown with rewritten URLs.",
+        nextStep:
+          "Site hosts cover all collections and isolate sites from each other. They need a second registered domain with wildcard DNS and a wildcard certificate.",
+      },
+      Rewriting: {
+        state: "Rewritten URLs",
+        reason: "Many web applications do not work in this mode.",
+        nextStep: "Add a replay host. It needs one more host name in the archive's domain, with a certificate.",
+      },
+    },
+  },
   peers: {
     heading: "Peers",
     empty: "This archive has no peers.",

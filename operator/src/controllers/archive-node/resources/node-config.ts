@@ -19,7 +19,6 @@ import { hasMtls } from "./ports.ts";
 /** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
 export function nodeConfig(node: EffectiveNode): NodeConfig {
   const { collections, sources, crawls, notifications } = fileEntries(node);
-  const publicUrl = omitsPublicUrl(node) ? undefined : node.spec.endpoint?.publicURL;
   return {
     schemaVersion: 1,
     name: node.name,
@@ -45,7 +44,7 @@ export function nodeConfig(node: EffectiveNode): NodeConfig {
     // With other types of Service, clients can reach the pods without the Ingress, and could spoof any address in
     // `X-Forwarded-For`.
     ...((node.spec.endpoint?.service?.type ?? "ClusterIP") === "ClusterIP" ? {} : { behindProxy: false }),
-    ...(publicUrl === undefined ? {} : { publicUrl }),
+    ...publicAddresses(node),
     ...(node.spec.endpoint?.archivedSites === undefined ? {} : { archivedSites: node.spec.endpoint.archivedSites }),
     ...(node.spec.endpoint?.termination === "Proxy" ? { tlsEndsAt: "proxy" as const } : {}),
     files: {
@@ -156,4 +155,10 @@ function openSearchOf(node: EffectiveNode): Pick<NodeConfig, "openSearch"> {
       ...(embeddedIndex && { embeddedIndex }),
     },
   };
+}
+
+function publicAddresses(node: EffectiveNode): Pick<NodeConfig, "publicUrl" | "replayHost"> {
+  const { publicURL: publicUrl, replayHost } = node.spec.endpoint ?? {};
+  if (publicUrl === undefined || omitsPublicUrl(node)) return {};
+  return replayHost === undefined ? { publicUrl } : { publicUrl, replayHost };
 }

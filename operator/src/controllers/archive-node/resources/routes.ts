@@ -31,19 +31,23 @@ export function tlsRoute(node: EffectiveNode): Child {
 /** With a path prefix, other applications can have the rest of the host. */
 export function httpRoute(node: EffectiveNode): Child {
   const { publicURL, archivedSites } = node.spec.endpoint ?? {};
-  const sites = hasSitesRoute(node) ? undefined : archivedSites?.url;
-  const hosts = [...advertisedName(node), ...namesOf([publicURL, archivedSites?.archive, sites])];
+  const sites = hasSitesRoute(node) ? [] : siteNames(node);
+  const hosts = [...advertisedName(node), ...namesOf([publicURL, archivedSites?.archive]), ...sites];
   return route(node, "HTTPRoute", { ...webTarget(node), hosts, pathPrefix: pathPrefixOf(publicURL) });
 }
 
 /** Archived sites need all paths of their hosts, and the rules of a route apply to all of its hosts. */
-export function hasSitesRoute({ spec: { endpoint } }: EffectiveNode): boolean {
-  return endpoint?.archivedSites !== undefined && pathPrefixOf(endpoint.publicURL) !== "";
+export function hasSitesRoute(node: EffectiveNode): boolean {
+  return siteNames(node).length > 0 && pathPrefixOf(node.spec.endpoint?.publicURL) !== "";
 }
 
 export function sitesRoute(node: EffectiveNode): Child {
-  const hosts = namesOf([node.spec.endpoint?.archivedSites?.url]);
+  const hosts = siteNames(node);
   return route(node, "HTTPRoute", { ...webTarget(node), hosts, name: childNames(node.name).sitesRoute });
+}
+
+function siteNames({ spec: { endpoint } }: EffectiveNode): readonly string[] {
+  return namesOf([endpoint?.archivedSites?.url, endpoint?.replayHost]);
 }
 
 function webTarget(node: EffectiveNode): Pick<RouteTarget, "service" | "port"> {

@@ -20,6 +20,7 @@ const FIELDS: readonly (readonly [written: RegExp, field: string])[] = [
   [/^config\.openSearch/, "spec.index.openSearch"],
   [/^config\.crawls/, "spec.crawl"],
   [/^config\.publicUrl/, "spec.endpoint.publicURL"],
+  [/^config\.replayHost/, "spec.endpoint.replayHost"],
   [/^config\.archivedSites/, "spec.endpoint.archivedSites"],
   [/^config\.sources(\[\d+\])(\.from.*)?/, "spec.ingest$1"],
   [/^config\.roles/, "spec.login.roles"],

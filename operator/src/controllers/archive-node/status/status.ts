@@ -9,7 +9,7 @@ import type {
   Condition,
 } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
-import { PORTS } from "@archivestream/node/contract";
+import { PORTS , REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { podSelector } from "../../../cluster/ownership.ts";
 import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
@@ -83,6 +83,7 @@ export function archiveNodeStatus(object: ArchiveNode, input: ConditionInput): A
     },
     ...identityStatus(input, stored),
     endpoints,
+    ...replayStatus(input),
     trust: trustStatus(input, stored),
     federation: federationStatus(input, stored),
     ...input.peering?.policies,
@@ -326,6 +327,13 @@ function storageStatus({ node, observed, growth }: ConditionInput): NonNullable<
       (growth.step !== "none" && growth.step !== "rejected" && growth.step !== "not-expandable") ||
       (capacity !== undefined && growth.step === "none" && quantityBytes(capacity) < quantityBytes(node.storage.size)),
   };
+}
+
+/** The pods decide, because they ignore host names in an unsuitable domain. While they differ, the worst mode counts. */
+function replayStatus({ observed }: ConditionInput): Pick<ArchiveNodeStatus, "replay"> {
+  const reported = podResponses(observed).map(({ report }) => report.status.replayMode);
+  const mode = REPLAY_MODES.findLast((known) => reported.includes(known));
+  return mode === undefined ? {} : { replay: { mode, message: REPLAY_ADVICE[mode] } };
 }
 
 function endpointsOf({ node, observed }: ConditionInput): NonNullable<ArchiveNodeStatus["endpoints"]> {
