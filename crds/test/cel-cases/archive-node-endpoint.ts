@@ -47,10 +47,18 @@ export const ARCHIVE_NODE_ENDPOINT_CASES: Readonly<Record<string, RuleCases>> = 
     ],
   ),
   "endpoint-replay-host-public-url": node(
-    [{ why: "both", spec: endpoint({ publicURL: "https://www.example.org", replayHost: "https://replay.example.org" }) }],
+    [
+      {
+        why: "both",
+        spec: endpoint({ publicURL: "https://www.example.org", replayHost: "https://replay.example.org" }),
+      },
+    ],
     [
       { why: "no public URL", spec: endpoint({ replayHost: "https://replay.example.org" }) },
-      { why: "plain HTTP", spec: endpoint({ publicURL: "http://www.example.org", replayHost: "https://replay.example.org" }) },
+      {
+        why: "plain HTTP",
+        spec: endpoint({ publicURL: "http://www.example.org", replayHost: "https://replay.example.org" }),
+      },
     ],
   ),
   "endpoint-mtls-own-address": node(

@@ -2,7 +2,6 @@
 export * from "./access-token.ts";
 export * from "./admin-api.ts";
 export * from "./archived-sites-check.ts";
-export * from "./replay-mode.ts";
 export * from "./backup-requests.ts";
 export * from "./browser-pods.ts";
 export * from "./canonical-json.ts";
@@ -37,6 +36,7 @@ export * from "./primary-assignment.ts";
 export * from "./public-url.ts";
 export * from "./recovery.ts";
 export * from "./redis-url.ts";
+export * from "./replay-mode.ts";
 export * from "./replay-path.ts";
 export * from "./sequenced-documents.ts";
 export * from "./settings/accept-entries.ts";

@@ -160,7 +160,8 @@ test("archived scripts can neither use a login nor plant one, and administrators
   const fields = new URLSearchParams({ token: node.token, name: "Ada" }).toString();
   expect((await ask(archive, "/login", sibling, fields)).status).toBe(403);
   const { headers } = await ask(archive, "/login", own, fields);
-  const [cookie = ""] = headers["set-cookie"]?.find((line) => line.startsWith("__Host-archive-session"))?.split(";") ?? [];
+  const [cookie = ""] =
+    headers["set-cookie"]?.find((line) => line.startsWith("__Host-archive-session"))?.split(";") ?? [];
   expect((await ask(archive, "/state", { cookie })).text).toContain("Replay host");
   const secret = `/room/${TIME}id_/https://secret.example/`;
   expect((await ask(archive, secret, { cookie })).status).toBe(200);

@@ -1634,12 +1634,17 @@ spec:
                           message: "endpoint.service.loadBalancerClass cannot change while the load balancer exists: set endpoint.service.type to NodePort first"
                           fieldPath: .loadBalancerClass
                           reason: FieldValueInvalid
+                    replayHost:
+                      type: string
+                      maxLength: 260
+                      pattern: ^https://[a-z0-9-]+(\.[a-z0-9-]+)+(:[0-9]{1,5})?/?$
+                      description: "One more host name, on which pages of public collections run without rewritten addresses, such as `https://replay.example.org`. It must have the registered domain of `endpoint.publicURL`. An Ingress or Gateway must route it to port 8080 and preserve `Host`. A change restarts the pods. Absent: Without `archivedSites`, readers see pages with rewritten addresses."
                     archivedSites:
                       type: object
                       required:
                         - url
                         - archive
-                      description: "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods. Absent: Readers see pages with rewritten addresses, except through `kubectl port-forward`."
+                      description: "Host names for archived sites, so that browsers see each site on a separate host. A change restarts the pods. Absent: Readers get `replayHost`, or pages with rewritten addresses, except through `kubectl port-forward`."
                       properties:
                         url:
                           type: string
@@ -1655,7 +1660,7 @@ spec:
                       type: object
                       required:
                         - parentRefs
-                      description: "Routes of the Gateway API: an HTTPRoute to `web` for the hosts of `endpoint.publicURL`, `endpoint.advertised` and `endpoint.archivedSites`, which serves readers and peers. If `endpoint.advertised` names a host, also a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough. They are created if the cluster has these kinds (TLSRoute: Gateway API 1.5)."
+                      description: "Routes of the Gateway API: an HTTPRoute to `web` for the hosts of `endpoint.publicURL`, `endpoint.advertised`, `endpoint.replayHost` and `endpoint.archivedSites`, which serves readers and peers. If `endpoint.advertised` names a host, also a TLSRoute to the `federation` port, whose TLS listener must be of mode Passthrough. They are created if the cluster has these kinds (TLSRoute: Gateway API 1.5)."
                       properties:
                         parentRefs:
                           type: array
@@ -1696,6 +1701,10 @@ spec:
                                 maximum: 65535
                                 description: "Port of the Gateway. Absent: All ports."
                   x-kubernetes-validations:
+                    - rule: "!has(self.replayHost) || (has(self.publicURL) && self.publicURL.startsWith('https://'))"
+                      message: "endpoint.replayHost needs the archive's own address: set endpoint.publicURL to an https URL"
+                      fieldPath: .replayHost
+                      reason: FieldValueInvalid
                     - rule: "!has(self.advertised) || !has(self.mtls) || !has(self.mtls.advertised) || self.mtls.advertised != self.advertised"
                       message: "endpoint.mtls.advertised must point to port 8445 of the node, and endpoint.advertised to 8443: use two different addresses"
                       fieldPath: .mtls.advertised
@@ -4432,6 +4441,25 @@ spec:
                         maxLength: 2048
                         minLength: 1
                         description: URL.
+                replay:
+                  type: object
+                  required:
+                    - mode
+                    - message
+                  description: "How readers see archived pages, as the pods report it. Absent: No pod has reported it."
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - SiteHosts
+                        - ReplayHost
+                        - Rewriting
+                      maxLength: 10
+                      description: The mode for public collections.
+                    message:
+                      type: string
+                      maxLength: 512
+                      description: What it means, and what the next better mode needs.
                 certificate:
                   type: object
                   description: The federation port's certificate as served now.

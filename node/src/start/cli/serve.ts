@@ -4,6 +4,7 @@
  */
 
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
+import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { certificateFile } from "../../federation/identity/local-identity.ts";
 import { type LoadedConfig, loadConfig } from "../../platform/config/config.ts";
 import { missingFilesProblem } from "../../platform/config/missing-files.ts";
@@ -16,9 +17,8 @@ import { proxiesInUse, proxyProblem, useOutgoingConfig } from "../../platform/ou
 import { KeptPorts } from "../../web/kept-ports.ts";
 import { LiveConfig } from "../live-config.ts";
 import { createNode } from "../node.ts";
-import { createReplica } from "../replica.ts";
-import { REPLAY_ADVICE } from "../../contract/replay-mode.ts";
 import { configuredHosts } from "../replay-hosts.ts";
+import { createReplica } from "../replica.ts";
 import { assumeRole, type Role, roleChanged } from "../role.ts";
 import { displayAddress, type Node } from "../running-node.ts";
 import type { Input } from "./declarations/all-commands.ts";

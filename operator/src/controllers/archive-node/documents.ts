@@ -213,7 +213,10 @@ function sequencedAs<T extends object>(
 
 function configProblem(config: NodeConfig): DocumentProblem | undefined {
   const found =
-    schemaProblem("config", NodeConfigSchema, config) ?? publicUrlProblem(config) ?? archivedSitesProblem(config) ?? replayHostProblem(config);
+    schemaProblem("config", NodeConfigSchema, config) ??
+    publicUrlProblem(config) ??
+    archivedSitesProblem(config) ??
+    replayHostProblem(config);
   return found && { document: "config", ...found };
 }
 

@@ -168,13 +168,22 @@ test("routes are wanted only where their kinds exist, that for peers only with a
 test("the replay host is configured, and routed with all its paths", () => {
   const replayHost = "https://replay.example.org";
   const planned = (publicURL: string) =>
-    setUp({ observed: { optionalKinds: new Set(["HTTPRoute"] as const) }, spec: { endpoint: { gateway: { parentRefs: [{ name: "public" }] }, publicURL, replayHost } } }).apply;
-  const hosts = (children: readonly Child[]) => children.filter(({ kind }) => kind === "HTTPRoute").map((route) => route["spec"]);
+    setUp({
+      observed: { optionalKinds: new Set(["HTTPRoute"] as const) },
+      spec: { endpoint: { gateway: { parentRefs: [{ name: "public" }] }, publicURL, replayHost } },
+    }).apply;
+  const hosts = (children: readonly Child[]) =>
+    children.filter(({ kind }) => kind === "HTTPRoute").map((route) => route["spec"]);
   expect(configIn(planned("https://www.example.org"))["replayHost"]).toBe(replayHost);
-  expect(hosts(planned("https://www.example.org"))).toMatchObject([{ hostnames: ["www.example.org", "replay.example.org"] }]);
+  expect(hosts(planned("https://www.example.org"))).toMatchObject([
+    { hostnames: ["www.example.org", "replay.example.org"] },
+  ]);
   expect(hosts(planned("https://www.example.org/wayback/"))).toMatchObject([
     { hostnames: ["www.example.org"] },
-    { hostnames: ["replay.example.org"], rules: [expect.not.objectContaining({ matches: expect.anything() as unknown })] },
+    {
+      hostnames: ["replay.example.org"],
+      rules: [expect.not.objectContaining({ matches: expect.anything() as unknown })],
+    },
   ]);
 });
 

@@ -23,7 +23,15 @@ export const STATE_TEXTS: Catalog<typeof en> = { en, de };
 export interface ArchiveState {
   readonly status: Pick<
     AdminStatus,
-    "nodeID" | "version" | "phase" | "message" | "certificate" | "delegationNotAfter" | "backup" | "objectStore" | "replayMode"
+    | "nodeID"
+    | "version"
+    | "phase"
+    | "message"
+    | "certificate"
+    | "delegationNotAfter"
+    | "backup"
+    | "objectStore"
+    | "replayMode"
   >;
   readonly trust: Pick<TrustDocument, "mode" | "revoked"> | undefined;
   readonly federation: Pick<FederationDocument, "peers" | "discovery" | "policies"> | undefined;

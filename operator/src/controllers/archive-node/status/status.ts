@@ -9,7 +9,7 @@ import type {
   Condition,
 } from "@archivestream/crds";
 import { quantityBytes } from "@archivestream/kube-runtime/client/quantity.ts";
-import { PORTS , REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract";
+import { PORTS, REPLAY_ADVICE, REPLAY_MODES } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { podSelector } from "../../../cluster/ownership.ts";
 import { balancerUrl, isBalanced } from "../../../cluster/service-addresses.ts";
