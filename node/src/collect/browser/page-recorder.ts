@@ -34,9 +34,16 @@ export interface RecorderParts {
   /** The budget for one response. */
   readonly budget: () => Budget;
   readonly cookies: CookieJar;
+  /** Called before the body of a response is received. */
+  readonly begun?: (response: ResponseHead) => void;
   readonly record: (upstream: FetchedPage) => Promise<void>;
   /** Called when a host asks for a pause, so that the crawl's other requests wait too. */
   readonly pauseHost?: (host: string, pauseMs: number) => void;
+}
+
+export interface ResponseHead extends Pick<FetchedPage, "url" | "status" | "headers"> {
+  readonly method: string;
+  readonly referer: string | undefined;
 }
 
 /** What was loaded for a page. */
@@ -185,6 +192,13 @@ export class PageRecorder {
     if (upstream === undefined) return this.#postpone(request, response);
     const { date, fields: responseHeaders } = upstream;
     cookies.store(url, responseHeaders);
+    this.#parts.begun?.({
+      method,
+      url,
+      status: upstream.status,
+      headers: responseHeaders,
+      referer: headers["referer"],
+    });
     response.writeHead(upstream.status, forwardedHeaders(responseHeaders));
     const head = headOf(upstream, storedHeaders(responseHeaders, requestHeaders));
     const path = join(folder, `${randomUUID()}.body`);

@@ -4,7 +4,7 @@ import type { RouteOptions } from "../../../platform/outgoing/web-client.ts";
 import type { FreeSpace } from "../run/free-space.ts";
 import { CookieJar } from "./cookies.ts";
 import { type Allowance, type FetchedPage, fetchPage } from "./fetched-page.ts";
-import type { HeadersFor, RequestHeaders } from "./request-headers.ts";
+import { type HeadersFor, type RequestHeaders, withReferer } from "./request-headers.ts";
 
 /** Time limit for one body. Some never end, such as radio streams. */
 const LONGEST_BODY_MS = 30 * 60_000;
@@ -70,10 +70,10 @@ export class PageFetcher {
   }
 
   /** @throws {PeerError}; the signal's reason; file system errors */
-  async get(url: string, maxBytes: number, signal: AbortSignal): Promise<FetchedPage> {
+  async get(url: string, maxBytes: number, signal: AbortSignal, referer?: string): Promise<FetchedPage> {
     const { folder, nowMs } = this.#parts;
     const budget = this.budget(maxBytes);
-    const headers = this.#parts.headersFor(url);
+    const headers = withReferer(this.#parts.headersFor(url), referer);
     try {
       const page = await fetchPage(
         { client: this.clientFor(headers), folder, now: () => new Date(nowMs()) },

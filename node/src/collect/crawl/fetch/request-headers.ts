@@ -52,6 +52,12 @@ export function crawlHeaders(settings: Settings, seeds: readonly string[]): Head
   };
 }
 
+/** One that the settings name takes precedence. */
+export function withReferer(headers: RequestHeaders, referer: string | undefined): RequestHeaders {
+  if (referer === undefined) return headers;
+  return { ...headers, sent: { referer, ...headers.sent }, stored: { referer, ...headers.stored } };
+}
+
 const CREDENTIAL_HEADERS = ["cookie", "authorization"] as const;
 /** Browser request headers that sites need for the response and that carry no credentials. */
 const ANONYMOUS =

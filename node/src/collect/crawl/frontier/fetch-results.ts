@@ -114,8 +114,8 @@ export class FetchResults {
     });
   }
 
-  #remember({ target, result, seed, payload, loaded, repeatingLink, file, recordedIn }: Settled): void {
-    if (seed !== undefined) {
+  #remember({ target, result, seeds = [], payload, loaded, repeatingLink, file, recordedIn }: Settled): void {
+    for (const seed of seeds) {
       const add = "INSERT OR IGNORE INTO seeds (url, site) VALUES (:seed, :site)";
       prepared(this.#database, add).run({ seed, site: target.site ?? null });
     }

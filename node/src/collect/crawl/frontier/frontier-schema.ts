@@ -80,6 +80,9 @@ export const MIGRATIONS: readonly Migration[] = [
    CREATE TABLE past_seeds (
      begun_ms INTEGER NOT NULL, id INTEGER NOT NULL, result TEXT NOT NULL, PRIMARY KEY (begun_ms, id)
    ) WITHOUT ROWID`,
+  // `sources`: the documents that named URLs, as JSON.
+  `ALTER TABLE urls ADD COLUMN source INTEGER;
+   CREATE TABLE sources (id INTEGER PRIMARY KEY, json TEXT NOT NULL)`,
 ];
 
 /** `user_version` from which on a database has the columns of URL lists. Those of ended crawls are not migrated. */

@@ -16,7 +16,6 @@ const settled = (target: QueuedTarget, more: Partial<Settled> = {}): Settled => 
   payload: undefined,
   loaded: [],
   file: undefined,
-  seed: undefined,
   problem: undefined,
   fingerprint: undefined,
   repeatingLink: undefined,

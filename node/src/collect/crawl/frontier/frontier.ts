@@ -121,7 +121,9 @@ export class Frontier {
   begin(definition: string, nowMs: number, seeds: readonly Target[], skipped?: SkippedSeeds): void {
     const state: CrawlState = seeds.length === 0 ? "waiting" : "running";
     inTransaction(this.#database, () => {
-      this.#database.exec("DELETE FROM urls; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run");
+      this.#database.exec(
+        "DELETE FROM urls; DELETE FROM sources; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run",
+      );
       this.#findings.clear();
       this.sites.clear();
       this.#database
@@ -304,6 +306,7 @@ export class Frontier {
       site: (row["site"] ?? undefined) as Target["site"],
       seed: (row["seed"] ?? undefined) as Target["seed"],
       isInBrowser: row["browser"] === 1 ? true : undefined,
+      source: this.#links.sourceOf(row["source"]),
     };
   }
 

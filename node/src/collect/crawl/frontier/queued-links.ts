@@ -5,7 +5,7 @@ import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
-import { MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
+import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
 
 /**
  * Limit for all URLs of a run: about ten million typical ones. Otherwise small compressed sitemaps could fill the
@@ -61,15 +61,34 @@ export class QueuedLinks {
        WHERE state = 'held' AND level > 0`,
     );
     let chars = 0;
+    const sourceIds = new Map<LinkSource, number>();
     for (const target of targets.filter((one) => this.#isWanted(one, chain))) {
       const { url, depth, level, hops } = target;
       const key = withoutSession(url);
       const { host } = new URL(url);
       const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, from ?? target) });
-      if (changes > 0) chars += key.length;
+      if (changes > 0) chars += key.length + this.#keepSource(key, target, sourceIds);
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);
+  }
+
+  /** @param id - the column `source` of a URL */
+  sourceOf(id: unknown): LinkSource | undefined {
+    if (id === null) return undefined;
+    const row = prepared(this.#database, "SELECT json FROM sources WHERE id = ?").get(Number(id));
+    return row === undefined ? undefined : (JSON.parse(String(row["json"])) as LinkSource);
+  }
+
+  /** A source is stored with the first new URL that has it. @returns the number of characters that were stored */
+  #keepSource(key: string, { source }: Target, ids: Map<LinkSource, number>): number {
+    if (source === undefined) return 0;
+    const json = ids.has(source) ? "" : JSON.stringify(source);
+    const insert = prepared(this.#database, "INSERT INTO sources (json) VALUES (?)");
+    const id = ids.get(source) ?? Number(insert.run(json).lastInsertRowid);
+    ids.set(source, id);
+    prepared(this.#database, "UPDATE urls SET source = :id WHERE key = :key").run({ id, key });
+    return json.length;
   }
 
   /** Each site needs its own start page. Another site that has the same URL keeps its result under another key. */

@@ -1,4 +1,7 @@
 /** The URLs of a crawl, before and after they are fetched. */
+import type { Referrer } from "../fetch/referrer.ts";
+import type { ImportMap } from "../links/import-map.ts";
+import type { PlaylistVariables } from "../links/streams/hls.ts";
 import type { Omission } from "../report/omissions.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
 import type { Problem } from "./findings.ts";
@@ -10,6 +13,14 @@ export const MAX_REPEATS = 3;
 
 /** How fetching a URL ended. `absent`: the URL was guessed and does not exist. */
 export type FetchResult = "fetched" | "excluded" | "failed" | "absent";
+
+/** What the document that names a URL contributes to requesting and reading it. It is stored as JSON. */
+export interface LinkSource extends Referrer {
+  /** Base URL of the page. Workers and the output of XSLT are relative to it. */
+  readonly base?: string | undefined;
+  readonly importMap?: ImportMap | undefined;
+  readonly variables?: PlaylistVariables | undefined;
+}
 
 export interface Target {
   readonly url: string;
@@ -29,6 +40,8 @@ export interface Target {
   readonly seed?: number | undefined;
   /** It is opened in a browser, like the pages that it leads to, although the crawl's other pages are not. */
   readonly isInBrowser?: boolean | undefined;
+  /** Absent for seeds and sitemaps. The links of one document share the object. */
+  readonly source?: LinkSource | undefined;
 }
 
 export const seedTarget = (url: string): Target => ({ url, depth: 0, level: 0, hops: 0 });
@@ -92,8 +105,8 @@ export interface Settled {
   readonly omissions?: readonly Omission[];
   /** Links beyond the maximum depth. */
   readonly tooDeep?: readonly string[];
-  /** Where a seed redirected to; links are then followed from there too. */
-  readonly seed: string | undefined;
+  /** What the redirect of a seed adds to the scope. */
+  readonly seeds?: readonly string[];
   readonly problem: Problem | undefined;
   /** Equal for pages that differ only in numbers and dates; `undefined` if it is not a page with text. */
   readonly fingerprint: string | undefined;

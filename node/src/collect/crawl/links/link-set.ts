@@ -23,18 +23,23 @@ export class LinkSet {
     this.#maxLinks = maxLinks;
   }
 
-  add(link: string, base: string): void {
-    const isFull = this.#links.size >= this.#maxLinks || this.#chars >= this.#maxChars;
-    if (link.startsWith("#")) return;
-    if (isFull) {
+  get isFull(): boolean {
+    return this.#links.size >= this.#maxLinks || this.#chars >= this.#maxChars;
+  }
+
+  /** @returns its URL if it is new */
+  add(link: string, base: string): string | undefined {
+    if (link.startsWith("#")) return undefined;
+    if (this.isFull) {
       // Not resolved, because there may be millions.
       if (!this.#links.has(link)) this.#surplus += 1;
-      return;
+      return undefined;
     }
     const url = this.resolve(link.trim(), base);
-    if (url === undefined || this.#links.has(url)) return;
+    if (url === undefined || this.#links.has(url)) return undefined;
     this.#links.add(url);
     this.#chars += url.length;
+    return url;
   }
 
   /** The URL of a link, which is not added. One that a limit refuses counts as left out. */

@@ -26,6 +26,8 @@ test.each([
   ["candidates of a background", '<div data-bgset="/i/a.jpg [--small] | /i/b.jpg"></div>', ["a.jpg", "b.jpg"]],
   ["lazy background without an ending", '<div data-lazy-background="/i/a"></div>', ["a"]],
   ["element of its own", '<amp-img src="/i/a.png" srcset="/i/b.png 2x"></amp-img>', ["a.png", "b.png"]],
+  ["Flash", '<object><param name="Movie" value="/i/a.swf"><param name="quality" value="high"></object>', ["a.swf"]],
+  ["Flash that a script writes", '<script>embedSWF("/i/a.swf?x=1", name + ".swf")</script>', ["a.swf?x=1"]],
   ["lazy frame", '<iframe data-src="/i/frame"></iframe>', ["frame"]],
   ["deferred style", '<link rel="stylesheet" data-href="/i/a.css">', ["a.css"]],
   ["page inside of an attribute", '<iframe srcdoc="&lt;img src=/i/a.png>"></iframe>', ["a.png"]],
@@ -34,7 +36,7 @@ test.each([
   [
     "candidates of a style",
     `<style>p { background: image-set("/i/a.png" 1x, url(/i/b.png) 2x) } q { color: "/i/c" }</style>`,
-    ["b.png", "a.png"],
+    ["a.png", "b.png"],
   ],
   ["texts, templates and numbers", `<img data-src="{{url}}" data-title="a.png" data-image-id="12" data-src2="">`, []],
 ])("%s", (_name, html, expected) => {

@@ -1,12 +1,17 @@
-/** Finds the links of a page: to other pages, and to resources such as images and styles. */
+/** Finds the links of a page, an SVG image or an XSLT sheet: to other pages, and to resources such as images and styles. */
 import { Parser } from "htmlparser2";
 import { encodeAs } from "../../../search/text/charset.ts";
+import { metaPolicyOf, type ReferrerPolicy, referrerPolicyOf } from "../fetch/referrer.ts";
 import { type Omission, unread } from "../report/omissions.ts";
 import { ContentReader, type PageContent } from "../report/page-content.ts";
 import { crawlableUrl } from "../scope/scope.ts";
+import { type ImportMap, mappedModules, readImportMap } from "./import-map.ts";
 import { lazyAddress } from "./lazy-attributes.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
 import { scriptRedirect } from "./script-redirects.ts";
+import { scriptUrls } from "./script-urls.ts";
+import { styleUrls } from "./style-urls.ts";
+import { asResultElement, sheetUrls, styleSheetOf } from "./xslt.ts";
 
 export interface PageLinks {
   /** Links to other pages. */
@@ -33,18 +38,39 @@ export interface HtmlPage extends PageLinks {
   /** A link to a page in whose path parts repeat, such as `/a/b/a/b/a/b/a/b`. */
   readonly repeatingLink: string | undefined;
   readonly omissions: readonly Omission[];
+  /** What its links are relative to. */
+  readonly base: string;
+  readonly importMap: ImportMap | undefined;
+  /** That of a `meta` element. */
+  readonly policy: ReferrerPolicy | undefined;
+  /** Of the links whose elements have their own, by URL. */
+  readonly policies: ReadonlyMap<string, ReferrerPolicy>;
 }
 
 /** Maximum nesting depth. The parser scans all open elements for each end tag; real pages do not nest this deep. */
 const MAX_DEPTH = 2_000;
 const PARSE_CHUNK_CHARS = 32 * 1024;
+/** Each one is merged with all earlier ones. */
+const MAX_IMPORT_MAPS = 10;
 const NONE: readonly string[] = [];
 
+const SVG_REFERRERS = [
+  "image",
+  "feimage",
+  "use",
+  "pattern",
+  "lineargradient",
+  "radialgradient",
+  "filter",
+  "textpath",
+  "mpath",
+  "font-face-uri",
+];
 /** Attributes that reference page resources. */
 const EMBEDDING: Readonly<Record<string, readonly string[]>> = {
   link: ["href", "data-href"],
   img: ["src"],
-  script: ["src"],
+  script: ["src", "href", "xlink:href"],
   source: ["src"],
   video: ["src", "poster"],
   audio: ["src"],
@@ -61,10 +87,10 @@ const EMBEDDING: Readonly<Record<string, readonly string[]>> = {
   tr: ["background"],
   td: ["background"],
   th: ["background"],
-  image: ["href", "xlink:href"],
-  feimage: ["href", "xlink:href"],
-  use: ["href", "xlink:href"],
+  ...Object.fromEntries(SVG_REFERRERS.map((name) => [name, ["href", "xlink:href"]])),
 };
+/** Attributes with CSS values: `style`, and the presentation attributes of SVG. */
+const STYLE_ATTRIBUTE = /^(?:style|fill|stroke|filter|mask|clip-path|cursor|marker-(?:start|mid|end))$/;
 const CANDIDATE_LISTS: Readonly<Record<string, string>> = { img: "srcset", source: "srcset", link: "imagesrcset" };
 /** `link` relations of resources. Others, such as `next` and `alternate`, lead to pages. */
 const EMBEDDED_RELATIONS = /\b(?:stylesheet|icon|apple-touch-icon|manifest|preload|modulepreload)\b/i;
@@ -74,14 +100,9 @@ const IGNORED_RELATIONS = /\b(?:dns-prefetch|preconnect|pingback|edituri|shortli
 // only spaces would take hours.
 /** Matches trimmed text. */
 const REFRESH = /^([\d.]*)(?:$|(?:\s*[;,]\s*(?:url\s*=\s*)?|\s*url\s*=\s*)(?:["']?([^"']+))?)/i;
-const STYLE_URL = /url\(\s*(?:"([^"]*)"|'([^']*)'|([^\s"'()]+))\s*\)|@import\s+(?:"([^"]*)"|'([^']*)')/gi;
 /** Option values of a menu whose script opens the selection. */
 const MENU_ADDRESS = /^\s*(?:https?:\/\/|\/(?!\/)\S|[^\s:]{1,200}\.(?:s?html?|php|aspx?|jsp|cgi)(?:[?#]|\s*$))/i;
 const BEYOND_ASCII = /[^\0-\x7f]+/;
-/** `image-set("a.png" 1x, "b.png" 2x)`, up to the end of the declaration. */
-const IMAGE_SET = /image-set\(([^;{}]{0,2000})/gi;
-/** Strings that are not arguments of `type(…)`, `format(…)` or `url(…)`; the last is found separately. */
-const IMAGE_SET_TEXT = /\b\w{1,10}\(\s*["'][^"']*["']|"([^"]*)"|'([^']*)'/g;
 /** One candidate of `srcset`, trimmed: a URL that a comma ends, or a URL with a descriptor. */
 const CANDIDATE = /[\s,]*(?:(\S*[^\s,]),+(?=\s|$)|(\S+)(?:\s[^,]*)?)/g;
 
@@ -95,7 +116,18 @@ const MAX_INNER = 2;
  * @param charset - of the page
  */
 export function readHtml(html: string, url: string, charset = "utf-8"): HtmlPage {
-  return new HtmlReader({ url, charset, inner: 0 }, url).read(html);
+  return new HtmlReader({ url, charset, inner: 0, syntax: "html" }, url).read(html);
+}
+
+/** @param resultBase - for an XSLT sheet: URL of the document that it transforms, to which its output is relative */
+export function readXml(
+  xml: string,
+  url: string,
+  resultBase?: string,
+): PageLinks & Pick<HtmlPage, "omissions" | "needsBrowser"> {
+  const context = { url, charset: "utf-8", inner: 0, syntax: resultBase === undefined ? "xml" : "xslt" } as const;
+  const { pages, embedded, omissions, needsBrowser } = new HtmlReader(context, resultBase ?? url).read(xml);
+  return { pages, embedded, omissions, needsBrowser };
 }
 
 interface DocumentContext {
@@ -103,6 +135,7 @@ interface DocumentContext {
   readonly charset: string;
   /** Nesting depth of this document. */
   readonly inner: number;
+  readonly syntax: "html" | "xml" | "xslt";
 }
 
 class HtmlReader {
@@ -111,8 +144,14 @@ class HtmlReader {
   readonly #pages = new LinkSet();
   readonly #embedded = new LinkSet();
   readonly #content = new ContentReader();
+  readonly #policies = new Map<string, ReferrerPolicy>();
   #base: string;
-  #styleText = "";
+  /** Since the last tag. */
+  #text = "";
+  #scriptType = "";
+  #importMap: ImportMap | undefined;
+  #importMaps = 0;
+  #policy: ReferrerPolicy | undefined;
   #depth = 0;
   #refresh: string | undefined;
   #reloads = false;
@@ -125,14 +164,20 @@ class HtmlReader {
   }
 
   read(html: string): HtmlPage {
-    const parser = new Parser({
-      onopentag: (name, attributes) => this.#open(name, attributes),
-      ontext: (text) => {
-        this.#styleText += text;
-        this.#content.text(text);
+    const { syntax } = this.#place;
+    const parser = new Parser(
+      {
+        onopentag: (name, attributes) =>
+          syntax === "xslt" ? this.#openInSheet(name, attributes) : this.#open(name, attributes),
+        ontext: (text) => {
+          this.#text += text;
+          this.#content.text(text);
+        },
+        onclosetag: (name) => this.#close(name),
+        onprocessinginstruction: (_name, instruction) => this.#instruction(instruction),
       },
-      onclosetag: (name) => this.#close(name),
-    });
+      { xmlMode: syntax !== "html", lowerCaseTags: true, lowerCaseAttributeNames: true },
+    );
     for (let at = 0; at < html.length && this.#depth <= MAX_DEPTH; at += PARSE_CHUNK_CHARS) {
       parser.write(html.slice(at, at + PARSE_CHUNK_CHARS));
     }
@@ -152,41 +197,92 @@ class HtmlReader {
         ...this.#embedded.omissions("page-links"),
         ...unread("page-unread", this.#depth > MAX_DEPTH),
       ],
+      base: this.#base,
+      importMap: this.#importMap,
+      policy: this.#policy,
+      policies: this.#policies,
     };
+  }
+
+  #instruction(instruction: string): void {
+    const sheet = styleSheetOf(instruction);
+    if (sheet === undefined) return;
+    this.#embedded.add(sheet.link, this.#url);
+    this.#needsBrowser ||= sheet.isXslt;
+  }
+
+  #openInSheet(name: string, attributes: Attributes): void {
+    for (const link of sheetUrls(name, attributes)) this.#embedded.add(link, this.#url);
+    this.#open(name, asResultElement(attributes));
   }
 
   #open(name: string, attributes: Attributes): void {
     this.#depth += 1;
-    if (name === "base" && this.#base === this.#url) {
-      this.#base = crawlableUrl(attributes["href"] ?? "", this.#url) ?? this.#url;
-    }
-    const { charset } = this.#place;
-    const pages = [...pageLinks(name, attributes), ...scriptedLinks(name, attributes, this.#url)];
-    for (const link of pages) this.#pages.add(encodeLikeBrowsers(link, charset), this.#base);
-    for (const link of embeddedLinks(name, attributes))
-      this.#embedded.add(encodeLikeBrowsers(link, charset), this.#base);
-    for (const link of styleUrls(attributes["style"] ?? "")) this.#embedded.add(link, this.#base);
+    this.#readSettings(name, attributes);
+    this.#addLinks(name, attributes);
     if (name === "iframe" && attributes["srcdoc"] !== undefined) this.#readInner(attributes["srcdoc"]);
     const refresh = promptRefreshLink(refreshValue(name, attributes));
     if (refresh === "") this.#reloads = true;
     else this.#refresh ??= refresh;
     this.#needsBrowser ||= needsBrowser(name, attributes);
-    this.#styleText = "";
+    this.#text = "";
     this.#content.open(name, attributes);
+  }
+
+  #readSettings(name: string, attributes: Attributes): void {
+    if (name === "base" && this.#base === this.#url) {
+      this.#base = crawlableUrl(attributes["href"] ?? "", this.#url) ?? this.#url;
+    } else if (name === "meta" && attributes["name"]?.toLowerCase() === "referrer") {
+      this.#policy = metaPolicyOf(attributes["content"]) ?? this.#policy;
+    } else if (name === "script") {
+      this.#scriptType = (attributes["type"] ?? "").trim();
+    }
+  }
+
+  #addLinks(name: string, attributes: Attributes): void {
+    const add = (links: LinkSet, link: string) => {
+      const url = links.add(encodeLikeBrowsers(link, this.#place.charset), this.#base);
+      const policy = url === undefined ? undefined : policyOf(attributes);
+      if (url !== undefined && policy !== undefined) this.#policies.set(url, policy);
+    };
+    for (const link of pageLinks(name, attributes)) add(this.#pages, link);
+    for (const link of scriptedLinks(name, attributes, this.#url)) add(this.#pages, link);
+    for (const link of embeddedLinks(name, attributes)) add(this.#embedded, link);
+    for (const attribute in attributes) {
+      if (STYLE_ATTRIBUTE.test(attribute)) this.#embed(styleUrls(attributes[attribute] ?? ""));
+    }
   }
 
   #close(name: string): void {
     this.#depth -= 1;
-    if (name === "style") for (const link of styleUrls(this.#styleText)) this.#embedded.add(link, this.#base);
-    this.#styleText = "";
+    if (name === "style") this.#embed(styleUrls(this.#text));
+    if (name === "script") this.#readScript(this.#text);
+    this.#text = "";
     this.#content.close(name);
+  }
+
+  #readScript(code: string): void {
+    const base = this.#base;
+    if (this.#scriptType === "importmap" && this.#importMaps < MAX_IMPORT_MAPS) {
+      this.#importMaps += 1;
+      this.#importMap = readImportMap(code, base, this.#importMap);
+      this.#embed(mappedModules(this.#importMap));
+    } else if (PROGRAM.test(this.#scriptType) && !this.#embedded.isFull) {
+      this.#embed(scriptUrls(code, { url: base, base, importMap: this.#importMap }));
+    }
+  }
+
+  #embed(links: readonly string[]): void {
+    for (const link of links) this.#embedded.add(link, this.#base);
   }
 
   #readInner(html: string): void {
     const { inner } = this.#place;
     if (inner >= MAX_INNER) return;
-    const { embedded, pages } = new HtmlReader({ ...this.#place, inner: inner + 1 }, this.#base).read(html);
-    for (const link of embedded) this.#embedded.add(link, this.#base);
+    const { embedded, pages } = new HtmlReader({ ...this.#place, inner: inner + 1, syntax: "html" }, this.#base).read(
+      html,
+    );
+    this.#embed(embedded);
     for (const link of pages) this.#pages.add(link, this.#base);
   }
 
@@ -205,21 +301,19 @@ class HtmlReader {
 }
 
 /** What a style sheet loads. @param url - of the style sheet */
-export function readStyle(css: string, url: string): Pick<HtmlPage, "embedded" | "omissions"> {
+export function styleLinks(css: string, url: string): readonly string[] {
   const links = new LinkSet();
-  const urls = styleUrls(css);
-  for (const link of urls) links.add(link, url);
-  const omissions = [...links.omissions("page-links"), ...unread("page-links", urls.length >= MAX_LINKS)];
-  return { embedded: links.list, omissions };
+  for (const link of styleUrls(css)) links.add(link, url);
+  return links.list;
 }
-
-/** The same without what is left out. */
-export const styleLinks = (css: string, url: string): readonly string[] => readStyle(css, url).embedded;
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
+const policyOf = ({ rel = "", referrerpolicy }: Attributes): ReferrerPolicy | undefined =>
+  /\bnoreferrer\b/i.test(rel) ? "no-referrer" : referrerPolicyOf(referrerpolicy);
+
 function pageLinks(name: string, attributes: Attributes): readonly string[] {
-  if (name === "a" || name === "area") return given(attributes["href"]);
+  if (name === "a" || name === "area") return given(attributes["href"] ?? attributes["xlink:href"]);
   if (name === "link") {
     const relation = attributes["rel"] ?? "";
     return EMBEDDED_RELATIONS.test(relation) || IGNORED_RELATIONS.test(relation) ? [] : given(attributes["href"]);
@@ -260,11 +354,15 @@ function embeddedLinks(name: string, attributes: Attributes): readonly string[] 
   const isEmbedding = name !== "link" || EMBEDDED_RELATIONS.test(attributes["rel"] ?? "");
   const links: string[] = [];
   for (const attribute of isEmbedding ? (EMBEDDING[name] ?? NONE) : NONE) links.push(...given(attributes[attribute]));
+  if (isMovie(name, attributes)) links.push(...given(attributes["value"]));
   const list = CANDIDATE_LISTS[name];
   if (list !== undefined) links.push(...candidates(attributes[list] ?? ""));
   for (const attribute in attributes) links.push(...lazyLinks(name, attribute, attributes[attribute] ?? ""));
   return links;
 }
+
+const isMovie = (name: string, attributes: Attributes): boolean =>
+  name === "param" && /^(?:movie|src)$/i.test(attributes["name"] ?? "");
 
 function lazyLinks(name: string, attribute: string, text: string): readonly string[] {
   const address = lazyAddress(name, attribute, text);
@@ -275,7 +373,7 @@ function lazyLinks(name: string, attribute: string, text: string): readonly stri
 
 const given = (link: string | undefined): readonly string[] => (link === undefined || link === "" ? NONE : [link]);
 
-/** An attribute or a style sheet can contain millions of URLs. */
+/** An attribute can contain millions of URLs. */
 function* firstOf<T>(found: Iterable<T>): Generator<T, void> {
   let count = 0;
   for (const one of found) {
@@ -289,16 +387,6 @@ function candidates(srcset: string): readonly string[] {
   if (srcset === "") return NONE;
   const found = firstOf(srcset.trim().matchAll(CANDIDATE));
   return Array.from(found, ([, alone, described]) => alone ?? described ?? "");
-}
-
-function styleUrls(css: string): readonly string[] {
-  // Most elements have no style, and most styles no URL.
-  if (!/url\(|@import|image-set\(/i.test(css)) return NONE;
-  const found = firstOf(css.matchAll(STYLE_URL));
-  const urls = Array.from(found, ([, ...links]) => links.find((link) => link !== undefined) ?? "");
-  const sets = Array.from(firstOf(css.matchAll(IMAGE_SET)), ([, set = ""]) => set);
-  const texts = sets.flatMap((set) => Array.from(set.matchAll(IMAGE_SET_TEXT), ([, one, other]) => one ?? other ?? ""));
-  return [...urls, ...texts.filter((text) => text !== "")];
 }
 
 /** Executable `script` types; the others hold data, such as metadata for search engines. */

@@ -36,7 +36,7 @@ const HTML: FetchedPage["headers"] = [["content-type", "text/html"]];
 
 test("links in a frame are followed only if the frame is in scope", async () => {
   const menu = '<a href="/ferns">ferns</a> <a href="https://other.example/">elsewhere</a> <img src="/a.png">';
-  expect(await linksIn(menu, HTML, { url: `${SITE}/menu`, level: 1 })).toEqual([
+  expect(await linksIn(menu, HTML, { url: `${SITE}/menu`, level: 1 })).toMatchObject([
     { url: `${SITE}/a.png`, depth: 1, level: 2, hops: 0 },
     { url: `${SITE}/ferns`, depth: 2, level: 0, hops: 0 },
   ]);
@@ -46,7 +46,7 @@ test("links in a frame are followed only if the frame is in scope", async () => 
 
 test("the type of a page without Content-Type is sniffed as in browsers", async () => {
   const ferns = { url: `${SITE}/ferns`, depth: 2, level: 0, hops: 0 };
-  expect(await linksIn('<!DOCTYPE html><a href="/ferns">ferns</a>', [])).toEqual([ferns]);
+  expect(await linksIn('<!DOCTYPE html><a href="/ferns">ferns</a>', [])).toMatchObject([ferns]);
   expect(await linksIn('see <a href="/ferns">', [])).toEqual([]);
   expect(await linksIn('<p><a href="/ferns">ferns</a>', [["content-type", "text/plain"]])).toEqual([]);
 });

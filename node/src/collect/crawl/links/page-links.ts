@@ -5,19 +5,33 @@ import { fieldOf } from "../../../contract/header-field.ts";
 import { asciiLocation } from "../../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../../search/text/charset.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
-import type { Target } from "../frontier/targets.ts";
+import { type ReferrerPolicy, refererFor, referrerPolicyOf } from "../fetch/referrer.ts";
+import type { LinkSource, Target } from "../frontier/targets.ts";
 import { type Omission, omitted, unread } from "../report/omissions.ts";
 import { fingerprintOf } from "../report/page-fingerprint.ts";
 import { type PageProblem, pageProblem } from "../report/page-problems.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
-import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml, readStyle } from "./links.ts";
+import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml } from "./links.ts";
+import {
+  declaredFormat,
+  type Format,
+  isHtmlType,
+  type References,
+  type ResourceFormat,
+  referencesOf,
+  sniffedFormat,
+} from "./references.ts";
 import { type PageList, readPageList } from "./xml-lists.ts";
 
 /** Text beyond this is not searched for links. */
 const MAX_TEXT_BYTES = 8 * 1024 ** 2;
-/** Maximum nesting of styles and frames; deeper ones are not visible. */
-const MAX_LEVEL = 4;
+/** Maximum nesting of frames; deeper ones are not visible. */
+const MAX_FRAME_LEVEL = 4;
+/** The same for other resources. Modules import each other in long chains. */
+const MAX_RESOURCE_LEVEL = 24;
+/** Room for comments before the root element of XML. */
+const HEAD_BYTES = 4_096;
 
 /** An index names sitemaps; some name further indexes. */
 const MAX_SITEMAP_HOPS = 3;
@@ -43,6 +57,8 @@ export interface PageAnalysis {
   readonly omissions: readonly Omission[];
   /** Links in scope that are not followed because of the maximum depth. */
   readonly tooDeep: readonly string[];
+  /** For what a browser finds in it. */
+  readonly source: LinkSource | undefined;
 }
 
 export interface Redirect {
@@ -60,19 +76,31 @@ export interface FollowRules {
 
 export async function linksOf(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const moved = redirection(page);
-  if (moved !== undefined) return { ...NOTHING, ...redirected({ url: moved, cookies: [] }, target, following) };
+  if (moved !== undefined)
+    return { ...NOTHING, ...redirected({ url: moved, cookies: [] }, afterRedirect(page, target), following) };
   const refused = refusal(locationOf(page), page.url);
   if (refused.omissions.length > 0 || refused.repeatingLink !== undefined) {
     return { ...NOTHING, ...refused, redirect: { target: undefined, cookies: [] } };
   }
   const isSitemap = target.origin === "sitemap";
   if (isSitemap && page.status !== 200) return { ...NOTHING, isMissing: true };
-  const kind = await sniffedKind(page);
-  const list = target.level === 0 ? await listOf(page, isSitemap || (isSeed(target) && kind !== "html")) : undefined;
-  if (list?.kind !== undefined) return { ...NOTHING, ...listedTargets(list, target, following) };
+  const format = await formatOf(page);
+  const list = target.level === 0 ? await listOf(page, isSitemap || (isSeed(target) && format !== "html")) : undefined;
+  if (list?.kind !== undefined) return listLinks(page, list, format, target, following);
   if (isSitemap) return { ...NOTHING, isMissing: true };
-  return textLinks(page, kind, target, following);
+  return format === "html" ? htmlLinks(page, target, following) : resourceLinks(page, format, target, following);
 }
+
+/** A redirect keeps the `Referer`, but cannot reveal more than its request did. */
+function afterRedirect(page: FetchedPage, target: Target): Target {
+  const { source } = target;
+  if (source === undefined) return target;
+  const policy = referrerPolicyOf(policyHeaderOf(page)) ?? source.policy;
+  return { ...target, source: { ...source, referrer: refererFor(page.url, source), policy } };
+}
+
+const policyHeaderOf = ({ headers }: FetchedPage): string =>
+  headers.flatMap(([name, value]) => (name.toLowerCase() === "referrer-policy" ? value : [])).join(",");
 
 /** What to report about the target of a redirect that a limit refuses. */
 function refusal(link: string | undefined, base: string): Pick<PageAnalysis, "omissions" | "repeatingLink"> {
@@ -95,7 +123,7 @@ export function withRenderedLinks(
   const counted = found.omissions.find(({ kind }) => kind === "long-url")?.links ?? 0;
   return {
     ...found,
-    links: [...found.links, ...followed(pages, target, following)],
+    links: [...found.links, ...followed(pages, target, following).map(withSource(forPages(found.source)))],
     tooDeep: [...new Set([...found.tooDeep, ...tooDeep(pages, target, following)])],
     repeatingLink:
       found.repeatingLink ?? (repeating !== undefined && following.isInScope(repeating) ? repeating : undefined),
@@ -113,33 +141,99 @@ async function listOf(page: FetchedPage, mayBeLines: boolean): Promise<PageList 
   return readPageList(contentOf(page, Number.POSITIVE_INFINITY), page.url, hints);
 }
 
-/** Links of a page or style sheet; other types have none. */
-async function textLinks(
+/** Feeds and sitemaps may have style sheets, with which browsers show them. */
+async function listLinks(
   page: FetchedPage,
-  kind: ReturnType<typeof kindOf>,
+  list: PageList,
+  format: Format | undefined,
   target: Target,
   following: FollowRules,
 ): Promise<PageAnalysis> {
-  const body = kind === undefined ? undefined : await textOf(page, kind === "html");
-  const html = body !== undefined && kind === "html" ? readPage(page, body) : undefined;
-  const { embedded, omissions } = html ?? readStyle(body?.text ?? "", page.url);
-  const pages = html?.pages ?? [];
+  const listed = { ...NOTHING, ...listedTargets(list, target, following) };
+  if (format !== "xml") return listed;
+  const { embedded, source } = readResource(page, format, target, await headOf(page));
+  return { ...listed, links: [...resourceTargets(embedded, target).map(withSource(source)), ...listed.links] };
+}
+
+async function htmlLinks(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
+  const body = await textOf(page, true);
+  const html = readPage(page, body);
+  const { base, importMap, policy = referrerPolicyOf(policyHeaderOf(page)) } = html;
+  const source = { referrer: page.url, policy, base, importMap };
+  const found = documentLinks(page, { ...html, source }, target, following, MAX_FRAME_LEVEL);
+  return {
+    ...found,
+    links: withOwnPolicies(found.links, html.policies),
+    omissions: [...found.omissions, ...unread("page-unread", !body.isWhole)],
+    ...(target.level === 0 ? classifyPage(page, html, following) : {}),
+    ...redirected(html.forward, { ...target, source: forPages(source) }, following),
+  };
+}
+
+/** @param format - `undefined`: it has no links */
+async function resourceLinks(
+  page: FetchedPage,
+  format: ResourceFormat | undefined,
+  target: Target,
+  following: FollowRules,
+): Promise<PageAnalysis> {
+  const about = target.level === 0 ? classifyPage(page, undefined, following) : {};
+  if (format === undefined || page.status >= 300) return { ...NOTHING, ...about };
+  const { text, isWhole } = await textOf(page, false);
+  const references = readResource(page, format, target, text);
+  const found = documentLinks(page, references, target, following, MAX_RESOURCE_LEVEL);
+  return {
+    ...found,
+    ...about,
+    omissions: [...found.omissions, ...unread("page-unread", !isWhole)],
+    needsBrowser: target.level === 0 && references.needsBrowser === true,
+  };
+}
+
+function readResource(page: FetchedPage, format: ResourceFormat, { source }: Target, text: string): References {
+  return referencesOf(format, { url: page.url, text, date: page.date, policy: policyHeaderOf(page), source });
+}
+
+function documentLinks(
+  { url }: FetchedPage,
+  { embedded, pages = [], omissions, source }: References,
+  target: Target,
+  following: FollowRules,
+  maxLevel: number,
+): PageAnalysis {
   // A frame's content is a page too, often the site's menu.
-  const place = html !== undefined && following.isInScope(page.url) ? { ...target, level: 0 } : target;
-  const resources = resourceTargets(embedded, target);
-  const about = target.level === 0 ? classifyPage(page, html, following) : {};
+  const place = following.isInScope(url) ? { ...target, level: 0 } : target;
+  const resources = target.level < maxLevel ? resourceTargets(embedded, target) : [];
   return {
     ...NOTHING,
-    links: [...resources, ...followed(pages, place, following)],
-    tooDeep: tooDeep(pages, place, following),
-    omissions: [
-      ...omissions,
-      ...omitted("nesting", embedded.length - resources.length),
-      ...unread("page-unread", body?.isWhole === false),
+    links: [
+      ...resources.map(withSource(source)),
+      ...followed(pages, place, following).map(withSource(forPages(source))),
     ],
-    ...about,
-    ...redirected(html?.forward, target, following),
+    tooDeep: tooDeep(pages, place, following),
+    omissions: [...omissions, ...omitted("nesting", embedded.length - resources.length)],
+    source,
   };
+}
+
+const withSource =
+  (source: LinkSource | undefined) =>
+  (target: Target): Target => ({ ...target, source });
+
+/** Another page has its own base URL and import map. */
+const forPages = (source: LinkSource | undefined): LinkSource | undefined =>
+  source && { referrer: source.referrer, policy: source.policy };
+
+function withOwnPolicies(links: readonly Target[], policies: ReadonlyMap<string, ReferrerPolicy>): readonly Target[] {
+  const sources = new Map<string, LinkSource>();
+  return links.map((link) => {
+    const policy = policies.get(link.url);
+    if (policy === undefined) return link;
+    const key = `${link.level} ${policy}`;
+    const source = sources.get(key) ?? { ...link.source, policy };
+    sources.set(key, source);
+    return { ...link, source };
+  });
 }
 
 function readPage(page: FetchedPage, { text, charset }: DecodedText): HtmlPage {
@@ -189,6 +283,7 @@ const NOTHING: PageAnalysis = {
   repeatingLink: undefined,
   omissions: [],
   tooDeep: [],
+  source: undefined,
 };
 
 /** Only seeds and their redirect targets have depth 0. */
@@ -205,7 +300,7 @@ function tooDeep(pages: readonly string[], { depth, level }: Target, following: 
 }
 
 function resourceTargets(embedded: readonly string[], { depth, level }: Target): readonly Target[] {
-  return level < MAX_LEVEL ? embedded.map((url) => ({ url, depth, level: level + 1, hops: 0 })) : [];
+  return embedded.map((url) => ({ url, depth, level: level + 1, hops: 0 }));
 }
 
 /** Entries of a seed feed are followed regardless of scope; other lists are treated like pages with links. */
@@ -255,16 +350,7 @@ function locationOf({ status, headers }: FetchedPage): string | undefined {
   return location === undefined ? undefined : asciiLocation(location);
 }
 
-function kindOf(page: FetchedPage): "html" | "style" | undefined {
-  const type = fieldOf(page.headers, "content-type") ?? "";
-  if (isHtmlType(type)) return "html";
-  return /^\s*text\/css/i.test(type) ? "style" : undefined;
-}
-
-/** @param type - the value of a `Content-Type` */
-export const isHtmlType = (type: string): boolean => /^\s*(?:text\/html|application\/xhtml\+xml)/i.test(type);
-
-export const isHtml = (page: FetchedPage): boolean => kindOf(page) === "html";
+export const isHtml = ({ headers }: FetchedPage): boolean => isHtmlType(fieldOf(headers, "content-type") ?? "");
 
 async function textOf(page: FetchedPage, isMarkup: boolean): Promise<DecodedText & { readonly isWhole: boolean }> {
   const parts: Uint8Array[] = [];
@@ -277,18 +363,18 @@ async function textOf(page: FetchedPage, isMarkup: boolean): Promise<DecodedText
   return { ...decodeText(Buffer.concat(parts), fieldOf(page.headers, "content-type") ?? "", isMarkup), isWhole };
 }
 
-/** Sniffed as browsers do (MIME Sniffing, 7.1), because some servers send no type. */
-const MARKUP = /^\s*<(?:!doctype html|!--|html|head|script|iframe|h1|div|font|table|a|style|title|b|body|br|p)[\s>]/i;
-
-/** Browsers also show XHTML that is sent as XML. */
-async function sniffedKind(page: FetchedPage): Promise<ReturnType<typeof kindOf>> {
+async function formatOf(page: FetchedPage): Promise<Format | undefined> {
   const type = fieldOf(page.headers, "content-type");
-  if (type !== undefined && !/^\s*(?:text|application)\/xml/i.test(type)) return kindOf(page);
+  const format = declaredFormat(type) ?? sniffedFormat(page.url, type, await headOf(page));
+  return format === "none" ? undefined : format;
+}
+
+async function headOf(page: FetchedPage): Promise<string> {
   for await (const part of decodedParts(page, MAX_TEXT_BYTES)) {
-    const head = Buffer.from(part).toString("latin1", 0, 1_024);
-    return (type === undefined ? MARKUP : /<html[\s>]/i).test(head) ? "html" : undefined;
+    const bytes = part.subarray(0, HEAD_BYTES);
+    return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
   }
-  return undefined;
+  return "";
 }
 
 /**

@@ -9,14 +9,14 @@ const MAX_URL_CHARS = 2_048;
 
 export function gapsIn(
   loaded: readonly LoadedResource[],
-  { depth, level }: Target,
+  { depth, level, source }: Target,
 ): { readonly links: readonly Target[]; readonly omissions: readonly Omission[] } {
   const complete = new Set(loaded.flatMap(({ url, gap }) => (gap === undefined ? url : [])));
   const gaps = loaded.flatMap(({ url, gap }) => (gap === undefined || complete.has(url) ? [] : { url, gap }));
   const postponed = gaps.flatMap(({ url, gap }) => (gap === "postponed" && url.length <= MAX_URL_CHARS ? url : []));
   const later = new Set([...new Set(postponed)].slice(0, MAX_POSTPONED));
   return {
-    links: [...later].map((url) => ({ url, depth, level: level + 1, hops: 0 })),
+    links: [...later].map((url) => ({ url, depth, level: level + 1, hops: 0, source })),
     omissions: gaps
       .filter(({ url }) => !later.has(url))
       .map(({ url, gap }) => ({

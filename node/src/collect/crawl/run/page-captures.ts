@@ -4,6 +4,7 @@ import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { HostThrottle } from "../fetch/host-throttle.ts";
 import type { FetcherParts, PageFetcher } from "../fetch/page-fetcher.ts";
+import { refererFor } from "../fetch/referrer.ts";
 import type { SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
@@ -17,23 +18,23 @@ import {
 } from "../frontier/targets.ts";
 import {
   type FollowRules,
-  isHtmlType,
   type PageAnalysis,
   type Redirect,
   redirection,
   withRenderedLinks,
 } from "../links/page-links.ts";
 import type { PageReader } from "../links/page-reader.ts";
+import { isHtmlType } from "../links/references.ts";
 import { sitemapsOf } from "../links/sitemaps.ts";
 import { type Omission, unread } from "../report/omissions.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
-import { hasMoved } from "../scope/moved-site.ts";
+import { seedsAfter } from "../scope/moved-site.ts";
 import type { Scope } from "../scope/scope.ts";
 import { renderedRecords } from "../warc/records.ts";
 import { sha1Field } from "../warc/warc-writer.ts";
 import { gapsIn } from "./browser-gaps.ts";
 import type { CrawlTask } from "./crawl-calls.ts";
-
+import { LoadedReferences } from "./loaded-references.ts";
 import type { RunRecords } from "./run-records.ts";
 import { busy, isBusy, isLastAttempt, missingList } from "./site-failures.ts";
 
@@ -61,6 +62,7 @@ export class PageCaptures {
   readonly #browser: PageBrowser;
   /** `undefined`: this crawl uses no saved session. */
   readonly #session: SessionWatch | undefined;
+  readonly #references: LoadedReferences;
   readonly #scopes = new WeakMap<Target, Scope>();
   /** Hosts whose sitemaps were already tried. */
   readonly #sitemapHosts = new Set<string>();
@@ -73,17 +75,31 @@ export class PageCaptures {
     this.#config = config;
     this.#parts = parts;
     this.#session = config.login === undefined ? undefined : new SessionWatch();
+    this.#references = new LoadedReferences(parts.reader);
+    const { begun } = this.#references;
     const budget = () => parts.fetcher.budget(config.limits.bytes);
     const record = async (fetched: FetchedPage) => {
       this.#browserBytes += fetched.body.size;
       for (const file of await parts.records.record(fetched)) this.#browserFiles.add(file);
+      await this.#references.read(fetched);
     };
     const { clientFor, cookies } = parts.fetcher;
     const requests = { clientFor, headersFor: parts.headersFor, isExcluded: parts.isExcluded, cookies };
     const { folder, nowMs } = parts;
     const pauseHost = (host: string, pauseMs: number) => parts.turns.pause(host, pauseMs);
     const { steps, login, browserPod: pod } = config;
-    this.#browser = new PageBrowser({ ...requests, folder, nowMs, budget, record, pauseHost, steps, login, pod });
+    this.#browser = new PageBrowser({
+      ...requests,
+      folder,
+      nowMs,
+      budget,
+      begun,
+      record,
+      pauseHost,
+      steps,
+      login,
+      pod,
+    });
   }
 
   /** Whether the crawl has a saved session that the sites still accept. */
@@ -99,7 +115,8 @@ export class PageCaptures {
   async capture(target: QueuedTarget, signal: AbortSignal): Promise<void> {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
-    const get = () => this.#parts.fetcher.get(target.url, this.#config.limits.bytes, signal);
+    const referer = refererFor(target.url, target.source);
+    const get = () => this.#parts.fetcher.get(target.url, this.#config.limits.bytes, signal, referer);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
     await using page = await withSecondTry(get, pauseMs, signal);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
@@ -138,7 +155,7 @@ export class PageCaptures {
   /** Records a page's links. @param recordedIn - name of its file; `undefined`: the page itself is not archived */
   #recordResult(page: FetchedPage, target: QueuedTarget, found: Rendered, recordedIn: string | undefined): void {
     const { result, redirect, problem, fingerprint, repeatingLink } = found;
-    const seed = found.seed !== undefined && this.#hasMoved(page.url, found.seed) ? found.seed : undefined;
+    const seeds = this.#seedsAfter(page.url, found.seed);
     const sitemaps = this.#sitemaps(target, found);
     const links = [...found.links, ...sitemaps];
     const payload = { digest: sha1Field(page.payloadSha1), date: page.date.toISOString() };
@@ -147,7 +164,7 @@ export class PageCaptures {
     this.#parts.records.settle(target, result, {
       status: page.status,
       links,
-      seed,
+      seeds,
       redirect: redirect === undefined ? undefined : this.#redirected(page, redirect),
       problem: this.#hasExpired(page, target, found) ? { kind: "session-expired", detail } : reported,
       fingerprint,
@@ -159,7 +176,7 @@ export class PageCaptures {
       tooDeep: found.tooDeep,
       omissions: [...found.omissions, ...this.#omissions(page, sitemaps)],
     });
-    if (seed !== undefined) this.#scopes.get(target)?.add(seed);
+    for (const seed of seeds) this.#scopes.get(target)?.add(seed);
     for (const { url } of redirect?.target === undefined ? links : [...links, redirect.target]) {
       this.#parts.hosts.add(new URL(url).host);
     }
@@ -179,9 +196,9 @@ export class PageCaptures {
     return this.#session?.hasExpired(target, problem === "login" || isSentToLogin) ?? false;
   }
 
-  /** Otherwise one page of the other site is captured, and its links are not followed. */
-  #hasMoved(from: string, to: string): boolean {
-    return hasMoved({ from, to, robots: this.#parts.rules.known(from)?.finalUrl });
+  /** Unless its site has moved, one page of another site is captured, and its links are not followed. */
+  #seedsAfter(from: string, to: string | undefined): readonly string[] {
+    return to === undefined ? [] : seedsAfter({ from, to, robots: this.#parts.rules.known(from)?.finalUrl });
   }
 
   /** Candidate sitemap URLs of a site, once its first page is fetched. */
@@ -213,11 +230,14 @@ export class PageCaptures {
     const { browser, campaign } = this.#config;
     const isInBrowser = target.isInBrowser === true || (browser === true && campaign === undefined);
     if (!isInBrowser || !found.needsBrowser) return plain;
+    using _open = this.#references.during({ target, source: found.source });
     const rendered = await this.#browser.open(page, signal).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
       this.browserError = `${page.url}: ${error.message}`;
       return error.message;
     });
+    const { links, omissions } = this.#references.take();
+    const all = { ...found, links: [...found.links, ...links], omissions: [...found.omissions, ...omissions] };
     const bytes = this.#browserBytes;
     this.#browserBytes = 0;
     const { records } = this.#parts;
@@ -225,13 +245,13 @@ export class PageCaptures {
     this.#browserFiles.clear();
     // The page is already captured as without a browser. A retry in the browser would fail again.
     if (typeof rendered === "string") {
-      return { ...plain, result: "failed", problem: { kind: "not-shown", detail: rendered }, bytes };
+      return { ...plain, ...all, result: "failed", problem: { kind: "not-shown", detail: rendered }, bytes };
     }
     const text = records.secrets?.hideInText(rendered.text) ?? rendered.text;
     records.addSiteFiles(target, await records.write(renderedRecords(page.url, { ...rendered, text })));
     const { problem } = found;
-    const linked = { ...plain, ...withRenderedLinks(found, rendered.links, target, this.#following(target)) };
-    const gaps = gapsIn(rendered.loaded, target);
+    const linked = { ...plain, ...withRenderedLinks(all, rendered.links, target, this.#following(target)) };
+    const gaps = gapsIn(rendered.loaded, { ...target, source: found.source });
     return {
       ...linked,
       links: [...linked.links, ...gaps.links],

@@ -87,7 +87,6 @@ const NOTHING: Omit<Settled, "target" | "result" | "file"> = {
   redirect: undefined,
   payload: undefined,
   loaded: [],
-  seed: undefined,
   problem: undefined,
   fingerprint: undefined,
   repeatingLink: undefined,

@@ -1,6 +1,6 @@
 /**
- * Decides whether a whole site has moved to another host, or only one page redirects there, as with short links, logins
- * and forwarded domains. Pure.
+ * Decides what the redirect of a seed means for the scope. A whole site may have moved to another host, or only one page
+ * redirects there, as with short links, logins and forwarded domains. Pure.
  */
 import { siteNameOf } from "./scope.ts";
 
@@ -15,6 +15,24 @@ export interface SiteMove {
 
 /** A site's home page, possibly for one language. */
 const HOME = /^\/(?:(?:index|default|home|start)(?:\.\w{2,5})?\/?|[a-z]{2}(?:[-_][a-z]{2})?\/?)?$/i;
+
+/** The seeds that a redirect adds to the scope. */
+export function seedsAfter(move: SiteMove): readonly string[] {
+  const { origin, pathname } = new URL(move.from);
+  return [...(namesFolder(move) ? [`${origin}${pathname}/`] : []), ...(hasMoved(move) ? [move.to] : [])];
+}
+
+/** Programs such as `index.php` take further segments, and serve the folder that they are in. */
+const NO_FOLDER = /^$|\.(?:php|cgi|pl|aspx?|jsp)$/;
+
+/** Such as `/choir`, which redirects to `/choir/`, `/music/choir/dates` or `choir.example.org`. */
+function namesFolder({ from, to }: SiteMove): boolean {
+  const before = new URL(from);
+  const name = before.pathname.toLowerCase().split("/").at(-1) ?? "";
+  const { hostname, pathname } = new URL(to);
+  const isOwnHost = hostname !== before.hostname && hostname.startsWith(`${name}.`);
+  return !NO_FOLDER.test(name) && (pathname.toLowerCase().includes(`/${name}/`) || isOwnHost);
+}
 
 /**
  * A site that moved redirects all of its URLs to the new host, including robots.txt. One that still serves a page has

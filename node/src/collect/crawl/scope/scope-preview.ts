@@ -10,7 +10,7 @@ import { seedListOf } from "../frontier/seed-list.ts";
 import type { Target } from "../frontier/targets.ts";
 import { linksOf, type PageAnalysis } from "../links/page-links.ts";
 import { FreeSpace } from "../run/free-space.ts";
-import { hasMoved } from "./moved-site.ts";
+import { seedsAfter } from "./moved-site.ts";
 import { Scope } from "./scope.ts";
 
 /** `resources` are fetched regardless of scope. */
@@ -75,7 +75,7 @@ async function previewSeed(
     const { url, found } = await followRedirects(sites, seed);
     if (typeof found === "string") return { seed, url, failure: found, groups: [] };
     const scope = new Scope(settings.scope, seeds);
-    if (hasMoved({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(url);
+    for (const added of seedsAfter({ from: seed, to: url, robots: sites.robotsUrl(seed) })) scope.add(added);
     const groupOf = ({ url: link, level, origin }: Target): LinkGroup => {
       const isFollowed = origin === "entry" || (settings.depth !== 0 && scope.includes(link));
       if (level === 0 && !isFollowed) return "outside";

@@ -50,6 +50,8 @@ export class Scope {
   readonly #scope: CrawlScope;
   /** Domains, sites or folders of the seeds. */
   readonly #places = new Set<string>();
+  /** For `Prefix`: by folder, the seeds such as `/choir` that stand for it unless they turn out to be folders. */
+  readonly #pages = new Map<string, Set<string>>();
 
   constructor(scope: CrawlScope, seeds: readonly string[]) {
     this.#scope = scope;
@@ -60,7 +62,18 @@ export class Scope {
     const url = new URL(seed);
     if (this.#scope === "Domain") this.#places.add(registeredDomain(url));
     if (this.#scope === "Host") this.#places.add(siteNameOf(url));
-    if (this.#scope === "Prefix") this.#places.add(`${siteNameOf(url)}${folderOf(url.pathname)}`);
+    if (this.#scope === "Prefix") this.#addPrefix(`${siteNameOf(url)}${url.pathname}`);
+  }
+
+  /** The result does not depend on the order of the seeds. */
+  #addPrefix(path: string): void {
+    const folder = folderOf(path);
+    if (path === folder) {
+      this.#places.add(folder);
+      this.#pages.get(folderOf(folder.slice(0, -1)))?.delete(folder);
+    } else if (!this.#places.has(`${path}/`)) {
+      this.#pages.set(folder, (this.#pages.get(folder) ?? new Set<string>()).add(`${path}/`));
+    }
   }
 
   readonly includes = (link: string): boolean => {
@@ -70,7 +83,8 @@ export class Scope {
     const site = siteNameOf(url);
     if (this.#scope === "Host") return this.#places.has(site);
     for (let folder = folderOf(url.pathname); folder !== ""; folder = folderOf(folder.slice(0, -1))) {
-      if (this.#places.has(`${site}${folder}`)) return true;
+      const place = `${site}${folder}`;
+      if (this.#places.has(place) || (this.#pages.get(place)?.size ?? 0) > 0) return true;
     }
     return false;
   };
