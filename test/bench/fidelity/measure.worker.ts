@@ -55,7 +55,9 @@ async function observeAt(site: Site, entrance: Entrance, folder: string): Promis
   gateway.takeUnrouted();
   const seen = await observe(browser, site, entrance, folder);
   // Chromium's own services are not the page's doing.
-  const escaped = gateway.takeUnrouted().filter((url) => !/^https:\/\/[^/]*\bgoogle(?:apis)?\.com\//.test(url));
+  const escaped = gateway
+    .takeUnrouted()
+    .filter((url) => !/^https:\/\/[^/]*\b(?:google|googleapis|gstatic|gvt1)\.com\//.test(url));
   return { ...seen, escaped: [...new Set(escaped)] };
 }
 

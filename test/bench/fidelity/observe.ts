@@ -1,10 +1,10 @@
 /** Uses a site as a reader does, live or replayed, and notes what the browser shows and what goes wrong. */
-import { availableParallelism, loadavg } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import type { Browser, BrowserContext, Frame, Page, Request } from "playwright-core";
 import { messageOf } from "../../../node/src/contract/coded-error.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
+import { Activity, slowdown } from "./activity.ts";
 import type { Site } from "./sites/site.ts";
 
 export interface Attempt {
@@ -36,17 +36,17 @@ export const START_SCREENSHOT = "start.png";
 
 /** Not the crawler's, as a reader's window is not. */
 const VIEWPORT = { width: 1280, height: 800 };
-const WAIT = { calmMs: 15_000, longestMs: 90_000 };
+const WAIT = { calmMs: 20_000, longestMs: 90_000 };
 /** Actions may set longer timeouts themselves, and a page that hangs ignores all of them. */
 const LONGEST_ATTEMPT_MS = 10 * 60_000;
 const SETTLED_INTERVAL_MS = 400;
+const CLOSED = "Target page, context or browser has been closed";
 const MAX_PROBLEMS = 100;
 const MAX_MESSAGE_LENGTH = 400;
 
-/** Only failures wait this long. It grows with the load, so that a busy machine gives the same verdicts. */
+/** For pages that stay active without the expected result, such as those with a spinner. */
 function timeoutMs(): number {
-  const [load = 0] = loadavg();
-  return Math.round(Math.min(WAIT.longestMs, WAIT.calmMs * Math.max(1, load / availableParallelism())));
+  return Math.round(Math.min(WAIT.longestMs, WAIT.calmMs * slowdown()));
 }
 
 /** @param folder - for a screenshot of the start page, and one after each action */
@@ -75,15 +75,16 @@ export async function observe(
 class Visit implements AsyncDisposable {
   readonly #page: Page;
   readonly #problems = new Set<string>();
-  readonly #loading = new Set<Request>();
+  readonly #activity: Activity;
   #frame: Frame | undefined;
 
   static async begin(browser: Browser): Promise<Visit> {
     const context = await browser.newContext({ viewport: VIEWPORT, locale: "en-US" });
-    return new Visit(await context.newPage());
+    return new Visit(await context.newPage(), new Activity(browser, context));
   }
 
-  private constructor(page: Page) {
+  private constructor(page: Page, activity: Activity) {
+    this.#activity = activity;
     this.#page = page;
     page.setDefaultTimeout(timeoutMs());
     this.#watch(page.context());
@@ -110,7 +111,7 @@ class Visit implements AsyncDisposable {
     const isSettled = async () => {
       const before = text;
       text = await frame.evaluate<string>("document.body.innerText");
-      return text === before && this.#loading.size === 0;
+      return text === before && !this.#activity.isLoading;
     };
     const options = { deadlineMs: timeoutMs() / 3, everyMs: SETTLED_INTERVAL_MS };
     await waitUntil("the page to settle", isSettled, options).catch(() => undefined);
@@ -118,14 +119,19 @@ class Visit implements AsyncDisposable {
   }
 
   async attempt(name: string, screenshot: string, work: () => Promise<void>): Promise<Attempt> {
-    const late = setTimeout(() => void this.#page.close(), LONGEST_ATTEMPT_MS);
-    const result = await work().then(
+    const ended = new AbortController();
+    const done = work().then(
       () => ({}),
-      (error: unknown) => ({ failure: oneLine(messageOf(error)) }),
+      (error: unknown) => ({ failure: oneLine(messageOf(error).replace(CLOSED, "the page stopped.")) }),
     );
-    clearTimeout(late);
+    const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(LONGEST_ATTEMPT_MS)]);
+    const stopped = this.#activity.stopped(signal).catch(() => undefined);
+    const result = await Promise.race([done, stopped]);
+    ended.abort();
     await this.#page.screenshot({ path: screenshot }).catch(() => undefined);
-    return { name, ...result, problems: [...this.#problems] };
+    // Closing ends the work, with a message that says what it waited for.
+    if (result === undefined) await this.#page.close();
+    return { name, ...(await done), problems: [...this.#problems] };
   }
 
   #watch(context: BrowserContext): void {
@@ -134,21 +140,14 @@ class Visit implements AsyncDisposable {
     };
     // What a service worker requests, it reports to the page.
     const isOfPage = (request: Request) => request.serviceWorker() === null;
-    context.on("request", (request) => {
-      if (isOfPage(request) && request.resourceType() !== "media") this.#loading.add(request);
-    });
-    context.on("requestfinished", (request) => this.#loading.delete(request));
     context.on("requestfailed", (request) => {
-      this.#loading.delete(request);
       const reason = request.failure()?.errorText;
       if (isOfPage(request) && reason !== "net::ERR_ABORTED") note(`${reason} ${request.method()} ${request.url()}`);
     });
     context.on("response", (response) => {
       const request = response.request();
-      if (response.status() < 400 || !isOfPage(request)) return;
-      // Nobody may read its body.
-      this.#loading.delete(request);
-      note(`${response.status()} ${request.method()} ${request.url()}`);
+      if (response.status() >= 400 && isOfPage(request))
+        note(`${response.status()} ${request.method()} ${request.url()}`);
     });
     context.on("weberror", (error) => note(`uncaught: ${messageOf(error.error())}`));
     context.on("console", (message) => {
