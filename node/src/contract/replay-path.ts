@@ -17,9 +17,9 @@ export const WAYBACK = "web";
 
 /**
  * The kind of resource that a browser requests, as a Wayback Machine modifier: page, framed page, style sheet, script,
- * image, other embedded object, or worker script.
+ * image, other embedded object, or worker script. `xhr` is the request of a script, which gets the body unchanged.
  */
-export type Purpose = "mp" | "if" | "cs" | "js" | "im" | "oe" | "wkr";
+export type Purpose = "mp" | "if" | "cs" | "js" | "im" | "oe" | "wkr" | "xhr";
 
 /**
  * @param timestamp - 14 digits

@@ -54,6 +54,7 @@ interface RewriteRequest {
   readonly purpose: Purpose;
   readonly pathPrefix?: string;
   readonly site?: SiteView;
+  readonly requested?: BodyToRewrite["requested"];
 }
 
 /** A capture as the archive shows it. */
@@ -129,6 +130,7 @@ export class PageRewriter {
       collection,
       purpose,
       site,
+      requested,
       pathPrefix = "",
     }: RewriteRequest & { readonly kind: BodyKind | undefined; readonly bytes: Uint8Array },
     signal: AbortSignal,
@@ -138,7 +140,7 @@ export class PageRewriter {
     const contentType = fieldOf(headers, "content-type");
     const place = { collection, timestamp, url, pathPrefix };
     const cookies = site === undefined ? [] : scriptCookies(headers);
-    const body: BodyToRewrite = { kind, bytes, contentType, purpose, site, cookies, place };
+    const body: BodyToRewrite = { kind, bytes, contentType, purpose, site, cookies, place, requested };
     const rewritten =
       bytes.length <= SHORT_BYTES
         ? (await loadRewriter()).rewriteBody(body)
@@ -229,7 +231,7 @@ function bodyKind(mediaType: string, purpose: Purpose): BodyKind | undefined {
   // Browsers treat a style sheet or script as what they requested, regardless of its media type.
   if (purpose === "cs") return "style";
   if (purpose === "js") return DATA.test(mediaType) ? undefined : "script";
-  if (purpose === "wkr") return undefined;
+  if (purpose === "wkr" || purpose === "xhr") return undefined;
   const kind = Object.hasOwn(BY_TYPE, mediaType) ? BY_TYPE[mediaType] : undefined;
   return purpose === "im" && kind !== "picture" ? undefined : kind;
 }

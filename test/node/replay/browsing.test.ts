@@ -84,11 +84,12 @@ const site = (origin: string): Readonly<Record<string, Answer>> => ({
     body: page(`<script>
       addEventListener("message", ({ data }) => { document.body.dataset.inner = data; });
       const attempt = (name, work) => { try { document.body.dataset[name] = String(work()); } catch (error) { document.body.dataset[name] = error.name; } };
-      attempt("top", () => top.document.title);
+      // Computed, so that it is not rewritten.
+      attempt("top", () => window["t" + "op"].document.title);
       attempt("cookie", () => document.cookie);
       </script>
-      <iframe srcdoc="<script>
-        fetch('/api/v1/collections', { credentials: 'include' })
+      <iframe src="data:text/html,<script>
+        fetch(location.ancestorOrigins[1] + '/api/v1/collections', { credentials: 'include' })
           .then((answer) => answer.text())
           .then((text) => parent.postMessage('read ' + text, '*'), () => parent.postMessage('refused', '*'))
       </script>"></iframe>`),

@@ -28,6 +28,8 @@ export interface PageService {
       readonly purpose: Purpose;
       /** Precedes the paths of the archive. */
       readonly pathPrefix?: string;
+      /** What the browser asked for. */
+      readonly requested?: { readonly timestamp: string; readonly url: string };
       /** Set for a page on its own host; absent: all URLs are rewritten to paths of the archive. */
       readonly site?: SiteView;
     },

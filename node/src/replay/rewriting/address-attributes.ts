@@ -34,6 +34,8 @@ const BY_RELATION: readonly (readonly [RegExp, Purpose])[] = [
 ];
 const BY_PRELOAD: Readonly<Record<string, Purpose>> = { image: "im", script: "js", style: "cs", worker: "wkr" };
 
+/** Precedes the name of an attribute that holds the original text of a rewritten one (`in-page-elements.js`). */
+export const ORIGINAL_PREFIX = "data-archived-";
 /** Attributes with a list of URLs, each followed by a descriptor. */
 export const CANDIDATE_LISTS: ReadonlySet<string> = new Set(["imagesrcset", "srcset"]);
 /** These would break replay: digests of files that are rewritten, and click tracking. */

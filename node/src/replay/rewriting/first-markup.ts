@@ -4,22 +4,38 @@ import type { Purpose } from "../../contract/replay-path.ts";
 import { withoutComments } from "../../contract/script-text.ts";
 import type { PageLocation } from "./archived-addresses.ts";
 import { quoted } from "./markup.ts";
+import { PLACE_MEMBERS } from "./script.ts";
 
-const pageScript = inPageScript(
-  ["addresses", "late", "place", "memory"].map((part) => new URL(`./in-page-${part}.js`, import.meta.url)),
-);
+const sourceOf = (files: readonly URL[]): string =>
+  files.map((file) => withoutComments(readFileSync(file, "utf8")).replace(/^\s+/gm, "")).join("");
+const partsOf = (names: string): string =>
+  sourceOf(names.split(" ").map((part) => new URL(`./in-page-${part}.js`, import.meta.url)));
+
+/** Old pages use these names for variables of their own. */
+const BUILT_IN = "URL, Map, Set, Request, Headers, Node, Element, Event, Blob, Proxy, Reflect, JSON";
+/** One function, whose text also starts workers and frames. */
+const pageScript = scriptElement(`const settings = document.currentScript;
+settings.remove();
+(function runInPage(page) {
+const { ${BUILT_IN} } = globalThis;
+${partsOf("tokens script addresses requests code")}if (isWorker) return;
+${partsOf("styles markup elements late place frames windows memory")}})(JSON.parse(settings.dataset.page));
+`);
 
 /**
  * @param files - run one after another, in one scope
  * @returns a function that builds the element; the first file reads its settings from `data-page`
  */
 export function inPageScript(files: readonly URL[]): (settings: object) => string {
-  const scripts = files.map((file) => withoutComments(readFileSync(file, "utf8")).replace(/^\s+/gm, ""));
-  // The block keeps their names out of the page's scope. CDATA keeps XHTML from parsing the script as markup.
-  const body = `//<![CDATA[\n{\n${scripts.join("")}}\n//]]>`;
+  return scriptElement(sourceOf(files));
+}
+
+function scriptElement(source: string): (settings: object) => string {
+  // The block keeps its names out of the page's scope. CDATA keeps XHTML from parsing the script as markup.
+  const body = `//<![CDATA[\n{\n${source}}\n//]]>`;
   return (settings) => `<script data-page=${quoted(JSON.stringify(settings))}>${body}</script>`;
 }
 
 export function firstMarkup({ place, purpose }: { readonly place: PageLocation; readonly purpose: Purpose }): string {
-  return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp" });
+  return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp", members: PLACE_MEMBERS });
 }

@@ -1,6 +1,6 @@
 /**
- * Gives the scripts of an archived page in-memory cookies and storage. Browsers deny both to pages with an opaque
- * origin.
+ * Gives the scripts of an archived page in-memory cookies and storage, and a stand-in for the registry of service
+ * workers. Browsers deny them to pages with an opaque origin.
  */
 
 const storage = () => {
@@ -55,3 +55,18 @@ Object.defineProperty(Document.prototype, "cookie", {
     else cookies.set(name, value);
   },
 });
+
+/** Refuses registrations, as browsers do where storage is blocked. */
+const serviceWorker = Object.assign(new EventTarget(), {
+  controller: null,
+  ready: new Promise(() => {}),
+  register: () => Promise.reject(new DOMException("Archived pages cannot register service workers.", "SecurityError")),
+  getRegistration: async () => undefined,
+  getRegistrations: async () => [],
+  startMessages: () => {},
+});
+// Scripts that ask `"serviceWorker" in navigator` do without one. Those that do not ask must not fail.
+Object.setPrototypeOf(
+  Navigator.prototype,
+  new Proxy({}, { get: (rest, name, of) => (name === "serviceWorker" ? serviceWorker : Reflect.get(rest, name, of)) }),
+);

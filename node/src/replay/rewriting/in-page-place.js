@@ -1,121 +1,115 @@
 /**
- * Emulates the original location of an archived page, and reports it to the parent frame. Runs in the browser after
- * `in-page-addresses.js`.
+ * Emulates the original location and history of an archived page, and reports the location to the parent frame. Runs in
+ * the browser after `in-page-late.js`.
  */
 
 const outside = window.parent;
-/** The URL that the page sees as its own. */
-let shown = page.url;
+/** A link in a frame loads a page just as one in the outermost frame does. Archived pages have no origin. */
+const isOutermost = page.isOutermost && (outside === window.top || location.ancestorOrigins?.[0] !== "null");
+
+// The index ignores the order and case of parameters, so the capture's query may not be the one that was asked for.
+if (isArchived(location.href)) shown.url = shown.url.replace(/\?.*/s, "") + location.search;
+const loadedUrl = shown.url;
 
 /** Reports the page's location to the parent frame. */
 const tell = () => {
-  if (!page.isOutermost || outside === window) return;
+  if (!isOutermost || outside === window) return;
   const { timestamp } = page;
-  outside.postMessage({ archivestream: "page", url: shown, timestamp, title: document.title }, "*");
+  outside.postMessage({ archivestream: "page", url: shownUrl(), timestamp, title: document.title }, "*");
+};
+
+/**
+ * Where the browser has to go for an address. For a fragment of the shown page, that is within the real one.
+ * @param {unknown} address
+ */
+const destination = (address) => {
+  if (SCRIPT_URL.test(String(address))) return archivedCode(String(address));
+  const href = originalUrl(address)?.href ?? String(address);
+  const isWithin = href.startsWith(`${shown.url}#`);
+  return isWithin ? withoutHash(location.href) + href.slice(shown.url.length) : archived(href, "mp");
+};
+
+/**
+ * Creates what scripts get for a `location`.
+ * @param {(address: unknown, how: "assign" | "replace") => void} go
+ */
+const placeFor = (go) => {
+  /** @param {unknown} address */
+  const assign = (address) => go(address, "assign");
+  const made = {
+    __proto__: Location.prototype,
+    ancestorOrigins: [],
+    assign,
+    replace: (/** @type {unknown} */ address) => go(address, "replace"),
+    reload: () => (shown.url === loadedUrl ? location.reload() : location.replace(archived(shownUrl(), "mp"))),
+    toString: shownUrl,
+  };
+  for (const part of ["href", ...URL_PARTS.filter((name) => name !== "username" && name !== "password")]) {
+    /** @param {string} value */
+    const set = (value) => {
+      const next = new URL(shownUrl());
+      if (part === "hash") location.hash = value;
+      else if (part === "href") assign(value);
+      else if (Reflect.set(next, part, value)) assign(next);
+    };
+    const get = () => /** @type {Patched} */ (new URL(shownUrl()))[part];
+    Object.defineProperty(made, part, { enumerable: true, get, set });
+  }
+  return made;
+};
+const place = placeFor((address, how) => location[how](destination(address)));
+for (const owner of [window, Document.prototype])
+  Object.defineProperty(owner, "archivedLocation", { get: () => place, set: place.assign, configurable: true });
+
+// A page with an opaque origin may change only the fragment of its real URL. The rest is kept in the state of the entry.
+const realState = nativeGetter(History, "state");
+const { replaceState } = History.prototype;
+/** @param {Patched} state */
+const pageState = (state) => (state?.archivedUrl === undefined ? state : state.state);
+const markEntry = () => {
+  const state = realState(history);
+  if (state?.archivedUrl === undefined) replaceState.call(history, { archivedUrl: shown.url, state }, "");
 };
 for (const name of ["pushState", "replaceState"]) {
-  replaceMethod(
-    history,
-    name,
-    (native) =>
-      function (state, unused, address) {
-        // A page with an opaque origin may not change its path, so the browser's real URL stays the same.
-        native.call(this, state, unused);
-        if (address !== undefined && address !== null) shown = recorded(String(archived(address, "mp"))) ?? shown;
-        tell();
-      },
-  );
-}
-
-/** @typedef {"href" | "protocol" | "host" | "hostname" | "port" | "pathname" | "search" | "hash"} UrlPart */
-
-/** What scripts of the page get for `location` (`script.ts`). */
-const place = {
-  ancestorOrigins: [],
-  assign: (/** @type {string} */ address) => location.assign(archived(address, "mp")),
-  replace: (/** @type {string} */ address) => location.replace(archived(address, "mp")),
-  reload: () => location.reload(),
-  toString: () => shown,
-};
-/**
- * @param {UrlPart} name
- * @param {string} value
- */
-const move = (name, value) => {
-  const next = new URL(shown);
-  next[name] = value;
-  if (name === "hash") location.hash = value;
-  else place.assign(next.href);
-};
-for (const name of ["href", "protocol", "host", "hostname", "port", "pathname", "search", "hash", "origin"]) {
-  const set =
-    name === "href" ? place.assign : (/** @type {string} */ value) => move(/** @type {UrlPart} */ (name), value);
-  Object.defineProperty(place, name, {
-    enumerable: true,
-    get: () => new URL(shown)[/** @type {keyof URL} */ (name)],
-    set,
+  replaceMethod(History.prototype, name, (native) => (state, unused, address) => {
+    const href = ((address ?? "") !== "" && originalUrl(address)?.href) || shownUrl();
+    const archivedUrl = withoutHash(href);
+    if (name === "pushState") markEntry();
+    native.call(history, { archivedUrl, state }, unused, withoutHash(location.href) + href.slice(archivedUrl.length));
+    shown.url = archivedUrl;
+    tell();
   });
 }
-for (const owner of [window, Document.prototype]) {
-  Object.defineProperty(owner, "archivedLocation", { get: () => place, set: place.assign });
-}
-
-addEventListener("hashchange", () => {
-  shown = shown.replace(/#.*$/s, "") + location.hash;
+for (const owner of [History, PopStateEvent]) replaceProperty(owner, "state", { get: pageState });
+addEventListener("popstate", () => {
+  markEntry();
+  shown.url = realState(history).archivedUrl;
   tell();
 });
-addEventListener("DOMContentLoaded", tell);
-addEventListener("load", tell);
+// The reader has come back to an entry that a script created.
+shown.url = realState(history)?.archivedUrl ?? loadedUrl;
+if (parse(shown.url)?.pathname !== parse(loadedUrl)?.pathname) place.reload();
 
-/**
- * Opens a URL in a named frame. A frame with an opaque origin can navigate only itself and its descendants, so it asks
- * its parent for all other targets.
- * @param {string} target
- * @param {string} address
- */
-const openIn = (target, address) => {
-  const frames = Array.from(
-    /** @type {NodeListOf<HTMLIFrameElement>} */ (document.querySelectorAll("iframe[name],frame[name]")),
-  );
-  const frame = frames.find(({ name }) => name === target);
-  if (frame !== undefined) frame.src = address;
-  else if (target === window.name || target === "_self" || (page.isOutermost && /^_(?:top|parent)$/i.test(target))) {
-    location.href = archived(address, "mp");
-  } else if (page.isOutermost) window.open(address, target);
-  else outside.postMessage({ archivestream: "open", target: target === "_parent" ? "_self" : target, address }, "*");
+for (const type of ["hashchange", "DOMContentLoaded", "load"]) addEventListener(type, tell);
+
+/** @type {SetterChange} */
+const shownIfReal = (href) => {
+  const real = withoutHash(location.href);
+  return withoutHash(href) === real ? shown.url + href.slice(real.length) : recorded(href);
 };
-const FOREIGN_FRAME = /^(?!_self$|_blank$|$)/i;
-/** @param {Element} link */
-const targetOf = (link) =>
-  link.getAttribute("target") ??
-  /** @type {HTMLBaseElement | null} */ (document.querySelector("base[target]"))?.target ??
-  "";
-addEventListener("click", (event) => {
-  const link = /** @type {HTMLAnchorElement[]} */ (event.composedPath()).find(
-    ({ localName, href }) => /^(?:a|area)$/.test(localName) && href,
-  );
-  if (link === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey) return;
-  const target = targetOf(link);
-  if (!FOREIGN_FRAME.test(target) || !/^https?:/.test(link.href)) return;
-  event.preventDefault();
-  openIn(target, link.href);
-});
-addEventListener(
-  "message",
-  (event) => {
-    if (event.data?.archivestream !== "open") return;
-    event.stopImmediatePropagation();
-    const address = String(event.data.address);
-    // A frame of another site may request a page, but not a `javascript:` URL that would run in this one.
-    if (/^https?:/i.test(address)) openIn(String(event.data.target), address);
+for (const name of ["URL", "documentURI"]) replaceProperty(Document, name, { get: shownIfReal });
+for (const name of ["oldURL", "newURL"]) replaceProperty(HashChangeEvent, name, { get: shownIfReal });
+replaceProperty(Node, "baseURI", { get: shownIfReal });
+replaceProperty(Document, "referrer", { get: (href) => (isArchived(href) ? recorded(href) : "") });
+const shownOrigin = new URL(page.url).origin;
+replaceValue(window, "origin", shownOrigin);
+let shownDomain = new URL(page.url).hostname;
+Object.defineProperty(Document.prototype, "domain", {
+  configurable: true,
+  get: () => shownDomain,
+  set: (domain) => {
+    shownDomain = String(domain);
   },
-  true,
-);
-replaceMethod(
-  window,
-  "open",
-  (native) =>
-    (address = "", ...rest) =>
-      native.call(window, archived(address, "mp"), ...rest),
-);
-if (page.isOutermost) Object.defineProperty(window, "parent", { value: window, configurable: true });
+});
+// In an opaque origin, this interface has no entries and sends no events. Without it, routers use `history`.
+replaceValue(window, "navigation", undefined);

@@ -6,21 +6,25 @@
  */
 import { decodeHTMLAttribute } from "entities";
 import { type AttributeOffsets, visitMarkup } from "../../search/text/html-tokenizer.ts";
-import { CANDIDATE_LISTS, DROPPED, holdsAddress, purposeOf } from "./address-attributes.ts";
+import { CANDIDATE_LISTS, DROPPED, holdsAddress, ORIGINAL_PREFIX, purposeOf } from "./address-attributes.ts";
 import type { PageAddresses } from "./archived-addresses.ts";
 import { EditedText } from "./edited-text.ts";
 import { rewriteStyle } from "./style.ts";
 
 export interface MarkupRules {
   readonly addresses: PageAddresses;
-  /** Rewrites inline scripts; absent: they stay unchanged. */
+  /** Rewrites inline scripts and event handlers; absent: they stay unchanged. */
   readonly changeScript?: ((script: string) => string) | undefined;
+  /** The same for import maps. */
+  readonly changeImportMap?: ((json: string) => string) | undefined;
+  /** The text of a rewritten URL attribute is kept in a second one, for scripts and selectors. */
+  readonly keepsOriginals?: boolean;
   /** Decodes bytes with the character set of the page. */
   readonly decode: (bytes: string) => string;
   /** Markup that is put before everything that runs or is loaded; empty for none. */
   readonly first: string;
-  /** The same for `srcdoc` pages; absent: none. */
-  readonly firstWithin?: string;
+  /** The same for a `srcdoc` page; absent: none. */
+  readonly firstWithin?: (html: string) => string;
   /** Inserted first in `srcdoc` pages whose frame has an opaque origin; absent: nothing. */
   readonly firstSandboxed?: string;
   /** Nesting depth of a `srcdoc` page; absent: 0. */
@@ -40,6 +44,8 @@ const CANDIDATE = /([\s,]*)(?:(\S*[^\s,])(,+(?=\s|$))|(\S+)(\s[^,]*)?)/g;
 const REFRESH = /^([\d.\s]*[;,]?\s*(?:url\s*=\s*)?["']?)([^"']*)/i;
 /** Attributes that are inspected in addition to those that hold only a URL. */
 const INSPECTED: ReadonlySet<string> = new Set(["content", "crossorigin", "http-equiv", "srcdoc", "style", "type"]);
+const EXECUTABLE = /^(?:$|module$|(?:text|application)\/(?:x-)?(?:java|ecma)script)/i;
+const SCRIPT_URL = /^\s*javascript:/i;
 const NON_ASCII = /[^\0-\x7f]/gu;
 
 export function rewriteMarkup(html: string, rules: MarkupRules): string {
@@ -55,8 +61,8 @@ class MarkupWriter {
   /** Names of the attributes seen so far. Browsers use the first of several with the same name. */
   readonly #seenNames = new Set<string>();
   #hasFirst: boolean;
-  /** The raw text element that the parser is in, if any. */
-  #inside: "script" | "style" | undefined;
+  /** Rewrites the content of the raw text element that the parser is in, if any. */
+  #changeText: ((text: string) => string) | undefined;
   #svgDepth = 0;
 
   constructor(html: string, rules: MarkupRules) {
@@ -79,7 +85,7 @@ class MarkupWriter {
       },
       close: (name) => {
         if (name === "svg") this.#svgDepth = Math.max(0, this.#svgDepth - 1);
-        this.#inside = undefined;
+        this.#changeText = undefined;
       },
       text: (text, from) => this.#text(text, from),
     });
@@ -96,35 +102,39 @@ class MarkupWriter {
     if (!this.#hasFirst && name !== "html" && name !== "head") this.#putFirst(from);
     for (const place of this.#attributes) this.#attribute(name, place);
     if (!this.#hasFirst && name === "head") this.#putFirst(to);
-    this.#inside = name === "style" || (name === "script" && this.#isExecutable()) ? name : undefined;
+    this.#changeText = this.#changeOfContent(name);
   }
 
   #text(text: string, from: number): void {
     if (!this.#hasFirst && TEXT_CHAR.test(text)) this.#putFirst(from);
-    if (this.#inside === undefined) return;
-    const changed = this.#inside === "style" ? this.#style(text) : (this.#rules.changeScript?.(text) ?? text);
+    const changed = this.#changeText?.(text) ?? text;
     if (changed !== text) this.#edited.replace(from, from + text.length, changed);
   }
 
-  /**
-   * Whether the script is executable. Other types are data. Scripts are rewritten only if our own script precedes them.
-   */
-  #isExecutable(): boolean {
-    return (
-      this.#rules.first !== "" &&
-      /^(?:$|module$|(?:text|application)\/(?:x-)?(?:java|ecma)script)/i.test(this.#valueOf("type") ?? "")
-    );
+  /** Scripts are rewritten only if our own script precedes them. */
+  get #changeScript(): MarkupRules["changeScript"] {
+    return this.#rules.first === "" ? undefined : this.#rules.changeScript;
+  }
+
+  #changeOfContent(element: string): ((text: string) => string) | undefined {
+    if (element === "style") return (text) => this.#style(text);
+    if (element !== "script") return undefined;
+    const type = this.#valueOf("type")?.trim() ?? "";
+    if (/^importmap$/i.test(type)) return this.#rules.changeImportMap;
+    // Other types are data.
+    return EXECUTABLE.test(type) ? this.#changeScript : undefined;
   }
 
   #style(text: string): string {
-    const { addresses, decode } = this.#rules;
-    return rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose));
+    const { addresses, decode, keepsOriginals } = this.#rules;
+    return rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose), keepsOriginals);
   }
 
   #attribute(element: string, place: AttributeOffsets): void {
     const name = this.#html.slice(place.name, place.nameEnd).toLowerCase();
     const isDropped = DROPPED.has(name);
-    if (!isDropped && !INSPECTED.has(name) && !CANDIDATE_LISTS.has(name) && !holdsAddress(name)) return;
+    const isAddress = CANDIDATE_LISTS.has(name) || holdsAddress(name);
+    if (!isDropped && !isAddress && !INSPECTED.has(name) && !name.startsWith("on")) return;
     const isRepeated = this.#seenNames.has(name);
     this.#seenNames.add(name);
     // Duplicates are removed: one would take effect if the first were dropped, and a page may repeat one a million
@@ -133,9 +143,16 @@ class MarkupWriter {
       this.#edited.replace(place.name, place.end, "");
       return;
     }
+    this.#replaceValue(element, name, place, isAddress && this.#rules.keepsOriginals === true);
+  }
+
+  #replaceValue(element: string, name: string, place: AttributeOffsets, isKept: boolean): void {
     const original = this.#valueAt(place);
-    const value = this.#changed(element, name, original);
-    if (value !== undefined && value !== original) this.#edited.replace(place.value, place.end, quoted(value));
+    const isScript = name.startsWith("on") || (holdsAddress(name) && SCRIPT_URL.test(original));
+    const value = isScript ? this.#changeScript?.(original) : this.#changed(element, name, original);
+    if (value === undefined || value === original) return;
+    const kept = isKept ? ` ${ORIGINAL_PREFIX}${name.replace(":", "-")}=${quoted(original)}` : "";
+    this.#edited.replace(place.value, place.end, quoted(value) + kept);
   }
 
   /** Returns the new value. `undefined` or the same value means no change. */
@@ -165,11 +182,11 @@ class MarkupWriter {
 
   /** Rewrites a `srcdoc` page. Only the page's Content Security Policy keeps frames inside it within the archive. */
   #innerPage(html: string, hasNoOrigin: boolean): string {
-    const { addresses, firstWithin = "", firstSandboxed = "", depth = 0 } = this.#rules;
+    const { firstWithin, firstSandboxed = "", depth = 0 } = this.#rules;
     // Deeper frames are not rewritten; they inherit this frame's policy.
     if (depth === MAX_DEPTH) return firstSandboxed + html;
     const decode = (text: string) => text;
-    const rules = { addresses, decode, first: firstWithin, firstWithin, firstSandboxed, depth: depth + 1 };
+    const rules = { ...this.#rules, decode, first: firstWithin?.(html) ?? "", depth: depth + 1 };
     return (hasNoOrigin ? firstSandboxed : "") + rewriteMarkup(html, rules);
   }
 

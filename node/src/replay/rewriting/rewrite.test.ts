@@ -13,7 +13,9 @@ function rewritten(text: string | Uint8Array, contentType = "text/html; charset=
   const body = rewriteBody({ kind, bytes, contentType, place: PLACE, purpose: "mp" });
   return { contentType: body.contentType, text: Buffer.from(body.bytes).toString("latin1").replace(OWN, "") };
 }
-const html = (text: string) => rewritten(text).text;
+/** The attributes that keep original URLs, also inside `srcdoc`. */
+const KEPT = / data-archived-[a-z-]+=(?:"[^"]*"|&quot;.*?&quot;)/g;
+const html = (text: string) => rewritten(text).text.replace(KEPT, "");
 const css = (text: string) => rewritten(text, "text/css", "style").text;
 
 test.each([
@@ -109,25 +111,55 @@ test("srcdoc pages are rewritten, except for deeply nested ones", () => {
 
 const script = (text: string) => rewritten(text, "text/javascript", "script").text;
 
+const BASE = JSON.stringify(PLACE.url);
+
 test.each([
-  ["a = window.location.href", "a = window.archivedLocation.href"],
-  ["top.location = self.location", "self.archivedLocation = self.archivedLocation"],
-  ["location='/x'; location.assign('/y')", "archivedLocation='/x'; archivedLocation.assign('/y')"],
-  ["if (top !== self) go()", "if (self !== self) go()"],
+  ["a = window.location.href", "a = archivedOwner(window).location.href"],
+  ["top.location = a(b).c[0].location", "archivedOwner(archivedTop(top)).location = archivedOwner(a(b).c[0]).location"],
+  ["return(a||b).location", "return archivedOwner((a||b)).location"],
+  ["if (a) (b).location = c", "if (a) archivedOwner((b)).location = c"],
+  ["a?.b.location; a?.b['location']", "archivedOwner(a?.b)?.location; archivedOwner(a?.b)?.['location']"],
+  ["location='/x'; f(location)", "archivedLocation='/x'; f(archivedLocation)"],
+  ["case 1: { location = a }", "case 1: { archivedLocation = a }"],
+  ["a ? b : { location }", "a ? b : { location:archivedLocation }"],
+  ["const { location = 1 } = w;", "const { location:archivedLocation = 1 } = archivedOwner(w);"],
+  ["`location ${`${location}`} location`", "`location ${`${archivedLocation}`} location`"],
+  ["a = b / 2, location, c / 3", "a = b / 2, archivedLocation, c / 3"],
+  ["<!-- it's old\nlocation", "<!-- it's old\narchivedLocation"],
+  ["if (top !== self) go()", "if (archivedTop(top) !== self) go()"],
+  ["eval(a); (0,eval)(b)", "eval(archivedScript(a)); (0,eval)(archivedScript(b))"],
   ['import a from"/a.js"', `import a from"${PREFIX}js_/http://example.org/a.js"`],
   ['import "http://cdn.example/b.js"', `import "${PREFIX}js_/http://cdn.example/b.js"`],
+  ["import(a, b); import.meta.url", `import(archivedModule(${BASE},a), b); archivedMeta(${BASE},import.meta).url`],
+  ["export { a as location }; location", "export { a as location }; archivedLocation"],
 ])("the script %s sees the page's original location", (before, after) => {
   expect(script(before)).toBe(after);
 });
 
 test.each([
-  "function f(location) { return location.pathname }",
-  "const { location } = props; location.hash",
-  "user.location.search = 'the location.'",
+  `a = 'window.location', b = "import x from '/y' \\" top.location"`,
+  "// window.location\n/* location.href */ `top.location`",
+  "if (a) /[/]location.href/.test(b); c = /top.location/",
   "import a from './a.js'",
-  "x = { location: 1, top: 2 }; if (top == 1) y()",
+  "x = { location: 1, top: 2, get location() {}, import(a) {} }; box.top; new a.location.B()",
+  "class A extends B { location = 1; static location() { super.location } eval(a) {} }",
+  "import a, { location } from 'b'; location.href",
+  "f(location); export const location = 1",
 ])("the script %s means something else, and stays unchanged", (text) => {
   expect(script(text)).toBe(text);
+});
+
+test.each(["(", "`${", "/[", "'\\", "/*", "a.location", "import(a)", "top.", "{location}=", "class "])(
+  "a script that repeats %s grows by a bounded amount",
+  (piece) => {
+    const text = piece.repeat(200_000);
+    expect(script(text).length).toBeLessThan(text.length + 5 * 2 ** 20);
+  },
+);
+
+test("a page keeps the text of rewritten attributes, and selectors compare with it", () => {
+  expect(rewritten("<a href=/x>").text).toBe(`<a href="${PREFIX}mp_/http://example.org/x" data-archived-href="/x">`);
+  expect(css('a[href^="/"] {}')).toBe('a:is([data-archived-href^="/"],[href^="/"]:where(:not([data-archived-href]))) {}');
 });
 
 test("URLs are interpreted in the character set of the page", () => {
@@ -141,7 +173,7 @@ test("URLs are interpreted in the character set of the page", () => {
   ]);
   expect(rewritten(page, "text/html; charset=windows-1252")).toEqual({
     contentType: "text/html; charset=windows-1252",
-    text: `<a href="${PREFIX}mp_/http://example.org/a/%C3%A9?%E9">\u00e9`,
+    text: `<a href="${PREFIX}mp_/http://example.org/a/%C3%A9?%E9" data-archived-href="&#233;?&#233;">\u00e9`,
   });
 });
 
@@ -149,7 +181,7 @@ test("a page in a character set that is not ASCII-compatible becomes UTF-8", () 
   const page = Buffer.from("\ufeff<a href=x>é", "utf16le");
   expect(rewritten(page, "text/html")).toEqual({
     contentType: "text/html; charset=utf-8",
-    text: `<a href="${PREFIX}mp_/http://example.org/a/x">${Buffer.from("é").toString("latin1")}`,
+    text: `<a href="${PREFIX}mp_/http://example.org/a/x" data-archived-href="x">${Buffer.from("é").toString("latin1")}`,
   });
 });
 
@@ -174,7 +206,7 @@ test("our script comes after the doctype and before everything that a page runs"
 
 test("a short page that repeats a long URL does not grow without limit", () => {
   const base = `<base href="http://example.org/${"a".repeat(8_000)}/">`;
-  const { length } = html(base + "<a href=x>".repeat(5_000));
+  const { length } = rewritten(base + "<a href=x>".repeat(5_000)).text;
   expect(length).toBeGreaterThan(2 ** 20);
   expect(length).toBeLessThan(2 ** 22);
 });

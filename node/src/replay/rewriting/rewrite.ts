@@ -11,7 +11,7 @@ import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { ArchivedAddresses, type PageLocation } from "./archived-addresses.ts";
 import { firstMarkup } from "./first-markup.ts";
 import { type MarkupRules, rewriteMarkup } from "./markup.ts";
-import { rewriteScript } from "./script.ts";
+import { rewriteImportMap, rewriteScript, withRequestedCallback } from "./script.ts";
 import { rewriteStyle } from "./style.ts";
 
 /** The kinds of bodies that are rewritten. All others are sent as recorded. */
@@ -24,6 +24,8 @@ export interface BodyToRewrite {
   readonly contentType: string | undefined;
   readonly place: PageLocation;
   readonly purpose: Purpose;
+  /** What the browser asked for, if that may differ from the capture. */
+  readonly requested?: Pick<PageLocation, "timestamp" | "url"> | undefined;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
   /** As recorded in `Set-Cookie`: they are set again on that host. */
@@ -41,6 +43,7 @@ const MEDIA_TYPES = {
   style: "text/css",
 } as const;
 const NOT_ASCII_COMPATIBLE = /^(?:utf-?(?:7|16|32)|ucs-?[24]|unicode|iso-2022|hz-gb|csiso2022|cp037|cp500|cp1026)/;
+const HAS_SCRIPT = /<script|[\s"'/]on[a-z]{3,30}\s{0,9}=|javascript:|\starget=/i;
 const UTF_8 = /^(?:utf-?8|unicode-1-1-utf-8|x-unicode20utf8|us-ascii|ascii)$/;
 
 export function rewriteBody(body: BodyToRewrite): RewrittenBody {
@@ -58,7 +61,7 @@ export function rewriteBody(body: BodyToRewrite): RewrittenBody {
   const decode = (part: string): string => (isAscii(part) ? part : decodeAs(Buffer.from(part, "latin1"), charset));
   const rewritten =
     kind === "style"
-      ? rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose))
+      ? rewriteStyle(text, (address, purpose) => addresses.of(decode(address), purpose), true)
       : rewriteMarkup(
           text,
           site === undefined ? archivedRules(body, addresses, decode) : siteRules(body, site, decode),
@@ -75,7 +78,10 @@ function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode
     addresses,
     decode,
     first: body.kind === "page" ? firstMarkup(body) : "",
+    firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup({ place: body.place, purpose: "if" }) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
+    changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
+    keepsOriginals: body.kind === "page",
   };
 }
 
@@ -85,14 +91,17 @@ function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decod
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const first = siteMarkup(place, site, cookies);
-  return { addresses, decode, first, firstWithin: first, firstSandboxed: policyMarkup(site.space) };
+  return { addresses, decode, first, firstWithin: () => first, firstSandboxed: policyMarkup(site.space) };
 }
 
 /** A script without a declared character set uses that of the page. */
-function scriptOf({ bytes, contentType, place }: BodyToRewrite): RewrittenBody {
+function scriptOf({ bytes, contentType, place, requested = place }: BodyToRewrite): RewrittenBody {
   const charset = declaredCharset(contentType);
+  // A module that is imported with two timestamps would run twice, so all use that of the page.
+  const addresses = new ArchivedAddresses({ ...place, timestamp: requested.timestamp });
+  const script = withRequestedCallback(latin1(bytes), place.url, requested.url);
   return {
-    bytes: Buffer.from(rewriteScript(latin1(bytes), new ArchivedAddresses(place)), "latin1"),
+    bytes: Buffer.from(rewriteScript(script, addresses, place.url), "latin1"),
     contentType: charset === undefined ? "text/javascript" : `text/javascript; charset=${charset}`,
   };
 }

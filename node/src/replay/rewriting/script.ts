@@ -1,39 +1,63 @@
-/**
- * Lets the scripts of a page see its original URL. `location` cannot be overridden in a browser, so the identifier is
- * replaced in the scripts, but only where it is unambiguous. Module imports with an absolute URL or path are rewritten
- * to point into the archive. Pure.
- */
-import type { ArchivedAddresses } from "./archived-addresses.ts";
+/** Runs the script rewriter, which browsers use too (`in-page-script.js`), in the node. Pure. */
+import { readFileSync } from "node:fs";
+import { compileFunction } from "node:vm";
+import type { PageAddresses } from "./archived-addresses.ts";
 
-const REPLACEMENT = "archivedLocation";
-/** `top` and `parent` become `self`, because the frame around the page is not part of it. */
-const WINDOW_LOCATION = /\b(window|document|self|globalThis|top|parent)(\s*\.\s*)location\b/g;
-const BARE_LOCATION =
-  /(?<![\w$.'"`/-])location(?=\s*(?:=(?![=>])|\.\s*(?:href|protocol|host|hostname|port|pathname|search|hash|origin|assign|replace|reload|toString)\b))/g;
-/** The script has a variable of this name. */
-const DECLARED =
-  /\b(?:let|var|const|function|import|class)\s+location\b|[({,[]\s*location\s*[,)}\]=:]|\blocation\s*(?:=>|,)|\bas\s+location\b/;
-/** Frame-busting checks, which compare `top` or `parent` with `self`. */
-const IN_FRAME = /\b(window\.)?(?:top|parent)(\s*[!=]==?\s*(?:window\.)?(?:self|window)\b(?!\s*[.[(]))/g;
-const FRAMED = /\b((?:window\.)?(?:self|window)\s*[!=]==?\s*)(?:window\.)?(?:top|parent)\b(?!\s*[.[(])/g;
-const MODULE = /\b(from|import)(\s*)(["'])((?:https?:\/)?\/[^"'\s\\]+)\3/g;
-
-export function rewriteScript(script: string, addresses: ArchivedAddresses): string {
-  const placed = script.includes("location") ? replaceLocation(script) : script;
-  const unframed = /\b(?:top|parent)\b/.test(placed)
-    ? placed.replace(IN_FRAME, "self$2").replace(FRAMED, "$1self")
-    : placed;
-  return unframed.replace(MODULE, (all, word: string, space: string, quote: string, address: string) => {
-    const archived = addresses.of(address, "js");
-    return archived === undefined ? all : `${word}${space}${quote}${archived.replaceAll("'", "%27")}${quote}`;
-  });
+interface ScriptRules {
+  readonly members: readonly string[];
+  readonly modules?: { readonly base: string; readonly addressOf: (specifier: string) => string | undefined };
 }
 
-function replaceLocation(script: string): string {
-  const named = script.replace(
-    WINDOW_LOCATION,
-    (_all, owner: string, dot: string) =>
-      `${owner === "top" || owner === "parent" ? "self" : owner}${dot}${REPLACEMENT}`,
-  );
-  return DECLARED.test(script) ? named : named.replace(BARE_LOCATION, REPLACEMENT);
+const source = ["tokens", "script"]
+  .map((part) => readFileSync(new URL(`./in-page-${part}.js`, import.meta.url), "utf8"))
+  .join("");
+const rewrittenScript = compileFunction(`"use strict";${source}return rewrittenScript`)() as (
+  text: string,
+  rules: ScriptRules,
+) => string;
+
+/** The members that `archivedOwner` of a rewritten page replaces. */
+export const PLACE_MEMBERS: readonly string[] = ["location", "postMessage", "document"];
+/** Relative specifiers need no rewriting, and bare ones are resolved by the import map. */
+const ABSOLUTE = /^(?:https?:|\/)/i;
+const UNSAFE_IN_SCRIPT = /[^\x20-\x7e]|</g;
+const unicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
+const URL_LIKE = /^(?:https?:|\.{0,2}\/)/i;
+
+/** @param base - URL of the script; empty for one in a page */
+export function rewriteScript(script: string, addresses: PageAddresses, base = ""): string {
+  const addressOf = (specifier: string) => (ABSOLUTE.test(specifier) ? addresses.of(specifier, "js") : undefined);
+  return rewrittenScript(script, { members: PLACE_MEMBERS, modules: { base, addressOf } });
+}
+
+/** Rewrites the URLs of an import map, and drops its digests, which rewritten modules do not match. */
+export function rewriteImportMap(json: string, addresses: PageAddresses): string {
+  const address = (text: string) => (URL_LIKE.test(text) ? addresses.of(text, "js") : undefined) ?? text;
+  const revive = (key: string, value: unknown): unknown => {
+    if (typeof value === "string") return address(value);
+    if (typeof value !== "object" || value === null) return value;
+    const entries = Object.entries(value).filter(([name]) => key !== "" || name !== "integrity");
+    return Object.fromEntries(entries.map(([name, member]) => [address(name), member]));
+  };
+  try {
+    return JSON.stringify(JSON.parse(json, revive)).replace(UNSAFE_IN_SCRIPT, unicodeEscape);
+  } catch {
+    // Browsers ignore it too.
+    return json;
+  }
+}
+
+const CALLBACK = /^[\w$.]{1,200}$/;
+const BEFORE_CALLBACK = /^\s{0,99}(?:\/\*\*\/\s{0,9})?(?:typeof [\w$.]{1,200} ?=== ?'function' ?&& ?)?/;
+
+/** The name of a JSONP callback changes with every request, so the recorded name is replaced with the requested one. */
+export function withRequestedCallback(script: string, recordedUrl: string, requestedUrl: string): string {
+  const requested = new Map(URL.parse(requestedUrl)?.searchParams);
+  const start = BEFORE_CALLBACK.exec(script)?.[0].length ?? 0;
+  for (const [name, recorded] of URL.parse(recordedUrl)?.searchParams ?? []) {
+    const wanted = requested.get(name) ?? "";
+    if (wanted === recorded || !CALLBACK.test(wanted) || !CALLBACK.test(recorded)) continue;
+    if (script.startsWith(`${recorded}(`, start)) return wanted + script.slice(start + recorded.length);
+  }
+  return script;
 }

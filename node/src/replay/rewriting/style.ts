@@ -3,9 +3,12 @@
  * @see https://drafts.csswg.org/css-syntax/#tokenization
  */
 import type { Purpose } from "../../contract/replay-path.ts";
+import { ORIGINAL_PREFIX } from "./address-attributes.ts";
 import { EditedText } from "./edited-text.ts";
 
-const TOKEN = /\/\*|["']|url\(|@import\b|image-set\(/gi;
+const TOKEN = /\/\*|["']|url\(|@import\b|image-set\(|\[(?:href|src|action)[~|^$*]?=/gi;
+/** The rest of an attribute selector. */
+const COMPARED = /(?:"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^"'[\]\s]{1,500})(?: [is])?\]/y;
 /**
  * Matches characters in runs, because inline images can have many megabytes, and each repetition of a group costs
  * memory.
@@ -18,21 +21,26 @@ const TYPE_CALL = "type(";
 /** `undefined` means that the URL stays unchanged. */
 export type StyleAddress = (address: string, purpose: Purpose) => string | undefined;
 
-/** @param addressOf - rewrites one URL */
-export function rewriteStyle(css: string, addressOf: StyleAddress): string {
-  return new StyleReader(css, addressOf).rewritten();
+/**
+ * @param addressOf - rewrites one URL
+ * @param hasOriginals - the page keeps the text of rewritten attributes, with which selectors must be compared
+ */
+export function rewriteStyle(css: string, addressOf: StyleAddress, hasOriginals = false): string {
+  return new StyleReader(css, addressOf, hasOriginals).rewritten();
 }
 
 class StyleReader {
   readonly #css: string;
   readonly #addressOf: StyleAddress;
+  readonly #hasOriginals: boolean;
   readonly #edited: EditedText;
   /** A URL that starts at this offset is an imported style sheet. */
   #importAt = -1;
   /** Up to this offset, strings are image URLs. */
   #setEnd = 0;
 
-  constructor(css: string, addressOf: StyleAddress) {
+  constructor(css: string, addressOf: StyleAddress, hasOriginals: boolean) {
+    this.#hasOriginals = hasOriginals;
     this.#css = css;
     this.#addressOf = addressOf;
     this.#edited = new EditedText(css);
@@ -49,6 +57,7 @@ class StyleReader {
   /** @returns the offset at which to continue */
   #read(sign: string, from: number, to: number): number {
     if (sign === "/*") return this.#indexAfter("*/", to);
+    if (sign.startsWith("[")) return this.#readSelector(from, to);
     if (sign === "@import") {
       this.#importAt = this.#match(SPACES, to);
       return to;
@@ -58,6 +67,16 @@ class StyleReader {
       return to;
     }
     return sign === "url(" ? this.#readUrl(to, this.#purposeAt(from)) : this.#readString(from);
+  }
+
+  /** `:where` keeps the specificity. An escaped bracket is part of a class name. */
+  #readSelector(from: number, valueAt: number): number {
+    const end = this.#hasOriginals && this.#css.charAt(from - 1) !== "\\" ? this.#match(COMPARED, valueAt) : 0;
+    if (end === 0) return valueAt;
+    const test = this.#css.slice(from + 1, end);
+    const original = ORIGINAL_PREFIX + (/^\w+/.exec(test)?.[0] ?? "");
+    this.#edited.replace(from, end, `:is([${ORIGINAL_PREFIX}${test},[${test}:where(:not([${original}])))`);
+    return end;
   }
 
   #purposeAt(from: number): Purpose {

@@ -7,6 +7,13 @@ import type { FastifyInstance } from "fastify";
 import { HttpProblem } from "../responses/problem.ts";
 import { memberForUnknown } from "./declarations.ts";
 
+declare module "fastify" {
+  interface FastifyContextConfig {
+    /** The route adds methods to some of the paths of another route, which answers for all other methods. */
+    readonly extendsPath?: boolean;
+  }
+}
+
 /** No route supports TRACE. It stands for every method that is not listed. */
 const METHODS = ["DELETE", "GET", "HEAD", "OPTIONS", "PATCH", "POST", "PUT", "TRACE"];
 
@@ -18,7 +25,8 @@ export function routableMethod(method = "GET"): string {
 /** Tracks routes as they are added. Call the returned function after the last one. */
 export function watchMethods(app: FastifyInstance): () => void {
   const supported = new Map<string, Set<string>>();
-  app.addHook("onRoute", ({ url, method }) => {
+  app.addHook("onRoute", ({ url, method, config }) => {
+    if (config?.extendsPath === true) return;
     const methods = supported.get(url) ?? new Set<string>();
     for (const one of Array.isArray(method) ? method : [method]) methods.add(one);
     supported.set(url, methods);

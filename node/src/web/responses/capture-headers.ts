@@ -18,6 +18,11 @@ const PAGE_POLICY = [
   "form-action 'self'",
   "base-uri 'self'",
 ].join("; ");
+/** For bodies that are not rewritten, should a browser open them as a page. */
+const UNCHANGED_POLICIES: Partial<Record<ShownAs["purpose"], string>> = {
+  id: "sandbox",
+  xhr: "sandbox; default-src 'none'",
+};
 /** Adjacent parts never match the same whitespace. That avoids backtracking, since a peer may send a lot of it. */
 const REFRESH = /^\s*(?:([\d.]+)\s*)?[;,]\s*(?:url\s*=\s*)?["']?([^"']+)/i;
 export const PREFIX = "X-Archive-Orig-";
@@ -143,7 +148,9 @@ function archivedTarget({ url, timestamp }: RawCapture, shown: ShownAs, location
 function ownHeaders(capture: RawCapture, { purpose }: ShownAs): Header[] {
   return [
     ...(isDated(capture.timestamp) ? [["Memento-Datetime", mementoDate(capture.timestamp)] as const] : []),
-    ["Content-Security-Policy", purpose === "id" ? "sandbox" : PAGE_POLICY],
+    ["Content-Security-Policy", UNCHANGED_POLICIES[purpose] ?? PAGE_POLICY],
+    // A script reads the recorded headers of its own request.
+    ...(purpose === "xhr" ? [["Access-Control-Expose-Headers", "*"] as const] : []),
     ...(capture.heldBy === undefined ? [] : [["ASFP-Source", capture.heldBy] as const]),
     ["Referrer-Policy", "no-referrer"],
     // Browsers prefetch DNS names of links regardless of the policy.

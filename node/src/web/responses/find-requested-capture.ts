@@ -2,8 +2,10 @@
  * Finds the capture for a request of a browser, in every replay mode. A page is shown only for its own URL and request
  * body. A resource may also get the response to an equivalent request (`web/responses/equivalent-urls.ts`).
  */
+import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
+import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
 import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
@@ -38,6 +40,26 @@ export function findRequestedCapture(
   const view: View = requested.holders === undefined ? requested : { ...requested, holders: "of-all" };
   const find = (url: string) => captures.nearest(view, wanted.timestamp, url, signal, wanted.use);
   return wanted.use === "page" ? find(wanted.url) : findResource({ cdx, find }, view, wanted, signal);
+}
+
+/** The same for a request with any method, whose body is part of what identifies the response. */
+export async function findResponse(
+  services: CaptureLookupServices & { readonly pages: Pick<PageService, "requestUrl"> },
+  view: View,
+  wanted: Wanted & { readonly use: CaptureUse; readonly sent: PageRequest },
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  const { sent, use } = wanted;
+  const url = services.pages.requestUrl(wanted.url, sent);
+  const found = await findRequestedCapture(services, view, { ...wanted, url }, signal);
+  // Some tools store responses without their requests. Only a request without a body cannot have meant another one.
+  const mayLackRequest = use === "resource" && url !== wanted.url && (sent.body?.length ?? 0) === 0;
+  return found ?? (mayLackRequest ? findRequestedCapture(services, view, wanted, signal) : undefined);
+}
+
+/** The parts of a request that {@link findResponse} needs. Its route must take bodies as buffers. */
+export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
+  return { method, contentType: headers["content-type"], body: body instanceof Uint8Array ? body : undefined };
 }
 
 /** Looks up the URL of a resource, and then its equivalents. */

@@ -8,7 +8,7 @@
  */
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
-import type { FastifyReply, FastifyRequest } from "fastify";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import { ANONYMOUS, type Caller, grantsOf } from "../../../archive/caller.ts";
@@ -30,7 +30,7 @@ import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import type { SiteHosts } from "../../requests/site-request.ts";
 import { replayHeaders } from "../../responses/capture-headers.ts";
-import { findRequestedCapture } from "../../responses/find-requested-capture.ts";
+import { findRequestedCapture, findResponse, sentIn } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { sendMissingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -44,7 +44,7 @@ import { redirectToNearest } from "../memento/api.ts";
 export interface CaptureRoutesOptions {
   readonly captures: SharedCaptureService;
   readonly cdx: CdxService;
-  readonly pages: Pick<PageService, "browsable">;
+  readonly pages: Pick<PageService, "browsable" | "requestUrl">;
   readonly access: AccessPolicy;
   readonly callerOf: CallerOf;
   readonly logins?: Pick<Logins, "collectionOf">;
@@ -75,6 +75,8 @@ const SHORT_BYTES = 1024 ** 2;
 /** Bytes per slot for a larger body. Rewriting all URLs can triple the size of a page. */
 const BYTES_PER_SLOT = 16 * 1024 ** 2;
 const STAMP = /^(\d{1,14})([a-z]{2,3})_$/;
+/** The stamps of requests that may have a body. The router tells this from other patterns by the `_` after the parameter. */
+const SENT_STAMP = ":stamp(^\\d{1,14}(?:mp|if|xhr))_";
 /** Modifiers, including aliases that other archives use. */
 const PURPOSES: Readonly<Record<string, Purpose | "id">> = {
   id: "id",
@@ -85,6 +87,7 @@ const PURPOSES: Readonly<Record<string, Purpose | "id">> = {
   im: "im",
   oe: "oe",
   wkr: "wkr",
+  xhr: "xhr",
   fr: "if",
   fw: "if",
   ce: "cs",
@@ -94,21 +97,7 @@ const PURPOSES: Readonly<Record<string, Purpose | "id">> = {
 export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = async (app, options) => {
   /** Number of slashes in the path before the collection. */
   const slashes = app.prefix.split("/").length;
-  app.get(
-    CAPTURE_PATH,
-    {
-      config: PUBLIC_VIEW,
-      schema: {
-        summary: "A capture as it was recorded",
-        description:
-          "`stamp` is 1 to 14 digits and `id_`; the nearest capture is returned. With `mp_`, the page is " +
-          "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
-          "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`.",
-        params: Type.Object({ collection: CollectionName, stamp: Type.String(), "*": Type.String() }),
-        response: { "2xx": textReply("As recorded", "*/*"), "3xx": textReply("As recorded", "*/*"), ...ProblemReplies },
-      },
-    },
-    async (request, reply) => {
+  const sendOfCollection = async (request: RequestWith<"collection">, reply: FastifyReply) => {
       const { stamp, collection } = request.params;
       const { timestamp, purpose } = parseStamp(stamp);
       const isBareUrl = /^https?:$/i.test(stamp);
@@ -117,7 +106,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
       const view = options.access.view(callerOf(request), collection);
       if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
       // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
-      if (purpose === "mp" && options.sites?.areFor(request) === true) {
+      if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
         return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
       }
       return sendCapture(
@@ -126,13 +115,8 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
         { view, callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
         options,
       );
-    },
-  );
-
-  app.get(
-    TICKET_PATH,
-    { config: PUBLIC, schema: { hide: true, params: TicketParams } as const },
-    async (request, reply) => {
+  };
+  const sendOfTicket = async (request: RequestWith<"ticket">, reply: FastifyReply) => {
       const { stamp, ticket } = request.params;
       const { timestamp, purpose } = parseStamp(stamp);
       if (purpose === undefined) return refuseStamp(reply, stamp);
@@ -157,9 +141,61 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
         { view, callerOf: () => holder, collection, timestamp, purpose, slashes: slashes + 2 },
         options,
       );
+  };
+
+  app.get(
+    CAPTURE_PATH,
+    {
+      config: PUBLIC_VIEW,
+      schema: {
+        summary: "A capture as it was recorded",
+        description:
+          "`stamp` is 1 to 14 digits and `id_`; the nearest capture is returned. With `mp_`, the page is " +
+          "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
+          "Requests of its scripts use `xhr_`. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
+          "response that was recorded for the same method and body. " +
+          "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`.",
+        params: Type.Object({ collection: CollectionName, stamp: Type.String(), "*": Type.String() }),
+        response: { "2xx": textReply("As recorded", "*/*"), "3xx": textReply("As recorded", "*/*"), ...ProblemReplies },
+      },
     },
+    sendOfCollection,
   );
+
+  app.get(
+    TICKET_PATH,
+    { config: PUBLIC, schema: { hide: true, params: TicketParams } as const },
+    sendOfTicket,
+  );
+
+  // Peers ask only for recorded captures.
+  if (app.prefix !== "") return;
+  await app.register(async (withBodies) => {
+    acceptBodies(withBodies);
+    const method = ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"];
+    const shape = { method, schema: { hide: true } as object };
+    const config = { ...PUBLIC_VIEW, extendsPath: true };
+    withBodies.route({ ...shape, url: `/:collection/${SENT_STAMP}/*`, config, handler: sendOfCollection });
+    withBodies.route({ ...shape, url: `/~:ticket/${SENT_STAMP}/*`, config, handler: sendOfTicket });
+  });
 };
+
+/** Forms and scripts of a rewritten page send requests with a body. These change nothing: they only look up a response. */
+function acceptBodies(app: FastifyInstance): void {
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
+  app.addHook("onRequest", async (request, reply) => {
+    reply.headers({
+      "access-control-allow-origin": "*",
+      "access-control-allow-headers": "Accept-Datetime, Content-Type, Range",
+      "access-control-allow-methods": "DELETE, GET, HEAD, PATCH, POST, PUT",
+    });
+    (request.params as { stamp: string }).stamp += "_";
+    return request.method === "OPTIONS" ? reply.code(204).send() : undefined;
+  });
+}
+
+type RequestWith<Name extends string> = FastifyRequest<{ Params: Record<Name | "stamp", string> }>;
 
 const TicketParams = Type.Object({ ticket: Type.String(), stamp: Type.String(), "*": Type.String() });
 
@@ -202,9 +238,10 @@ async function sendCapture(
   const open = async () => {
     const signal = deadlineSignal(request, deadlineMs);
     if (purpose === "id") return openRecorded(options, view, { url, timestamp, ...recorded }, signal);
-    const found = await findRequestedCapture(options, view, { url, timestamp, use }, signal);
+    const found = await findResponse(options, view, { url, timestamp, use, sent: sentIn(request) }, signal);
     const shown = found && wholeCapture(found);
-    return shown && pages.browsable(shown, { collection: view.name, purpose, pathPrefix }, signal);
+    const requested = { url, timestamp };
+    return shown && pages.browsable(shown, { collection: view.name, purpose, pathPrefix, requested }, signal);
   };
   const capture = await open();
   options.onLookup?.({ method: request.method, url, status: capture?.status });

@@ -28,13 +28,15 @@ export async function sendFramed(
   if (capture === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   await capture[Symbol.asyncDispose]();
   const { timestamp, heldBy } = capture;
+  // The index ignores the order and case of parameters, but the page's scripts may not.
+  const address = url.includes("?") ? capture.url.replace(/\?.*/s, "") + url.slice(url.indexOf("?")) : capture.url;
   const collection = view.name;
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
-  if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, capture.url));
+  if (timestamp !== asked) return sendRedirect(reply, pagePath(collection, timestamp, address));
   const beside = await neighbours(options.services.cdx, view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, options.mementos, view);
-  const shown = { collection, url: capture.url, timestamp, holder, isIncomplete, ...beside };
+  const shown = { collection, url: capture.url, address, timestamp, holder, isIncomplete, ...beside };
   // The page checks that the browser can reach the site's host.
   const siteHosts = options.sites?.policySources;
   const isOfCollection = heldBy === undefined || view.audience === undefined;

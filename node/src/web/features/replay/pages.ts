@@ -32,6 +32,8 @@ export interface ReplayPage {
   /** The page is not public, so its scripts may not open windows: their URLs could leak its content. */
   readonly isRestricted?: boolean;
   readonly url: string;
+  /** The same with the query that the reader asked for. */
+  readonly address: string;
   readonly timestamp: string;
   /** Name of the peer that has the capture; absent if this archive has it. */
   readonly holder?: string | undefined;
@@ -53,10 +55,10 @@ const HOST_SANDBOX = `${SANDBOX} allow-same-origin allow-pointer-lock allow-popu
 
 export function replayPage(page: ReplayPage, language: Language): string {
   const t = REPLAY_TEXTS[language];
-  const { collection, place = collection, isRestricted = false, url, timestamp, site } = page;
+  const { collection, place = collection, isRestricted = false, url, address, timestamp, site } = page;
   const sandbox = isRestricted ? SANDBOX : `${SANDBOX} allow-popups`;
-  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" src="${archivedPath(place, `${timestamp}mp_`, url)}"></iframe>`;
-  const body = html`${site && siteScript(url, site)}
+  const rewritten = html`<iframe id="archived" title="${t.frame}" sandbox="${sandbox}" src="${archivedPath(place, `${timestamp}mp_`, address)}"></iframe>`;
+  const body = html`${site && siteScript(address, site)}
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
 <script data-root="/">${BAR_SCRIPT}</script>`;

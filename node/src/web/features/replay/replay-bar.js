@@ -6,6 +6,15 @@
   let shown = location.pathname + location.search;
   let wanted = shown;
   let asking = false;
+  /** Asks for this view in place of the site's host, and means nothing to the page. */
+  const fragment = () => (location.hash === "#rewritten" ? "" : location.hash);
+  let wantedFragment = fragment();
+  // Browsers do not send the fragment, so the server cannot have put it into the frame's address.
+  if (wantedFragment !== "") frame.src += wantedFragment;
+  addEventListener("hashchange", () => {
+    wantedFragment = fragment();
+    frame.contentWindow?.postMessage({ archivestream: "fragment", fragment: wantedFragment }, "*");
+  });
   /** The path of a page with a toolbar. A URL with `..` could lead to an archived page that imitates one. */
   const FRAMED = /^[^/]+\/\d{14}\//;
   /** @param {URL} url */
@@ -32,7 +41,7 @@
       if (bar === null) continue;
       /** @type {HTMLElement} */ (document.getElementById("bar")).replaceWith(bar);
       document.title = page.title;
-      history.replaceState(null, "", shown);
+      history.replaceState(null, "", shown + wantedFragment);
     }
     asking = false;
   };
@@ -41,6 +50,9 @@
   const hear = ({ source, data }) => {
     if (source !== frame.contentWindow || data?.archivestream !== "page") return;
     wanted = pathOf(data) ?? wanted;
+    wantedFragment = /#.*/s.exec(String(data.url))?.[0] ?? "";
+    const isShown = wanted === location.pathname + location.search;
+    if (isShown && wantedFragment !== fragment()) history.replaceState(null, "", wanted + wantedFragment);
     void follow();
   };
   addEventListener("message", hear);

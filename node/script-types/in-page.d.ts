@@ -1,0 +1,17 @@
+/** What `first-markup.ts` declares around the scripts of a rewritten page. */
+
+interface RewrittenPage {
+  readonly collection: string;
+  readonly timestamp: string;
+  readonly url: string;
+  readonly pathPrefix: string;
+  readonly isOutermost: boolean;
+  /** The members that `archivedOwner` replaces. */
+  readonly members: readonly string[];
+  /** Set in workers and frames that a script has created. */
+  readonly archiveOrigin?: string;
+}
+
+declare const page: RewrittenPage;
+/** The function that contains all these scripts. */
+declare function runInPage(settings: RewrittenPage): void;
