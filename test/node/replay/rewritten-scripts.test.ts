@@ -165,7 +165,8 @@ const BODIES: Readonly<Record<string, string>> = {
   "/app/third": "<h1>third</h1>",
   "/style.css": 'a[href^="../"] { order: 7 }',
   "/lib/module.js": "export const url = import.meta.url, token = {};",
-  "/lib/importer.js": 'export { token } from "/lib/module.js"; export const lazy = async () => (await import("./module.js")).url;',
+  "/lib/importer.js":
+    'export { token } from "/lib/module.js"; export const lazy = async () => (await import("./module.js")).url;',
   "/lib/imported.js": 'const word = "imported";',
   "/lib/data.txt": "text",
   "/lib/worker.js": `importScripts("imported.js");

@@ -108,7 +108,8 @@ const connectWorker = (event) => {
 if (isWorker) {
   const own = new URL(page.url);
   for (const name of ["location", "archivedLocation"]) replaceValue(globalThis, name, own);
-  for (const name of ["archivedOwner", "archivedTop"]) replaceValue(globalThis, name, (/** @type {unknown} */ of) => of);
+  for (const name of ["archivedOwner", "archivedTop"])
+    replaceValue(globalThis, name, (/** @type {unknown} */ of) => of);
   replaceValue(globalThis, "origin", own.origin);
   replaceValue(globalThis, "onconnect", null);
   addEventListener("message", connectWorker);

@@ -154,7 +154,10 @@ replaceProperty(Attr, "value", {
 });
 
 /** A selector that compares an attribute with a URL. `style.ts` does the same for style sheets. */
-const ADDRESS_SELECTOR = new RegExp(String.raw`\[\s*(href|src|action)(\s*[~|^$*]?=(?:${CSS_STRING}|\\.|[^\]"'\\])*\])`, "gi");
+const ADDRESS_SELECTOR = new RegExp(
+  String.raw`\[\s*(href|src|action)(\s*[~|^$*]?=(?:${CSS_STRING}|\\.|[^\]"'\\])*\])`,
+  "gi",
+);
 /** @type {(native: PatchedMethod) => PatchedMethod} */
 const withSelector = (native) =>
   function (selector) {

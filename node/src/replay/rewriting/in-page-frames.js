@@ -67,7 +67,8 @@ const standInWindow = (frame) => {
       const value = name in own ? own[name] : Reflect.get(window, name);
       return typeof value === "function" && /^[a-z]/.test(String(name)) ? value.bind(window) : value;
     },
-    set: (_own, name, value) => Reflect.set(name === "location" ? own.location : own, name === "location" ? "href" : name, value),
+    set: (_own, name, value) =>
+      Reflect.set(name === "location" ? own.location : own, name === "location" ? "href" : name, value),
   });
   own.window = own.self = made;
   replaceValue(own.document, "defaultView", made);
@@ -95,6 +96,5 @@ replaceProperty(HTMLIFrameElement, "src", {
 });
 
 /** @param {unknown} other - a window */
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const frameOf = (other) =>
   Array.from(document.getElementsByTagName("iframe")).find((frame) => realFrameWindow(frame) === other);

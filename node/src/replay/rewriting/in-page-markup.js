@@ -122,7 +122,9 @@ const attributeReader = (attributes) => {
   /** @type {Map<string, string> | undefined} */
   let all;
   return (wanted) => {
-    all ??= new Map(Array.from(attributes.matchAll(ATTRIBUTE), ([, name = "", value = ""]) => [name.toLowerCase(), value]));
+    all ??= new Map(
+      Array.from(attributes.matchAll(ATTRIBUTE), ([, name = "", value = ""]) => [name.toLowerCase(), value]),
+    );
     const written = all.get(wanted);
     return written && attributeValue(written);
   };
@@ -176,7 +178,6 @@ const SERIALIZED_ATTRIBUTE = / ([^\s=>]+)="([^"]*)"/g;
  * Undoes the rewriting in markup that the browser has serialized.
  * @param {string} markup
  */
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const originalMarkup = (markup) => {
   if (!markup.includes(ORIGINAL)) return allRecorded(markup);
   const restored = markup.replace(SERIALIZED_TAG, (tag) => {

@@ -72,7 +72,6 @@ replaceProperty(XMLHttpRequest, "withCredentials", { set: () => false });
  * Reads a text at once, for browser APIs that cannot wait.
  * @param {string} address
  */
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const readNow = (address) => {
   const request = new XMLHttpRequest();
   try {

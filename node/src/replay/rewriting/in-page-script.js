@@ -303,5 +303,4 @@ class ScriptRewriter {
  * @param {string} text
  * @param {ScriptRules} rules
  */
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const rewrittenScript = (text, rules) => new ScriptRewriter(text, rules).rewritten();

@@ -41,7 +41,6 @@ const isWordPart = (code) =>
   ((code | 32) >= 97 && (code | 32) <= 122) || isDigit(code) || code > 127 || [35, 36, 92, 95].includes(code);
 const IS_WORD_PART = Uint8Array.from({ length: 128 }, (_, code) => Number(isWordPart(code)));
 
-// biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 class ScriptTokens {
   /** `name`, `property` (a name after a dot), `string`, `literal`, or the text of a keyword or sign. */
   type = ";";

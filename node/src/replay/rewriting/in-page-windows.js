@@ -10,7 +10,8 @@ const outermost = () => {
   const isEmbedded = origins.length === 0 || origins.at(-1) !== "null";
   /** @type {Window} */
   let found = window;
-  while (found.parent !== found && !(isEmbedded && found.parent === window.top && found !== window)) found = found.parent;
+  while (found.parent !== found && !(isEmbedded && found.parent === window.top && found !== window))
+    found = found.parent;
   return found;
 };
 if (isOutermost) replaceValue(window, "parent", window);

@@ -123,6 +123,7 @@ test.each([
   ["case 1: { location = a }", "case 1: { archivedLocation = a }"],
   ["a ? b : { location }", "a ? b : { location:archivedLocation }"],
   ["const { location = 1 } = w;", "const { location:archivedLocation = 1 } = archivedOwner(w);"],
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the text of a script
   ["`location ${`${location}`} location`", "`location ${`${archivedLocation}`} location`"],
   ["a = b / 2, location, c / 3", "a = b / 2, archivedLocation, c / 3"],
   ["<!-- it's old\nlocation", "<!-- it's old\narchivedLocation"],
@@ -159,7 +160,9 @@ test.each(["(", "`${", "/[", "'\\", "/*", "a.location", "import(a)", "top.", "{l
 
 test("a page keeps the text of rewritten attributes, and selectors compare with it", () => {
   expect(rewritten("<a href=/x>").text).toBe(`<a href="${PREFIX}mp_/http://example.org/x" data-archived-href="/x">`);
-  expect(css('a[href^="/"] {}')).toBe('a:is([data-archived-href^="/"],[href^="/"]:where(:not([data-archived-href]))) {}');
+  expect(css('a[href^="/"] {}')).toBe(
+    'a:is([data-archived-href^="/"],[href^="/"]:where(:not([data-archived-href]))) {}',
+  );
 });
 
 test("URLs are interpreted in the character set of the page", () => {

@@ -11,10 +11,8 @@ interface ScriptRules {
 const source = ["tokens", "script"]
   .map((part) => readFileSync(new URL(`./in-page-${part}.js`, import.meta.url), "utf8"))
   .join("");
-const rewrittenScript = compileFunction(`"use strict";${source}return rewrittenScript`)() as (
-  text: string,
-  rules: ScriptRules,
-) => string;
+type Rewriter = (text: string, rules: ScriptRules) => string;
+const rewrittenScript = (compileFunction(`"use strict";${source}return rewrittenScript`) as () => Rewriter)();
 
 /** The members that `archivedOwner` of a rewritten page replaces. */
 export const PLACE_MEMBERS: readonly string[] = ["location", "postMessage", "document"];

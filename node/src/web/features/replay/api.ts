@@ -98,49 +98,49 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
   /** Number of slashes in the path before the collection. */
   const slashes = app.prefix.split("/").length;
   const sendOfCollection = async (request: RequestWith<"collection">, reply: FastifyReply) => {
-      const { stamp, collection } = request.params;
-      const { timestamp, purpose } = parseStamp(stamp);
-      const isBareUrl = /^https?:$/i.test(stamp);
-      if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
-      const callerOf = request.headers[CAPTURE_PUBLIC_HEADER] === undefined ? options.callerOf : () => ANONYMOUS;
-      const view = options.access.view(callerOf(request), collection);
-      if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
-      // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
-      if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
-        return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
-      }
-      return sendCapture(
-        request,
-        reply,
-        { view, callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
-        options,
-      );
+    const { stamp, collection } = request.params;
+    const { timestamp, purpose } = parseStamp(stamp);
+    const isBareUrl = /^https?:$/i.test(stamp);
+    if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
+    const callerOf = request.headers[CAPTURE_PUBLIC_HEADER] === undefined ? options.callerOf : () => ANONYMOUS;
+    const view = options.access.view(callerOf(request), collection);
+    if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
+    // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
+    if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
+      return sendRedirect(reply, pagePath(collection, timestamp, archivedUrl(request.originalUrl, slashes + 2)));
+    }
+    return sendCapture(
+      request,
+      reply,
+      { view, callerOf, collection, timestamp, purpose, slashes: slashes + 2 },
+      options,
+    );
   };
   const sendOfTicket = async (request: RequestWith<"ticket">, reply: FastifyReply) => {
-      const { stamp, ticket } = request.params;
-      const { timestamp, purpose } = parseStamp(stamp);
-      if (purpose === undefined) return refuseStamp(reply, stamp);
-      const collection = options.logins?.collectionOf(ticket);
-      if (collection === undefined || !options.access.has(collection)) {
-        throw new HttpProblem("auth-required", "this page has been open for too long: reload it");
-      }
-      const url = archivedUrl(request.originalUrl, slashes + 2);
-      // Opened in its own window, for example from a link: redirect to the reader's view, which needs a login.
-      if (request.headers["sec-fetch-dest"] === "document")
-        return sendRedirect(reply, pagePath(collection, timestamp, url));
-      const holder: Caller = { kind: "token", grants: grantsOf("reader", collection) };
-      // URLs in the page also carry the ticket.
-      const view = {
-        ...options.access.view(holder, collection),
-        name: `~${ticket}`,
-      };
-      reply.header("cache-control", PRIVATE);
-      return sendCapture(
-        request,
-        reply,
-        { view, callerOf: () => holder, collection, timestamp, purpose, slashes: slashes + 2 },
-        options,
-      );
+    const { stamp, ticket } = request.params;
+    const { timestamp, purpose } = parseStamp(stamp);
+    if (purpose === undefined) return refuseStamp(reply, stamp);
+    const collection = options.logins?.collectionOf(ticket);
+    if (collection === undefined || !options.access.has(collection)) {
+      throw new HttpProblem("auth-required", "this page has been open for too long: reload it");
+    }
+    const url = archivedUrl(request.originalUrl, slashes + 2);
+    // Opened in its own window, for example from a link: redirect to the reader's view, which needs a login.
+    if (request.headers["sec-fetch-dest"] === "document")
+      return sendRedirect(reply, pagePath(collection, timestamp, url));
+    const holder: Caller = { kind: "token", grants: grantsOf("reader", collection) };
+    // URLs in the page also carry the ticket.
+    const view = {
+      ...options.access.view(holder, collection),
+      name: `~${ticket}`,
+    };
+    reply.header("cache-control", PRIVATE);
+    return sendCapture(
+      request,
+      reply,
+      { view, callerOf: () => holder, collection, timestamp, purpose, slashes: slashes + 2 },
+      options,
+    );
   };
 
   app.get(
@@ -162,11 +162,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     sendOfCollection,
   );
 
-  app.get(
-    TICKET_PATH,
-    { config: PUBLIC, schema: { hide: true, params: TicketParams } as const },
-    sendOfTicket,
-  );
+  app.get(TICKET_PATH, { config: PUBLIC, schema: { hide: true, params: TicketParams } as const }, sendOfTicket);
 
   // Peers ask only for recorded captures.
   if (app.prefix !== "") return;

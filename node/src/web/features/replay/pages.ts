@@ -69,7 +69,7 @@ ${hostFrame(page, rewritten, language) ?? rewritten}
 /** @param rewritten - the frame for browsers that cannot use the replay host */
 function hostFrame(page: ReplayPage, rewritten: Html, language: Language): Html | undefined {
   const { replayHost } = page;
-  const url = URL.parse(page.url);
+  const url = URL.parse(page.address);
   if (replayHost === undefined || url === null || !/^https?:$/.test(url.protocol)) return undefined;
   return html`<noscript id="rewritten">${rewritten}</noscript>
 <iframe id="archived" class="on-host" title="${REPLAY_TEXTS[language].frame}" sandbox="${HOST_SANDBOX}" allow="autoplay; clipboard-write; fullscreen" src="${siteAddress(replayHost, page, url)}"></iframe>
