@@ -9,7 +9,7 @@ import { see, typeSearch, until } from "./reader.ts";
 import { staticSite } from "./static-site.ts";
 
 const HOST = "library.pdfjs.example";
-/** The package in npm has the library only. */
+/** The package in npm has the library only. These lack the icons of the toolbar. */
 const PACKAGES = ["libjs-pdf", "pdf.js-common"];
 const PINS = ["reportlab==5.1.0", "pillow==13.0.0"];
 const FILES = {
