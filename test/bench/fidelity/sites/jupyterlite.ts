@@ -47,14 +47,17 @@ export const jupyterlite = staticSite({
   hosts: [HOST, CDN_HOST],
   pageLimit: 5,
   mainText: INTRODUCTION,
-  install: () =>
-    cachedFolder("jupyterlite", [PINS, PYODIDE, FILES], async (folder) => {
+  install: async () => {
+    const pyodide = await pyodideDistribution(PYODIDE, ["micropip", "ipython", "jedi", "pyodide-http"], {
+      comm: "0.2.3",
+    });
+    return cachedFolder("jupyterlite", [PINS, pyodide, FILES], async (folder) => {
       await writeFiles(folder, FILES);
       const { bin } = await pythonEnv(PINS);
       await run(folder, [join(bin, "jupyter-lite"), "build", "--no-sourcemaps", "--output-dir", HOST]);
-      const pyodide = await pyodideDistribution(PYODIDE, ["micropip", "ipython", "jedi", "pyodide-http"]);
       await cp(pyodide, join(folder, CDN_HOST, "pyodide"), { recursive: true });
-    }),
+    });
+  },
   actions: [
     {
       name: "open another notebook",

@@ -8,18 +8,33 @@ import { join } from "node:path";
 import { cachedFolder, npmPackages, run } from "./packages.ts";
 
 interface Lock {
-  readonly packages: Readonly<
-    Record<string, { file_name: string; sha256: string; version: string; depends: string[] }>
-  >;
+  readonly packages: Record<string, { file_name: string; sha256: string; version: string; depends: string[] }>;
 }
 
-/** @param wheels - names of packages that are pure Python, as their dependencies must be */
-export function pyodideDistribution(version: string, wheels: readonly string[]): Promise<string> {
-  return cachedFolder("pyodide", [version, wheels], async (folder) => {
+/**
+ * @param wheels - names of packages that are pure Python, as their dependencies must be
+ * @param additions - versions of such packages that the lock file lacks, which a notebook would fetch from PyPI
+ */
+export function pyodideDistribution(
+  version: string,
+  wheels: readonly string[],
+  additions: Readonly<Record<string, string>>,
+): Promise<string> {
+  return cachedFolder("pyodide", [version, wheels, additions], async (folder) => {
     await cp(join(await npmPackages([`pyodide@${version}`]), "pyodide"), folder, { recursive: true });
     const lockFile = join(folder, "pyodide-lock.json");
     const lock = JSON.parse(await readFile(lockFile, "utf8")) as Lock;
-    const names = new Set(wheels);
+    for (const [name, added] of Object.entries(additions)) {
+      const own = {
+        name,
+        version: added,
+        imports: [name],
+        depends: [],
+        file_name: `${name}-${added}-py3-none-any.whl`,
+      };
+      lock.packages[name] = { ...lock.packages["micropip"]!, ...own };
+    }
+    const names = new Set([...wheels, ...Object.keys(additions)]);
     for (const name of names) for (const other of lock.packages[name]!.depends) names.add(other.replaceAll("_", "-"));
     const pins = [...names].map((name) => `${name}==${lock.packages[name]!.version}`);
     const options = ["--quiet", "--no-deps", "--only-binary=:all:", "--python-version=3.14"];

@@ -13,10 +13,10 @@ const RESPONSE = {
   description: "Found",
   content: { "application/json": { schema: { $ref: "schemas.json#/Station" } } },
 };
-const PATHS = CHAPTERS.map(({ slug, title, lead }) => [
-  `/${slug}`,
-  { get: { summary: `List ${title}`, description: lead, responses: { 200: RESPONSE } } },
-] as const);
+const PATHS = CHAPTERS.map(
+  ({ slug, title, lead }) =>
+    [`/${slug}`, { get: { summary: `List ${title}`, description: lead, responses: { 200: RESPONSE } } }] as const,
+);
 const FILES = {
   [`${API_HOST}/openapi.json`]: JSON.stringify({
     openapi: "3.0.3",
