@@ -5,9 +5,9 @@ import { Settings } from "../../node/src/archive/settings/settings.ts";
 import { BrowserLimit } from "../../node/src/collect/browser/browser-limit.ts";
 import { CrawlUrls } from "../../node/src/collect/crawl/frontier/crawl-urls.ts";
 import { CrawlLifecycle, type CrawlLifecycleParts } from "../../node/src/collect/crawl/lifecycle/crawl-lifecycle.ts";
+import { CrawlPasswords } from "../../node/src/collect/crawl/lifecycle/crawl-passwords.ts";
 import { CrawlRetention } from "../../node/src/collect/crawl/lifecycle/crawl-retention.ts";
 import { CrawlStore } from "../../node/src/collect/crawl/lifecycle/crawl-store.ts";
-import { ProxyPasswords } from "../../node/src/collect/crawl/lifecycle/proxy-passwords.ts";
 import { ScopePreviews } from "../../node/src/collect/crawl/scope/scope-previews.ts";
 import { SavedSecrets } from "../../node/src/collect/sessions/saved-secrets.ts";
 import { SavedSessions } from "../../node/src/collect/sessions/saved-sessions.ts";
@@ -47,7 +47,7 @@ export async function crawlLifecycle(
     store: new CrawlStore(edits, settings),
     collections: () => ["default"],
     sessions: new SavedSessions({ file: join(folder, "sessions"), sealing, nowMs, changed: () => {} }),
-    proxyPasswords: new ProxyPasswords(new SavedSecrets(join(folder, "proxy-passwords"), sealing)),
+    passwords: new CrawlPasswords(new SavedSecrets(join(folder, "proxy-passwords"), sealing)),
     browsers: new BrowserLimit(),
     urls: new CrawlUrls(folder),
     previews: new ScopePreviews({ folder, reserveBytes: 0 }),

@@ -30,6 +30,8 @@ export interface CrawlRequest {
   /** Start URL. Without a scheme, HTTPS is tried and then HTTP. */
   readonly seed: string;
   readonly moreSeeds?: readonly string[] | undefined;
+  /** For the origins of the seeds, whose URLs must not contain them. An edit keeps those that it does not replace. */
+  readonly credentials?: CrawlConfig["credentials"] | undefined;
   /** Which links are followed; defaults to `Page` (none). */
   readonly scope?: CrawlConfig["scope"] | undefined;
   readonly depth?: number | undefined;
@@ -57,6 +59,8 @@ export interface CrawlRequest {
 /** The definition of a crawl. */
 export interface CrawlSettings extends CrawlConfig {
   readonly proxy?: ProxySetting;
+  /** For the crawls of users: id of the saved credentials of the seeds. */
+  readonly credentialsSecret?: string;
 }
 
 /** Applies to the crawls of all owners. */
@@ -75,7 +79,7 @@ export type CrawlChange =
 
 /** Why a crawl cannot run now. It starts or continues as soon as that changes. */
 export interface CrawlObstacle {
-  readonly kind: "collection" | "session" | "seeds" | "pattern" | "proxy" | "browser";
+  readonly kind: "collection" | "session" | "seeds" | "pattern" | "proxy" | "credentials" | "browser";
   /** The missing collection, session or seed file, the proxy without a password, or what is wrong with a pattern. */
   readonly subject: string;
 }

@@ -14,10 +14,10 @@ import { SavedSessions, type Sealing } from "../sessions/saved-sessions.ts";
 import type { CrawlService } from "./crawl-service.ts";
 import { CrawlUrls } from "./frontier/crawl-urls.ts";
 import { CrawlLifecycle } from "./lifecycle/crawl-lifecycle.ts";
+import { CrawlPasswords } from "./lifecycle/crawl-passwords.ts";
 import { CrawlPoller, type CrawlPollerParts } from "./lifecycle/crawl-poller.ts";
 import { CrawlRetention } from "./lifecycle/crawl-retention.ts";
 import { CrawlStore } from "./lifecycle/crawl-store.ts";
-import { ProxyPasswords } from "./lifecycle/proxy-passwords.ts";
 import { ScopePreviews } from "./scope/scope-previews.ts";
 import { SiteCrawls } from "./sites/site-crawls.ts";
 import type { SiteSource } from "./sites/site-source.ts";
@@ -56,13 +56,13 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   const previews = new ScopePreviews({ folder: files.incoming, reserveBytes });
   const retention = new CrawlRetention(settings, nowMs);
   const sessions = new SavedSessions({ file: files.savedSessions, sealing: parts.sealing, nowMs, changed });
-  const proxyPasswords = new ProxyPasswords(new SavedSecrets(files.proxyPasswords, parts.sealing));
+  const passwords = new CrawlPasswords(new SavedSecrets(files.proxyPasswords, parts.sealing));
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     settings,
     store: new CrawlStore(parts.edits, settings),
     collections: () => settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : [])),
     sessions,
-    proxyPasswords,
+    passwords,
     browsers,
     urls,
     previews,
@@ -72,7 +72,7 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     changed,
   });
   const collections = () => settings.list("collections").map(({ name }) => name);
-  const siteCrawls = source && new SiteCrawls({ source, collections, sessions, proxyPasswords, browsers, nowMs });
+  const siteCrawls = source && new SiteCrawls({ source, collections, sessions, passwords, browsers, nowMs });
   const poller = new CrawlPoller({ ...parts, folder: files.crawls, reserveBytes, crawls, siteCrawls, retention });
   const scheduler = new Scheduler({
     schedule: {},

@@ -171,6 +171,14 @@ export const CrawlConfigSchema = Type.Object({
       "x-absent": "none",
     }),
   ),
+  credentials: Type.Optional(
+    Type.Record(Type.String(), Type.String({ maxLength: 2048 }), {
+      description:
+        "`user:password` for Basic authentication, by origin such as `https://example.org`. Those in the URLs of " +
+        "`seeds` are moved here. They are not stored or shown. Not for campaigns.",
+      "x-absent": "none",
+    }),
+  ),
   proxy: Type.Optional(CrawlProxySchema),
   networks: Type.Optional(
     Type.Union([CrawlNetworksSchema, Type.Literal("public"), Type.Literal("private")], {
@@ -230,7 +238,10 @@ export function headersProblem({ headers = {} }: Pick<CrawlConfig, "headers">): 
 /** Nodes that share a crawl send each other its whole list of sites. */
 const MAX_SHARED_SEEDS = 1_000;
 
-function seedsProblem({ seeds, seedsFile, share, campaign }: CrawlConfig): FieldProblem | undefined {
+function seedsProblem({ seeds, seedsFile, share, campaign, credentials }: CrawlConfig): FieldProblem | undefined {
+  if (campaign !== undefined && credentials !== undefined) {
+    return { path: "/credentials", problem: "a campaign cannot have credentials: use `session`" };
+  }
   // The seeds of a user's campaign are stored with its definition. Versions without campaigns ignore such an entry.
   if (seeds.length === 0 && seedsFile === undefined && campaign === undefined) {
     return { path: "/seeds", problem: "specify a seed URL or `seedsFile`" };

@@ -1,4 +1,5 @@
 /** Finds the entries of the settings model among the members of a configuration file. Pure. */
+import { splitCredentials } from "../../contract/seed-credentials.ts";
 import { acceptEntries, entryProblem, membersOf } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_CAMPAIGN_LIMITS } from "../../contract/settings/crawls.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
@@ -37,6 +38,25 @@ function withLimitsIfCampaign(entry: unknown): unknown {
     limits: limits === membersOf(limits) ? { ...DEFAULT_CAMPAIGN_LIMITS.limits, ...limits } : limits,
     hostLimits: crawl["hostLimits"] ?? { ...DEFAULT_CAMPAIGN_LIMITS.hostLimits },
   };
+}
+
+/** Moves user names and passwords out of the seeds of crawls. The seeds of campaigns go to peers, and may have none. */
+export function withSeedCredentials(config: unknown): unknown {
+  const { crawls } = membersOf(config);
+  return Array.isArray(crawls) ? { ...membersOf(config), crawls: crawls.map(withMovedCredentials) } : config;
+}
+
+function withMovedCredentials(entry: unknown): unknown {
+  const crawl = membersOf(entry);
+  if (crawl["campaign"] !== undefined || !Array.isArray(crawl["seeds"])) return entry;
+  const moved: Record<string, string> = {};
+  const seeds = crawl["seeds"].map((seed: unknown) => {
+    const split = typeof seed === "string" ? splitCredentials(seed) : undefined;
+    if (split !== undefined) moved[split.origin] ??= split.userInfo;
+    return split?.url ?? seed;
+  });
+  const credentials = { ...moved, ...membersOf(crawl["credentials"]) };
+  return Object.keys(moved).length === 0 ? entry : { ...crawl, seeds, credentials };
 }
 
 export function withoutInvalidEntries(config: Members): Members {

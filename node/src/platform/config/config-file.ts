@@ -11,7 +11,13 @@ import type { FieldProblem, Members } from "../../contract/settings/entry-kind.t
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { withoutEntries } from "../../contract/settings-document.ts";
 import { withFileNames } from "./archive-node-names.ts";
-import { entriesOf, firstInvalidEntry, withCampaignLimits, withoutInvalidEntries } from "./config-entries.ts";
+import {
+  entriesOf,
+  firstInvalidEntry,
+  withCampaignLimits,
+  withoutInvalidEntries,
+  withSeedCredentials,
+} from "./config-entries.ts";
 import { type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
 import { settingsFolders } from "./env.ts";
 import { StartError } from "./errors.ts";
@@ -63,7 +69,7 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   if (parsed !== membersOf(parsed)) throw bad("/: write an object with settings, or {} for the defaults");
   const { config: translated, problems: unconverted } = withFileNames(parsed);
   const { written, problems: unknown } = closeUnknownRestrictions(
-    membersOf(coerceToSchema(NodeConfigSchema, withCampaignLimits(translated))),
+    membersOf(coerceToSchema(NodeConfigSchema, withSeedCredentials(withCampaignLimits(translated)))),
   );
   const config = withDefaults(withoutInvalidEntries(written), dataDir);
   const explained = (found: FieldProblem | undefined) =>

@@ -11,7 +11,7 @@ import { entryKey } from "../../contract/settings/accept-entries.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { type CrawlConfig, DEFAULT_CRAWL_LIMITS, DEFAULT_POLITENESS } from "../../contract/settings/crawls.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
-import { asWritten, readUrlFields } from "../url-lists/url-list.ts";
+import { AS_SEEDS, asWritten, readUrlFields } from "../url-lists/url-list.ts";
 import { type ConfigFile, defaultConfig, readConfigFile } from "./config-file.ts";
 import type { ConfigProblem } from "./config-problems.ts";
 import { crawlProblem } from "./crawl-problem.ts";
@@ -152,13 +152,14 @@ function coordinationOf({ redis, redisCa }: ServeOptions): Pick<NodeConfig, "coo
  */
 export function resolveEntries({ crawl: seeds = [] }: ServeOptions, entries: WrittenEntries): WrittenEntries {
   if (seeds.length === 0) return entries;
-  const { urls, skipped } = readUrlFields(seeds);
+  const { urls, skipped, credentials } = readUrlFields(seeds, AS_SEEDS);
   if (skipped[0] !== undefined)
     throw new StartError("BAD_USAGE", { reason: `--crawl ${skipped[0].text}: give an http or https URL` });
   const crawl: CrawlConfig = {
     name: "command-line",
     collection: entryKey("collections", entries.collections?.[0] ?? DEFAULT_COLLECTION),
     seeds: urls.map(asWritten),
+    ...(credentials && { credentials }),
     scope: "Prefix",
     limits: DEFAULT_CRAWL_LIMITS,
     ...DEFAULT_POLITENESS,

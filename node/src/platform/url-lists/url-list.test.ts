@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";
+import { AS_SEEDS, asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";
 
 const A = "https://example.org/a";
 const B = "https://example.net/b";
@@ -92,6 +92,14 @@ test("what is skipped is listed with its line and reason, and without passwords"
     `line 5: "${A},1,2" (unclear where the URL ends: put it in quotes)`,
     `line 6: "${B}" (not in a column of URLs)`,
   ]);
+});
+
+test("credentials are taken out of seeds", () => {
+  const url = "https://me:s3,c%40ret@example.org/a";
+  const expected = { urls: [{ url: A, hasScheme: true }], skipped: [], problems: 0 };
+  const credentials = { "https://example.org": "me:s3,c%40ret" };
+  expect(readUrlFields([url], AS_SEEDS)).toEqual({ ...expected, credentials });
+  expect(readUrlList(`url,title\n"${url}",Hall`, AS_SEEDS)).toMatchObject({ urls: expected.urls, credentials });
 });
 
 test("a line that may be a URL with a comma, or two cells, is skipped", () => {

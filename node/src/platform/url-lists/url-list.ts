@@ -3,6 +3,7 @@
  * files and sources all use it. Pure.
  */
 import { gunzipSync } from "node:zlib";
+import { type SeedCredentials, splitCredentials } from "../../contract/seed-credentials.ts";
 import { type Bookmark, bookmarksIn } from "./bookmarks.ts";
 import { decodeSavedText } from "./saved-text.ts";
 import { type Layout, layoutOf, type Row, rowsOf } from "./tables.ts";
@@ -22,7 +23,17 @@ export interface UrlList {
   readonly skipped: readonly Skipped[];
   /** How many were skipped, not counting a header. */
   readonly problems: number;
+  /** Those that `AS_SEEDS` has taken out of URLs; the first for each origin. */
+  readonly credentials?: SeedCredentials;
 }
+
+export interface ListOptions {
+  /** Otherwise a URL with a user name or password is skipped. */
+  readonly takesCredentials?: boolean;
+}
+
+/** For the seeds of a crawl that only this archive runs. */
+export const AS_SEEDS: ListOptions = { takesCredentials: true };
 
 /** Decompressed. A million URLs take half of it. */
 const MAX_FILE_BYTES = 256 * 1024 ** 2;
@@ -43,30 +54,32 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
 };
 
 /** @param bytes - plain or compressed with gzip. @throws if the compressed data is damaged or too large */
-export function readUrlFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES): UrlList {
+export function readUrlFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES, options: ListOptions = {}): UrlList {
   const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const text = decodeSavedText(isCompressed ? gunzipSync(bytes, { maxOutputLength: maxBytes }) : bytes);
   const isBinary = text.startsWith("%PDF-") || text.slice(0, 1_024).split("\0").length > 3;
-  return isBinary ? listOf([{ text: "", reason: "binary" }]) : readUrlList(text);
+  return isBinary ? listOf([{ text: "", reason: "binary" }]) : readUrlList(text, options);
 }
 
-export function readUrlList(input: string): UrlList {
-  return listOf(entriesOf(input.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n")));
+export function readUrlList(input: string, options: ListOptions = {}): UrlList {
+  return listOf(entriesOf(input.replace(INVISIBLE, "").replace(/\r\n?|[\u0085\u2028\u2029\f]/g, "\n")), options);
 }
 
 /**
  * Reads fields that are meant to hold one URL each, such as the items of `seeds`. Spaces and punctuation then belong to
  * the URL, unless the field clearly holds something else.
  */
-export function readUrlFields(fields: readonly string[]): UrlList {
+export function readUrlFields(fields: readonly string[], options: ListOptions = {}): UrlList {
   return listOf(
     fields.flatMap((field): readonly Found[] => {
       const text = field.replace(INVISIBLE, "").trim();
       const whole = urlOf(text);
-      if (isUrl(whole) && !/[\r\n\t]|(?:\s["'<“„]?|^[^?]*[,;])https?:\/\//i.test(text)) return [whole];
+      const isAddress = isUrl(whole) || whole.reason === "password";
+      if (isAddress && !/[\r\n\t]|(?:\s["'<“„]?|^[^?]*[,;])https?:\/\//i.test(text)) return [whole];
       const found = urlsIn(text, true);
       return found.length > 0 ? found : [whole];
     }),
+    options,
   );
 }
 
@@ -83,7 +96,25 @@ export function skippedText({ line, text, reason }: Skipped): string {
   return line === undefined ? what : `line ${line}: ${what}`;
 }
 
-function listOf(entries: Iterable<ListedUrl | Skipped>): UrlList {
+function listOf(entries: Iterable<ListedUrl | Skipped>, { takesCredentials = false }: ListOptions = {}): UrlList {
+  const credentials: Record<string, string> = {};
+  const list = collected(takesCredentials ? withoutCredentials(entries, credentials) : entries);
+  return Object.keys(credentials).length === 0 ? list : { ...list, credentials };
+}
+
+/** @param taken - receives the credentials */
+function* withoutCredentials(
+  entries: Iterable<ListedUrl | Skipped>,
+  taken: Record<string, string>,
+): Generator<ListedUrl | Skipped, void> {
+  for (const entry of entries) {
+    const split = isUrl(entry) || entry.reason !== "password" ? undefined : splitCredentials(entry.text);
+    if (split !== undefined) taken[split.origin] ??= split.userInfo;
+    yield split === undefined ? entry : urlOf(split.url);
+  }
+}
+
+function collected(entries: Iterable<ListedUrl | Skipped>): UrlList {
   const urls = new Map<string, ListedUrl>();
   const skipped: Skipped[] = [];
   let problems = 0;

@@ -8,7 +8,14 @@ import type { CrawlScope } from "../../collect/crawl/scope/scope.ts";
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { archivedPath } from "../../contract/replay-path.ts";
 import { StartError } from "../../platform/config/errors.ts";
-import { asWritten, readUrlFields, readUrlFile, skippedText, type UrlList } from "../../platform/url-lists/url-list.ts";
+import {
+  AS_SEEDS,
+  asWritten,
+  readUrlFields,
+  readUrlFile,
+  skippedText,
+  type UrlList,
+} from "../../platform/url-lists/url-list.ts";
 import type { CommandParams } from "../control/commands.ts";
 import { callRunningNode } from "../control/control-client.ts";
 import { type CommandIo, print } from "./command-io.ts";
@@ -31,14 +38,20 @@ type SeedSource = { readonly file: string } | { readonly url: string };
 export async function crawl(input: Input<"crawl">, io: CommandIo): Promise<number> {
   const source = sourceOf(input);
   const settings = settingsOf(input);
-  const [first, ...moreSeeds] = await seedsOf(source, io);
+  const { urls, credentials } = await seedsOf(source, io);
+  const [first, ...moreSeeds] = urls.map(asWritten);
   if (first === undefined) throw new StartError("BAD_USAGE", { reason: "the list has no http or https URL" });
   if (input.dryRun) {
     await print(io.stdout, `${[first, ...moreSeeds].join("\n")}\n`);
     return EXIT_CODES.ok;
   }
   const dataDir = dataFolderOf(input.data);
-  const request = { seed: first, ...(moreSeeds.length === 0 ? {} : { moreSeeds }), ...settings };
+  const request = {
+    seed: first,
+    ...(moreSeeds.length === 0 ? {} : { moreSeeds }),
+    ...(credentials && { credentials }),
+    ...settings,
+  };
   await using started = await onNodeOrLocally(
     () => startOnNode(dataDir, request),
     async () => {
@@ -69,18 +82,18 @@ async function printReport(status: CrawlStatus, { stderr }: CommandIo): Promise<
 }
 
 /** Says how a list was read. */
-async function seedsOf(source: SeedSource, { stderr }: CommandIo): Promise<readonly string[]> {
-  const list = "file" in source ? await listIn(source.file) : readUrlFields([source.url]);
+async function seedsOf(source: SeedSource, { stderr }: CommandIo): Promise<UrlList> {
+  const list = "file" in source ? await listIn(source.file) : readUrlFields([source.url], AS_SEEDS);
   const { urls, skipped } = list;
   if ("url" in source && urls.length === 0) throw new CrawlError("SEED_UNUSABLE", { seed: skipped[0]?.text ?? "" });
   if ("file" in source || urls.length + skipped.length > 1) await print(stderr, listSummary(list));
-  return urls.map(asWritten);
+  return list;
 }
 
 async function listIn(file: string): Promise<UrlList> {
   const bytes = await readInput(file);
   try {
-    return readUrlFile(bytes);
+    return readUrlFile(bytes, undefined, AS_SEEDS);
   } catch (error) {
     throw new StartError("BAD_USAGE", { reason: `${file} cannot be decompressed` }, { cause: error });
   }

@@ -105,10 +105,12 @@ const PageParams = Type.Object({
   ...PageWithdrawalSchema.properties,
 });
 
-const { scope, browser, session, limits, depth, hostLimits, delayMs, perHost } = CrawlConfigSchema.properties;
+const { scope, browser, session, limits, depth, hostLimits, delayMs, perHost, credentials } =
+  CrawlConfigSchema.properties;
 const NewCrawl = Type.Object({
   seed: Type.String({ minLength: 1, maxLength: 2048 }),
   moreSeeds: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 2048 }))),
+  credentials,
   scope: Type.Optional(scope),
   browser,
   session,

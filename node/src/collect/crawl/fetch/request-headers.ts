@@ -1,4 +1,6 @@
 /** How a crawl identifies itself to sites: its request headers and its name in robots.txt. Pure. */
+import { unescape as percentDecoded } from "node:querystring";
+import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SecretMasker } from "../../sessions/secret-masker.ts";
 import { siteOf } from "../scope/scope.ts";
@@ -12,7 +14,7 @@ export interface RequestHeaders {
   readonly stored: Readonly<Record<string, string>>;
   /** They may be sent only to an authenticated server. */
   readonly isSecret: boolean;
-  /** With a saved session, no cookies or credentials are archived, including those that the response sets. */
+  /** With a saved session or credentials, no cookies or credentials are archived, including those that the response sets. */
   readonly isLoggedIn?: boolean;
 }
 
@@ -62,6 +64,32 @@ const CREDENTIAL_HEADERS = ["cookie", "authorization"] as const;
 /** Browser request headers that sites need for the response and that carry no credentials. */
 const ANONYMOUS =
   /^(?:accept(?:-.*)?|cache-control|content-type|dnt|origin|pragma|priority|range|referer|sec-.*|upgrade-insecure-requests|user-agent|x-requested-with)$/;
+
+/** Adds Basic authentication to the requests for the origins that have credentials, without waiting for a challenge. */
+export function crawlHeadersWithCredentials(baseHeaders: HeadersFor, credentials: SeedCredentials): HeadersFor {
+  const byOrigin = new Map(
+    Object.entries(credentials).map(([origin, userInfo]) => [
+      URL.parse(origin)?.origin,
+      `Basic ${Buffer.from(percentDecoded(userInfo)).toString("base64")}`,
+    ]),
+  );
+  if (byOrigin.size === 0) return baseHeaders;
+  return (url, browserHeaders) => {
+    const headers = baseHeaders(url, browserHeaders);
+    const authorization = byOrigin.get(new URL(url).origin);
+    if (authorization === undefined) return headers;
+    // Cookies that the site sets in return are credentials too.
+    const open = Object.entries(headers.stored).filter(
+      ([name]) => browserHeaders === undefined || ANONYMOUS.test(name),
+    );
+    return {
+      sent: { authorization, ...headers.sent },
+      stored: Object.fromEntries(open),
+      isSecret: true,
+      isLoggedIn: true,
+    };
+  };
+}
 
 export interface LoginParts {
   /** Whether cookies are sent with a request for a URL. */

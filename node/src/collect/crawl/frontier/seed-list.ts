@@ -2,8 +2,15 @@
 
 import { readFileSync } from "node:fs";
 import { messageOf } from "../../../contract/coded-error.ts";
+import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
-import { candidatesOf, readUrlFields, readUrlFile, SKIP_REASONS } from "../../../platform/url-lists/url-list.ts";
+import {
+  AS_SEEDS,
+  candidatesOf,
+  readUrlFields,
+  readUrlFile,
+  SKIP_REASONS,
+} from "../../../platform/url-lists/url-list.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 
 export interface UnusableSeed {
@@ -20,6 +27,8 @@ export interface SeedList {
   readonly unusable: readonly UnusableSeed[];
   /** Further such entries. */
   readonly moreUnusable: number;
+  /** Those in the URLs of the file. */
+  readonly credentials?: SeedCredentials | undefined;
 }
 
 type Seeds = Pick<CrawlConfig, "seeds" | "seedsFile">;
@@ -28,7 +37,7 @@ export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
   const lists = [readUrlFields(seeds)];
   const unreadable: UnusableSeed[] = [];
   try {
-    if (seedsFile !== undefined) lists.push(readUrlFile(readFileSync(seedsFile)));
+    if (seedsFile !== undefined) lists.push(readUrlFile(readFileSync(seedsFile), undefined, AS_SEEDS));
   } catch (error) {
     unreadable.push({ text: seedsFile ?? "", reason: messageOf(error) });
   }
@@ -42,6 +51,7 @@ export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
   return {
     urls: [...new Set(usable.map(({ url }) => url))],
     withoutScheme,
+    credentials: lists[1]?.credentials,
     unusable: [
       ...unreadable,
       ...skipped.map(({ line, text, reason }) => ({

@@ -22,6 +22,7 @@ import { firstSeedUrls } from "../frontier/seed-list.ts";
 import type { CrawlProgress, CrawlTask } from "../run/crawl-calls.ts";
 import type { ScopePreviews } from "../scope/scope-previews.ts";
 import { type CrawlDefinition, isOrdinaryCrawl, readDefinition } from "./crawl-definitions.ts";
+import { type CrawlPasswords, enteredProxy } from "./crawl-passwords.ts";
 import {
   type CrawlRecord,
   dueMs,
@@ -38,7 +39,6 @@ import {
 import { generatedName, settingsOf, withExclusions, withKeptLimits, withSchedule } from "./crawl-settings.ts";
 import type { CrawlStore } from "./crawl-store.ts";
 import { type Crawl, CrawlTasks, type CrawlTasksParts, type CrawlWork } from "./crawl-tasks.ts";
-import { enteredProxy, type ProxyPasswords } from "./proxy-passwords.ts";
 
 /** Number of ended, unscheduled crawls of users that are kept. */
 const KEPT = 100;
@@ -47,7 +47,7 @@ export interface CrawlLifecycleParts extends CrawlTasksParts {
   readonly settings: Pick<Settings, "entries" | "get" | "save" | "remove">;
   readonly store: CrawlStore;
   readonly sessions: SavedSessions;
-  readonly proxyPasswords: ProxyPasswords;
+  readonly passwords: CrawlPasswords;
   readonly urls: Pick<CrawlUrls, "list" | "seeds">;
   readonly previews: Pick<ScopePreviews, "of">;
   /** The run with this definition that the volume holds. */
@@ -81,16 +81,16 @@ export class CrawlLifecycle implements CrawlService {
 
   async start(request: CrawlRequest, author = ""): Promise<string> {
     const settings = await this.#validated(request, generatedName());
-    await this.#update(async () => this.#define(await this.#withProxy(settings, request), author));
+    await this.#update(async () => this.#define(await this.#withPasswords(settings, request), author));
     return settings.name;
   }
 
   readonly preview: CrawlService["preview"] = async (request, signal, editedId = "") => {
-    const { previews, proxyPasswords, settings } = this.#parts;
+    const { previews, passwords, settings } = this.#parts;
     const validated = await this.#validated(request, generatedName());
     if (request.proxy === undefined) return previews.of(validated, signal);
     const { proxy, password } = enteredProxy(request.proxy, settings.get("crawls", editedId)?.value.proxy);
-    return previews.of({ ...validated, proxy, proxyPassword: password ?? (await proxyPasswords.of(proxy)) }, signal);
+    return previews.of({ ...validated, proxy, proxyPassword: password ?? (await passwords.of(proxy)) }, signal);
   };
 
   readonly urls: CrawlService["urls"] = (name, query, signal) => this.#parts.urls.list(name, query, signal);
@@ -152,7 +152,7 @@ export class CrawlLifecycle implements CrawlService {
    */
   work(shares: ReadonlyMap<string, readonly string[]> = new Map()): Promise<CrawlWork> {
     return this.#update(async () => {
-      await this.#parts.proxyPasswords.keepOnlyFor(this.#parts.settings.entries("crawls").map(({ value }) => value));
+      await this.#parts.passwords.keepOnlyFor(this.#parts.settings.entries("crawls").map(({ value }) => value));
       const crawls: Crawl[] = [];
       for (const entry of this.#entries()) await this.#follow(entry);
       for (const [name, record] of this.#records) {
@@ -206,7 +206,7 @@ export class CrawlLifecycle implements CrawlService {
     switch (change.action) {
       case "edit": {
         const request = withKeptLimits(change.request, settings);
-        return this.#define(await this.#withProxy(await this.#validated(request, name), request), author);
+        return this.#define(await this.#withPasswords(await this.#validated(request, name), request), author);
       }
       case "exclude":
         return this.#define(withExclusions(settings, change.patterns), author);
@@ -304,11 +304,13 @@ export class CrawlLifecycle implements CrawlService {
     return settings;
   }
 
-  async #withProxy(crawl: CrawlSettings, { proxy }: CrawlRequest): Promise<CrawlSettings> {
-    if (proxy === undefined) return crawl;
-    const { settings, proxyPasswords } = this.#parts;
-    const previous = settings.get("crawls", crawl.name)?.value.proxy;
-    return { ...crawl, proxy: await proxyPasswords.save(enteredProxy(proxy, previous)) };
+  async #withPasswords(validated: CrawlSettings, { proxy, credentials }: CrawlRequest): Promise<CrawlSettings> {
+    const { settings, passwords } = this.#parts;
+    const previous = settings.get("crawls", validated.name)?.value;
+    const crawl = await passwords.withCredentials(validated, credentials, previous);
+    return proxy === undefined
+      ? crawl
+      : { ...crawl, proxy: await passwords.save(enteredProxy(proxy, previous?.proxy)) };
   }
 
   /** A change takes effect only after it is stored. */

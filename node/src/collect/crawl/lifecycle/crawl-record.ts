@@ -149,10 +149,8 @@ function withRetry(record: CrawlRecord, kind: RetryKind, runKey: string | undefi
   return { ...record, retry, progress: { ...progress, state: "waiting" }, isOver: false, isPaused: false };
 }
 
-export function statusOf(
-  { value: settings, owner }: Entry<CrawlSettings>,
-  record: CrawlRecord,
-): Omit<CrawlStatus, "isCurrent"> {
+export function statusOf({ value, owner }: Entry<CrawlSettings>, record: CrawlRecord): Omit<CrawlStatus, "isCurrent"> {
+  const { credentials: _credentials, ...settings } = value;
   const { progress, isOver, round } = record;
   const { name: _name, round: _round, retries: _retries, sites: _sites, ...figures } = progress ?? NOT_STARTED;
   const { seedDate, seedUrl, ...counts } = figures;

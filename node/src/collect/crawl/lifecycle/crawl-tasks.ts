@@ -9,13 +9,13 @@ import type { CrawlTask } from "../run/crawl-calls.ts";
 import { siteOf } from "../scope/scope.ts";
 import type { SiteTask } from "../sites/site-orders.ts";
 import type { CrawlDefinition } from "./crawl-definitions.ts";
+import type { CrawlPasswords } from "./crawl-passwords.ts";
 import { type CrawlRecord, isHalted, isIdle, isRunning } from "./crawl-record.ts";
-import type { ProxyPasswords } from "./proxy-passwords.ts";
 
 export interface CrawlTasksParts {
   readonly collections: () => readonly string[];
   readonly sessions: Pick<SavedSessions, "stateOf">;
-  readonly proxyPasswords: Pick<ProxyPasswords, "of">;
+  readonly passwords: Pick<CrawlPasswords, "of" | "credentialsOf">;
   readonly browsers: BrowserLimit;
 }
 
@@ -36,6 +36,7 @@ interface Candidate extends Crawl {
   readonly take: readonly string[];
   readonly login: SessionState | undefined;
   readonly proxyPassword: string | undefined;
+  readonly credentials: CrawlTask["credentials"];
   readonly obstacle: CrawlObstacle | undefined;
 }
 
@@ -83,19 +84,21 @@ export class CrawlTasks {
   }
 
   async #candidate(crawl: Crawl, shares: ReadonlyMap<string, readonly string[]>): Promise<Candidate> {
-    const { name, collection, session, proxy } = crawl.definition.entry.value;
+    const { name, collection, session, proxy, credentialsSecret } = crawl.definition.entry.value;
     const login = session === undefined ? undefined : await this.#parts.sessions.stateOf(session);
-    const proxyPassword = await this.#parts.proxyPasswords.of(proxy);
+    const proxyPassword = await this.#parts.passwords.of(proxy);
+    const credentials = await this.#parts.passwords.credentialsOf(crawl.definition.entry.value);
     const obstacles: readonly (CrawlObstacle | false | undefined)[] = [
       !this.#parts.collections().includes(collection) && { kind: "collection", subject: collection },
       // Otherwise it would archive login pages.
       session !== undefined && login === undefined && { kind: "session", subject: session },
       proxy?.passwordSecret !== undefined && proxyPassword === undefined && { kind: "proxy", subject: proxy.url },
+      credentialsSecret !== undefined && credentials === undefined && { kind: "credentials", subject: "" },
       // A run has read its seeds at its start.
       !(crawl.definition.obstacle?.kind === "seeds" && isRunning(crawl.record)) && crawl.definition.obstacle,
     ];
     const obstacle = obstacles.find(Boolean) || undefined;
-    return { ...crawl, take: shares.get(name) ?? [], login, proxyPassword, obstacle };
+    return { ...crawl, take: shares.get(name) ?? [], login, proxyPassword, credentials, obstacle };
   }
 
   /** A crawl keeps its browser until the thread has reported that its run is halted. */
@@ -121,7 +124,7 @@ export class CrawlTasks {
   }
 
   #taskOf(candidate: Candidate): CrawlTask {
-    const { definition, record, take, login, proxyPassword, obstacle } = candidate;
+    const { definition, record, take, login, proxyPassword, credentials, obstacle } = candidate;
     const { key: name, value } = definition.entry;
     const { campaign: _campaign, suspend: _suspend, ...settings } = value;
     const { exclude = [] } = settings;
@@ -140,6 +143,7 @@ export class CrawlTasks {
       retry: record.retry,
       login,
       proxyPassword,
+      ...(credentials && { credentials }),
       browserPod: this.#browsers.get(name)?.pod,
       ...(newExclusions.length === 0 ? {} : { newExclusions }),
     };

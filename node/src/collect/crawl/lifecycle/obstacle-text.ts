@@ -7,6 +7,7 @@ const AWAITED: Readonly<Record<CrawlObstacle["kind"], (subject: string) => strin
   seeds: () => "the list of seeds has not arrived",
   pattern: (problem) => problem,
   proxy: (url) => `the password of the proxy ${url} is missing`,
+  credentials: () => "the user name and password of a seed are missing",
   browser: () => "the crawl waits for a browser",
 };
 

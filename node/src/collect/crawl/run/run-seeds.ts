@@ -1,6 +1,6 @@
 /** What the seeds of a run allow it: which links it follows, which hosts may be private, and which get its headers. */
 import { configuredSites } from "../../../platform/outgoing/web-client.ts";
-import { crawlHeaders, type HeadersFor } from "../fetch/request-headers.ts";
+import { crawlHeaders, crawlHeadersWithCredentials, type HeadersFor } from "../fetch/request-headers.ts";
 import type { Frontier } from "../frontier/frontier.ts";
 import type { SiteSeed } from "../frontier/ordered-sites.ts";
 import { seedListOf } from "../frontier/seed-list.ts";
@@ -26,8 +26,10 @@ export class RunSeeds {
 
   constructor(config: CrawlTask, frontier: Frontier) {
     this.#config = config;
-    const { urls, withoutScheme } = seedListOf(config);
-    this.#ofRun = this.#rules(urls, withoutScheme, config.campaign === undefined ? frontier.seeds : []);
+    const { urls, withoutScheme, credentials } = seedListOf(config);
+    const rules = this.#rules(urls, withoutScheme, config.campaign === undefined ? frontier.seeds : []);
+    const headersFor = crawlHeadersWithCredentials(rules.headersFor, { ...credentials, ...config.credentials });
+    this.#ofRun = { ...rules, headersFor };
   }
 
   setSite(site: string, seeds: readonly SiteSeed[]): void {

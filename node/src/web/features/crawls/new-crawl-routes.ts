@@ -10,8 +10,9 @@ import { requireRole } from "../../../archive/access.ts";
 import { authorOf, hasRole } from "../../../archive/caller.ts";
 import type { CrawlRequest, CrawlSettings, CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
+import { splitCredentials } from "../../../contract/seed-credentials.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../contract/settings/crawls.ts";
-import { asWritten, readUrlList, skippedText, type UrlList } from "../../../platform/url-lists/url-list.ts";
+import { AS_SEEDS, asWritten, readUrlList, skippedText, type UrlList } from "../../../platform/url-lists/url-list.ts";
 import { originOf } from "../../links.ts";
 import { archivedUrl } from "../../requests/archived-url.ts";
 import { redirectToLogin } from "../../requests/enforce-roles.ts";
@@ -155,7 +156,7 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     const { body } = request;
     // Reading a long list takes time, which anonymous callers must not be able to use up.
     authorize(request, { ...requestOf(body, []), proxy: proxyOf(body) });
-    const list = readUrlList(body.seeds);
+    const list = readUrlList(body.seeds, AS_SEEDS);
     const wanted = fullRequestOf(body, list);
     try {
       checkList(list, body.preview !== undefined || body.skip !== undefined);
@@ -180,7 +181,9 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     return show(request, reply, renderSave(request), { url });
   });
   app.post("/save", formRoute(WRITING, { body: Save }), async (request, reply) => {
-    const wanted = requestOf(request.body, [request.body.url.trim()]);
+    const split = splitCredentials(request.body.url.trim());
+    const credentials = split && { [split.origin]: split.userInfo };
+    const wanted = { ...requestOf(request.body, [split?.url ?? request.body.url.trim()]), credentials };
     authorize(request, wanted);
     try {
       return await reply.redirect(crawlPath(await start(request, wanted), { open: "copy" }), 303);
@@ -261,10 +264,11 @@ function proxyOf({ proxy, proxyUsername, proxyPassword }: Static<typeof NewCrawl
   return { url: proxy, username: proxyUsername.trim(), password: proxyPassword };
 }
 
-function fullRequestOf(form: Static<typeof NewCrawl>, { urls }: UrlList): CrawlRequest {
+function fullRequestOf(form: Static<typeof NewCrawl>, { urls, credentials }: UrlList): CrawlRequest {
   const { exclude, depth, pages, gigabytes, hours } = form;
   return {
     ...requestOf(form, urls.map(asWritten)),
+    credentials,
     exclude: linesOf(exclude),
     depth: depth === "" ? undefined : Number(depth),
     schedule: scheduleOf(form),

@@ -75,6 +75,7 @@ export const de: typeof en = {
     seeds: (file) => `Wartet auf die URL-Liste in ${file}`,
     pattern: () => "Wartet: Ein Muster für ausgeschlossene URLs ist ungültig",
     proxy: (url) => `Wartet: Bearbeiten Sie den Crawl und geben Sie das Passwort für den Proxy ${url} erneut ein`,
+    credentials: () => "Wartet: Bearbeiten Sie den Crawl und geben Sie Benutzername und Passwort in der URL erneut ein",
     browser: () => "Wartet auf einen freien Browser",
   },
   suspended: "Durch seine Definition ausgesetzt",

@@ -81,6 +81,8 @@ export const en = {
     seeds: (file: string) => `Waiting for the list of URLs in ${file}`,
     pattern: (_problem: string): string => "Waiting: a pattern of excluded URLs is invalid",
     proxy: (url: string) => `Waiting: edit the crawl, and enter the password for the proxy ${url} again`,
+    credentials: (_none: string): string =>
+      "Waiting: edit the crawl, and enter the user name and password in its URL again",
     browser: (_none: string): string => "Waiting for a free browser",
   } satisfies Record<CrawlObstacle["kind"], (subject: string) => string>,
   suspended: "Suspended by its definition",

@@ -1,13 +1,17 @@
-/** Validates the proxy that a user entered for a crawl, and keeps its password out of the definition. */
+/** Validates the proxy that a user entered for a crawl, and keeps the passwords of proxy and seeds out of the definition. */
+import type { SeedCredentials } from "../../../contract/seed-credentials.ts";
 import { parseProxyUrl } from "../../../platform/outgoing/proxy-address.ts";
 import type { SavedSecrets } from "../../sessions/saved-secrets.ts";
 import type { CrawlSettings, ProxyRequest, ProxySetting } from "../crawl-service.ts";
 import { CrawlError } from "../errors.ts";
+import { seedListOf } from "../frontier/seed-list.ts";
 
 const invalid = (reason: string) => new CrawlError("SETTING_INVALID", { reason });
 
 /** A password is only ever sent to the proxy for which it was entered. */
 const purposeOf = ({ url, username }: ProxySetting): string => JSON.stringify([url, username]);
+
+const purposeOfSeeds = ({ name }: CrawlSettings): string => `seeds of ${name}`;
 
 export interface EnteredProxy {
   readonly proxy: ProxySetting;
@@ -34,7 +38,7 @@ export function enteredProxy(request: ProxyRequest, previous?: ProxySetting): En
 }
 
 /** The caller must not overlap changes. */
-export class ProxyPasswords {
+export class CrawlPasswords {
   readonly #secrets: SavedSecrets;
   #loading: Promise<void> | undefined;
 
@@ -58,9 +62,39 @@ export class ProxyPasswords {
     return this.#secrets.get(proxy.passwordSecret, purposeOf(proxy));
   }
 
+  /**
+   * @param previous - the crawl before an edit. Its credentials are kept for the origins that are still among the seeds
+   * @throws {CrawlError} `SETTING_INVALID`
+   */
+  async withCredentials(
+    crawl: CrawlSettings,
+    entered?: SeedCredentials,
+    previous?: CrawlSettings,
+  ): Promise<CrawlSettings> {
+    const all = Object.entries({ ...(previous && (await this.credentialsOf(previous))), ...entered });
+    const origins = new Set(all.length === 0 ? [] : seedListOf(crawl).urls.map((url) => new URL(url).origin));
+    const needed = all.filter(([origin]) => origins.has(origin));
+    if (needed.length === 0) return crawl;
+    await this.#load();
+    const text = JSON.stringify(Object.fromEntries(needed));
+    const credentialsSecret = await this.#secrets.add({ purpose: purposeOfSeeds(crawl), text });
+    if (credentialsSecret !== undefined) return { ...crawl, credentialsSecret };
+    throw invalid("the password in a URL cannot be encrypted without an access token: use the configuration file");
+  }
+
+  /** @returns `undefined` if the crawl has none, or they were lost, as in a promotion */
+  async credentialsOf(crawl: CrawlSettings): Promise<SeedCredentials | undefined> {
+    if (crawl.credentialsSecret === undefined) return crawl.credentials;
+    await this.#load();
+    const text = this.#secrets.get(crawl.credentialsSecret, purposeOfSeeds(crawl));
+    return text === undefined ? undefined : (JSON.parse(text) as SeedCredentials);
+  }
+
   async keepOnlyFor(crawls: readonly CrawlSettings[]): Promise<void> {
     await this.#load();
-    await this.#secrets.keepOnly(new Set(crawls.map(({ proxy }) => proxy?.passwordSecret)));
+    await this.#secrets.keepOnly(
+      new Set(crawls.flatMap(({ proxy, credentialsSecret }) => [proxy?.passwordSecret, credentialsSecret])),
+    );
   }
 
   #load(): Promise<void> {
