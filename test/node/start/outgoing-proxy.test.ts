@@ -321,8 +321,8 @@ describe.skipIf(!hasTinyproxy())("behind tinyproxy", () => {
       const { stderr } = await runCommandInProcess("crawl", seed, ...own, "--data", node.dataDir);
       expect(stderr).toContain("finished: 1 page");
       expect(await abroad.requests()).toContain(`GET ${seed}`);
-      const { journal, passwords } = dataFiles(node.dataDir);
-      const files = [journal, passwords].map((file) => readFile(file, "utf8"));
+      const { journal, proxyPasswords } = dataFiles(node.dataDir);
+      const files = [journal, proxyPasswords].map((file) => readFile(file, "utf8"));
       expect([...(await Promise.all(files)), await storedRecords(), node.log()].join()).not.toContain("s3cret");
     });
 

@@ -48,6 +48,8 @@ const CLOSERS: Readonly<Record<string, string>> = {
 };
 /** Such as `https://example.org/a,Town hall` in a list that is not a table. */
 const CELL_OR_PATH = /^https?:\/\/[^\s/]+\/[^\s?]*[,;]\p{L}[\p{L}-]* \p{L}/iu;
+/** A password may contain delimiters. A port before one is not a password. */
+const WITH_PASSWORD = /^https?:\/\/[^/?#:@,;|]+:(?!\d+[,;|])[^/?#@]*@/i;
 /** Between addresses that no space separates. */
 const BEFORE_NEXT_URL = /[,;|](?=["']?(?:https?:\/\/|www\.))|\](?=\(https?:)/i;
 
@@ -143,7 +145,8 @@ function trimmed(word: string, opener: string, isProse: boolean): string {
   const ends = Array.from(closers, (one) => ("'’".includes(one) ? word.lastIndexOf(one) : word.indexOf(one)));
   const closed = ends.filter((at) => at !== -1);
   if (closed.length > 0) return word.slice(0, Math.min(...closed));
-  const text = /^(?:[a-z]+:\/\/)?[^/?#,;|@]+(?=[,;|])/i.exec(word)?.[0] ?? word;
+  const host = WITH_PASSWORD.test(word) ? undefined : /^(?:[a-z]+:\/\/)?[^/?#,;|@]+(?=[,;|])/i.exec(word)?.[0];
+  const text = host ?? word;
   const hasPath = /[^/:]\/(?!\.$)/.test(text);
   const punctuation = `,;|”“»${isProse || !hasPath ? ".:!" : ""}${opener === "*" ? "*" : ""}`;
   return withoutTrailing(text, punctuation);

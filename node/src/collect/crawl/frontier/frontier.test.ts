@@ -241,3 +241,21 @@ test("when a finished site needs a browser, all its pages are opened in one, and
   run.order(["/"], { attempt: 2, browser: true });
   expect([run.crawl(), run.totals().pages]).toEqual([[], 2]);
 });
+
+test("the source of a link is kept across a restart", async () => {
+  await using folder = await tempDir("frontier");
+  const file = join(folder.path, "frontier.db");
+  const before = new Frontier(file);
+  before.begin("{}", 0, [page("https://example.org/")]);
+  const source = {
+    referrer: "https://example.org/",
+    policy: "origin",
+    importMap: { "": { a: "https://a.example/" } },
+  } as const;
+  const links = ["a", "b"].map((name) => page(`https://example.org/${name}`, { source }));
+  before.settle(settled(before.take("example.org")!, { links }));
+  before.close();
+  const after = new Frontier(file);
+  expect([after.take("example.org"), after.take("example.org")]).toMatchObject(links);
+  after.close();
+});

@@ -231,3 +231,18 @@ test("a crawl whose proxy password was lost waits for it", async () => {
   expect((await crawls.work()).tasks).toEqual([]);
   expect(crawls.problems).toEqual([expect.stringContaining("password for the proxy http://abroad.example:3128")]);
 });
+
+test("the password in a seed is not shown, and is kept while its origin is among the seeds", async () => {
+  await using pages = await setUp();
+  const { app, crawls, post } = pages;
+  const form = { seeds: "https://ada:s3cret@a.example/", scope: "Host", collection: "books" };
+  const shown = String((await post("/crawls/new", form)).headers.location);
+  const edit = shown.replace("/crawl", "/crawls/edit");
+  const task = async () => (await crawls.work()).tasks.find(({ name }) => edit.endsWith(name));
+  const bodies = await Promise.all([shown, edit].map(async (path) => (await app.inject(path)).body));
+  expect(JSON.stringify([bodies, await crawls.all()])).not.toContain("s3cret");
+  await post(edit, { ...form, seeds: "https://a.example/members/" });
+  expect(await task()).toMatchObject({ credentials: { "https://a.example": "ada:s3cret" } });
+  await post(edit, { ...form, seeds: "http://a.example/" });
+  expect(await task()).not.toHaveProperty("credentials");
+});
