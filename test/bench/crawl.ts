@@ -4,8 +4,6 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdir, readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { CrawlConfig } from "../../node/src/contract/settings/crawls.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../node/src/contract/settings/crawls.ts";
@@ -14,7 +12,8 @@ import { type ArchiveNodeProcess, startArchiveNode } from "../testkit/archive-no
 import { configuredNode } from "../testkit/node-config.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { type SiteHandler, startWebsite, type Website } from "../testkit/website.ts";
-import { processorMs, residentBytes } from "./processes.ts";
+import { bareSite } from "./generated-sites.ts";
+import { family, processorMs, residentBytes } from "./processes.ts";
 import { percentile, table } from "./table.ts";
 
 const PAGES = Number(process.env["BENCH_CRAWL_PAGES"] ?? 1_000);
@@ -22,6 +21,7 @@ const PAGES = Number(process.env["BENCH_CRAWL_PAGES"] ?? 1_000);
 const BROWSER_PAGES = Number(process.env["BENCH_CRAWL_BROWSER_PAGES"] ?? 30);
 const LONGEST_MS = 30 * 60_000;
 const CHECK_INTERVAL_MS = 50;
+const SAMPLE_INTERVAL_MS = 200;
 const VISITS = 5;
 /** Of the page that a person archives: its text, and then each of its images. */
 const ANSWER_MS = 300;
@@ -36,7 +36,7 @@ interface Cost {
 export async function run(): Promise<void> {
   const rows: (string | number)[][] = [];
   const measure = async (name: string, pages: number, scripted: number, crawl: (site: Website) => Promise<Cost>) => {
-    await using site = await generatedSite(pages, scripted);
+    await using site = await bareSite(pages, scripted);
     const { wallMs, cpuMs, bytes } = await crawl(site);
     rows.push([name, pages, (pages / wallMs) * 60_000, (pages / cpuMs) * 60_000, bytes / 1e6]);
   };
@@ -47,20 +47,6 @@ export async function run(): Promise<void> {
   await measure("with Chromium, all have", BROWSER_PAGES, 1, (site) => byNode(site, true));
   console.log(table(["crawler", "pages", "pages/min", "pages/min and core", "peak MB"], rows));
   console.log(`\n${await waitForOnePage()}`);
-}
-
-/** @param scripted - share of the pages whose text comes from a script */
-function generatedSite(count: number, scripted: number): Promise<Website> {
-  const names = Array.from({ length: count }, (_, index) => `/page-${index}.html`);
-  const links = names.map((name) => `<a href="${name}">${name}</a>`).join(" ");
-  const text = "The maidenhair spleenwort grows on walls. ".repeat(50);
-  const pageOf = (name: string, index: number): string =>
-    index >= count * scripted
-      ? `<!doctype html><title>${name}</title><p>${text}`
-      : `<!doctype html><title>${name}</title><p><script>document.querySelector("p").textContent = ${JSON.stringify(text)}</script>`;
-  const pages: Record<string, string> = { "/": `<!doctype html><title>All</title>${links}` };
-  for (const [index, name] of names.entries()) pages[name] = pageOf(name, index);
-  return startWebsite(pages);
 }
 
 async function byWget(site: Website): Promise<Cost> {
@@ -79,7 +65,8 @@ async function byWget(site: Website): Promise<Cost> {
   return { wallMs: await ended, cpuMs: (await ofEnded()) - before, bytes };
 }
 
-async function byNode(site: Website, browser: boolean): Promise<Cost> {
+/** @returns also the share of the node's own process */
+export async function byNode(site: Website, browser: boolean): Promise<Cost & { readonly nodeMs: number }> {
   await using folder = await tempDir("bench-crawl");
   const crawl: CrawlConfig = {
     name: "site",
@@ -94,8 +81,10 @@ async function byNode(site: Website, browser: boolean): Promise<Cost> {
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
   await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   const begunMs = performance.now();
+  const { pid = 0 } = node;
+  const beforeMs = await processorMs(pid);
   const cost = await watched(node, () => node.log().includes('"state":"finished"'));
-  return { ...cost, wallMs: performance.now() - begunMs };
+  return { ...cost, nodeMs: (await processorMs(pid)) - beforeMs, wallMs: performance.now() - begunMs };
 }
 
 /** Samples a process and its descendants until the crawl has ended. */
@@ -112,24 +101,12 @@ async function watched({ pid = 0 }: Pick<ChildProcess, "pid">, isOver: () => boo
     cpuMs = Math.max(cpuMs, sumOf(used));
     // A zombie process has no memory.
     bytes = Math.max(bytes, sumOf(resident.filter((size) => !Number.isNaN(size))));
-    await pause(CHECK_INTERVAL_MS);
+    await pause(SAMPLE_INTERVAL_MS);
   }
   return { cpuMs: cpuMs - before, bytes };
 }
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, one) => sum + one, 0);
-
-async function family(pid: number): Promise<readonly number[]> {
-  const pids = (await readdir("/proc")).map(Number).filter((one) => one > 0);
-  const parents = new Map<number, number>();
-  for (const one of pids) {
-    const stat = await readFile(join("/proc", String(one), "stat"), "utf8").catch(() => "");
-    parents.set(one, Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]));
-  }
-  const isOf = (one: number | undefined): boolean =>
-    one === pid || (one !== undefined && one > 1 && isOf(parents.get(one)));
-  return pids.filter(isOf);
-}
 
 /** From the request for a crawl of one page until the archive shows the copy, excluding the site's response times. */
 async function waitForOnePage(): Promise<string> {

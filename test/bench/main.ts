@@ -13,6 +13,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "operator-at-rest": () => import("./operator-at-rest.ts"),
   warc: () => import("./warc.ts"),
   ingest: () => import("./ingest.ts"),
+  "browser-crawl": () => import("./browser-crawl.ts"),
   crawl: () => import("./crawl.ts"),
   fidelity: () => import("./fidelity.ts"),
   cdx: () => import("./cdx.ts"),

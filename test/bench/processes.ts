@@ -14,6 +14,25 @@ export async function processorMs(pid: number, { withChildren = false } = {}): P
   return ticks.reduce((sum, count) => sum + count, 0) * TICK_MS;
 }
 
+/** A process and its descendants. */
+export async function family(pid: number): Promise<readonly number[]> {
+  const pids = (await readdir("/proc")).map(Number).filter((one) => one > 0);
+  const parents = new Map<number, number>();
+  for (const one of pids) {
+    const stat = await readFile(`/proc/${one}/stat`, "utf8").catch(() => "");
+    parents.set(one, Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[1]));
+  }
+  const isOf = (one: number | undefined): boolean =>
+    one === pid || (one !== undefined && one > 1 && isOf(parents.get(one)));
+  return pids.filter(isOf);
+}
+
+/** Of those that are running and those that have ended, without the process itself. */
+export async function descendantsProcessorMs(pid: number): Promise<number> {
+  const all = (await family(pid)).map((one) => processorMs(one, { withChildren: true }).catch(() => 0));
+  return (await Promise.all(all)).reduce((sum, ms) => sum + ms, 0) - (await processorMs(pid));
+}
+
 /** Of the running threads whose names begin with a prefix. */
 export async function threadProcessorMs(pid: number, prefix: string): Promise<number> {
   let totalMs = 0;
