@@ -8,9 +8,10 @@ import type { Browser, BrowserContext, BrowserContextOptions } from "playwright-
 import { DAY_MS } from "../../contract/time-units.ts";
 import { selfSigned } from "../../federation/identity/certificate.ts";
 import { type BrowserPod, browserPod } from "../../platform/config/env.ts";
-import { startChromium, switchesFor } from "./chromium.ts";
+import { startChromium, switchesFor, VIEWPORT } from "./chromium.ts";
 import { PLAYWRIGHT_SWITCHES } from "./playwright-switches.ts";
-import { type ProxyHandler, RecordingProxy } from "./recording-proxy.ts";
+import { logInAtProxy } from "./proxy-login.ts";
+import { type ProxyCredentials, type ProxyHandler, RecordingProxy } from "./recording-proxy.ts";
 import { openRemoteChromium } from "./remote-chromium.ts";
 
 export interface ContextRequest {
@@ -22,6 +23,8 @@ export interface ContextRequest {
   readonly pod?: BrowserPod | undefined;
   /** How long to wait for a missing browser pod. Defaults to minutes, since its image may have to be pulled. */
   readonly podWaitMs?: number;
+  /** What the browser finds in its cache does not reach the handler. By default it has none. */
+  readonly hasCache?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -31,7 +34,6 @@ export interface OpenContext {
   readonly close: () => Promise<void>;
 }
 
-const VIEWPORT = { width: 1280, height: 900 };
 const CLOSE_MS = 5_000;
 const POD_WAIT_MS = 15 * 60_000;
 /** Otherwise Playwright would keep all console output of pages in this thread's memory, without limit. */
@@ -44,6 +46,7 @@ export async function openContext({
   options,
   pod = browserPod(),
   podWaitMs = POD_WAIT_MS,
+  hasCache = false,
   signal,
 }: ContextRequest): Promise<OpenContext> {
   const notBefore = new Date(nowMs() - DAY_MS);
@@ -69,8 +72,11 @@ export async function openContext({
     }
   };
   try {
-    started = await startBrowser({ proxy, port, certificate: certificate.certificate, pod, podWaitMs }, signal);
+    // When Playwright has the password, it turns the cache off.
+    const login = hasCache ? {} : { username: proxy.username, password: proxy.password };
+    started = await startBrowser({ login, port, certificate: certificate.certificate, pod, podWaitMs }, signal);
     const { browser, contextOptions } = started;
+    if (hasCache) await logInAtProxy(browser, proxy);
     const userAgent = `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/${browser.version().split(".")[0]}.0.0.0 Safari/537.36`;
     const context = await browser.newContext({
       userAgent,
@@ -96,7 +102,7 @@ interface StartedBrowser {
 }
 
 interface StartParts {
-  readonly proxy: RecordingProxy;
+  readonly login: Partial<ProxyCredentials>;
   readonly port: number;
   readonly certificate: string;
   readonly pod: BrowserPod | undefined;
@@ -104,14 +110,14 @@ interface StartParts {
 }
 
 async function startBrowser(
-  { proxy: { username, password }, port, certificate, pod, podWaitMs }: StartParts,
+  { login, port, certificate, pod, podWaitMs }: StartParts,
   signal: AbortSignal,
 ): Promise<StartedBrowser> {
   if (pod === undefined) {
-    const proxy = { server: `http://127.0.0.1:${port}`, username, password };
+    const proxy = { server: `http://127.0.0.1:${port}`, ...login };
     return { browser: await startChromium(proxy, certificate), contextOptions: {}, disconnect: () => undefined };
   }
   const switches = [...PLAYWRIGHT_SWITCHES, ...switchesFor(certificate)];
   const { proxyServer, ...remote } = await openRemoteChromium(pod, { proxyPort: port, switches, podWaitMs }, signal);
-  return { ...remote, contextOptions: { proxy: { server: proxyServer, username, password, bypass: "<-loopback>" } } };
+  return { ...remote, contextOptions: { proxy: { server: proxyServer, ...login, bypass: "<-loopback>" } } };
 }

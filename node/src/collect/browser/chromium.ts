@@ -9,10 +9,11 @@ import { DISABLE_FEATURES_SWITCH } from "./playwright-switches.ts";
 
 export interface BrowserProxy {
   readonly server: string;
-  readonly username: string;
-  readonly password: string;
+  readonly username?: string;
+  readonly password?: string;
 }
 
+export const VIEWPORT = { width: 1280, height: 900 };
 const START_MS = 30_000;
 const ROOT = 0;
 
@@ -30,6 +31,8 @@ const SWITCHES: readonly string[] = [
   "--disable-sync",
   "--autoplay-policy=no-user-gesture-required",
   "--mute-audio",
+  // For windows that fill the screen. The default is smaller than their pages.
+  `--screen-info={${VIEWPORT.width}x${VIEWPORT.height}}`,
   DISABLE_FEATURES_SWITCH,
 ];
 

@@ -65,8 +65,14 @@ const UNRECORDED: ReadonlySet<string> = new Set(["HEAD", "OPTIONS"]);
 const CONDITIONAL_HEADERS: ReadonlySet<string> = new Set(["if-none-match", "if-modified-since", "if-range"]);
 /** Response headers not forwarded to the browser, whose connections belong to the proxy. */
 const NOT_FORWARDED = /^(?:connection|keep-alive|proxy-.*|alt-svc|strict-transport-security|upgrade|trailer)$/i;
+const OK = 200;
 const PARTIAL_CONTENT = 206;
 const TOO_MANY_REQUESTS = 429;
+/** A browser that is asked for a password would wait for its user. */
+const PASSWORD_PROMPT = /^www-authenticate:(?:.*,)? *(?:basic|digest|ntlm|negotiate)\b/i;
+/** It would make the browser forget the password of the proxy. */
+const PROXY_LOGIN_REQUIRED = 407;
+const FORBIDDEN = 403;
 const POLL_MS = 50;
 /** Total length of the URLs in a page's resource list. Some pages keep loading for as long as they are open. */
 const MAX_LOADED_CHARS = 4 * 1024 ** 2;
@@ -86,6 +92,7 @@ export class PageRecorder {
   /** Pages that were fetched already, by URL: the browser gets them once. */
   readonly #fetched = new Map<string, FetchedPage>();
   readonly #waits: HostWaits;
+  readonly #seen = new Map<string, LoadedResource>();
   #loaded: LoadedResource[] = [];
   #loadedChars = 0;
   #lastMs = 0;
@@ -98,13 +105,24 @@ export class PageRecorder {
 
   /** Serves an already recorded page on the browser's first request for it. */
   offer(page: FetchedPage): void {
+    // An earlier one that was not requested has lost its file.
+    this.#fetched.clear();
     this.#fetched.set(page.url, page);
+  }
+
+  /** Notes a response that the browser got, perhaps from its cache. */
+  noteSeen(url: string, status: number, contentType: string | undefined): void {
+    if (status !== OK || !url.startsWith("http") || this.#seen.has(url) || this.#loadedChars >= MAX_LOADED_CHARS) return;
+    this.#loadedChars += url.length;
+    this.#seen.set(url, { url, method: "GET", status, mime: mimeOf(contentType), payload: undefined });
   }
 
   /** What was loaded since the last call. */
   takeLoaded(): readonly LoadedResource[] {
-    const loaded = this.#loaded;
+    for (const { url } of this.#loaded) this.#seen.delete(url);
+    const loaded = [...this.#loaded, ...this.#seen.values()];
     this.#loaded = [];
+    this.#seen.clear();
     this.#loadedChars = 0;
     return loaded;
   }
@@ -156,7 +174,8 @@ export class PageRecorder {
       this.#fetched.delete(url);
       // A truncated page is shown as far as it goes.
       const headers = known.headers.filter(([name]) => !known.isCut || name.toLowerCase() !== "content-length");
-      response.writeHead(known.status, forwardedHeaders(headers));
+      // The next visit is to get the capture of that visit.
+      writeHead(response, known.status, [...headers, ["cache-control", "no-store"]]);
       await pipeline(createReadStream(known.body.path), response);
       return;
     }
@@ -199,7 +218,7 @@ export class PageRecorder {
       headers: responseHeaders,
       referer: headers["referer"],
     });
-    response.writeHead(upstream.status, forwardedHeaders(responseHeaders));
+    writeHead(response, upstream.status, responseHeaders);
     const head = headOf(upstream, storedHeaders(responseHeaders, requestHeaders));
     const path = join(folder, `${randomUUID()}.body`);
     using allowed = budget();
@@ -229,7 +248,7 @@ export class PageRecorder {
         blockSha1: received.blockSha1,
         [Symbol.asyncDispose]: async () => {},
       });
-      const mime = fieldOf(responseHeaders, "content-type")?.split(";", 1)[0]?.trim() ?? "";
+      const mime = mimeOf(fieldOf(responseHeaders, "content-type"));
       const isWhole = method === "GET" && upstream.status !== PARTIAL_CONTENT && !isCut && received.size > 0;
       const payload = isWhole ? { digest: sha1Field(received.payloadSha1), date: date.toISOString() } : undefined;
       this.#addLoaded({ url, method, status: upstream.status, mime, payload, gap: gapOf(upstream, received) });
@@ -293,6 +312,8 @@ export class PageRecorder {
   }
 }
 
+const mimeOf = (contentType = ""): string => contentType.split(";", 1)[0]?.trim() ?? "";
+
 function gapOf({ status }: SiteResponse, { isCut }: { readonly isCut: boolean }): LoadedResource["gap"] {
   if (status === TOO_MANY_REQUESTS) return "rate-limited";
   return isCut ? "truncated" : undefined;
@@ -334,9 +355,10 @@ function wholeRequest(headers: ProxiedRequest["headers"]): ProxiedRequest["heade
   );
 }
 
-/** Sites send control characters, which Node.js refuses to pass on. */
-function forwardedHeaders(headers: readonly HeaderField[]): string[] {
-  return headers.flatMap(([name, value]) =>
-    NOT_FORWARDED.test(name) ? [] : [name, value.replace(/[^\t -~\x80-\xff]/g, " ")],
-  );
+function writeHead(response: ServerResponse, status: number, headers: readonly HeaderField[]): void {
+  const forwarded = headers
+    .filter(([name, value]) => !NOT_FORWARDED.test(name) && !PASSWORD_PROMPT.test(`${name}:${value}`))
+    // Sites send control characters, which Node.js refuses to pass on.
+    .flatMap(([name, value]) => [name, value.replace(/[^\t -~\x80-\xff]/g, " ")]);
+  response.writeHead(status === PROXY_LOGIN_REQUIRED ? FORBIDDEN : status, forwarded);
 }

@@ -27,6 +27,8 @@ export interface ProxiedRequest {
 /** Handles a browser request. If it throws, the connection is closed. */
 export type ProxyHandler = (request: ProxiedRequest, response: ServerResponse) => Promise<void>;
 
+export type ProxyCredentials = Pick<RecordingProxy, "username" | "password">;
+
 export class RecordingProxy {
   readonly username = USER;
   readonly password = randomBytes(24).toString("base64url");
