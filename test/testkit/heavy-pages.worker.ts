@@ -45,7 +45,6 @@ async function pageOf(folder: string, name: string, number: number): Promise<Fet
     request: Buffer.alloc(0),
     head: Buffer.alloc(0),
     headers: [["content-type", type]],
-    address: undefined,
     body: { path, size: Buffer.byteLength(content) },
     isCut: false,
     payloadSha1: Buffer.alloc(20),

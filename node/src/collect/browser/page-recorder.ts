@@ -299,7 +299,7 @@ export class PageRecorder {
   #postpone({ method, url }: WebRequest, response: ServerResponse): void {
     const leftMs = this.#waits.leftMs(new URL(url).host);
     response
-      .writeHead(TOO_MANY_REQUESTS, { "retry-after": Math.ceil(leftMs / 1_000), "cache-control": "no-store" })
+      .writeHead(TOO_MANY_REQUESTS, { "retry-after": String(Math.ceil(leftMs / 1_000)), "cache-control": "no-store" })
       .end();
     const gap = method === "GET" ? "postponed" : "rate-limited";
     this.#addLoaded({ url, method, status: TOO_MANY_REQUESTS, mime: "", payload: undefined, gap });

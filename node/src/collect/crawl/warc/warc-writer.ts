@@ -4,11 +4,11 @@
  */
 import { createHash, randomUUID } from "node:crypto";
 import { createReadStream, createWriteStream } from "node:fs";
-import { open as openFile, readdir, rename, rm, stat } from "node:fs/promises";
+import { open as openFile, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { createGzip } from "node:zlib";
+import { createGzip, gzipSync } from "node:zlib";
 import { toBase32 } from "../../../archive/warc/digest.ts";
 
 const OPEN = ".open";
@@ -16,6 +16,8 @@ const OPEN = ".open";
 export const BODY = ".body";
 const EXTENSION = ".warc.gz";
 const REJECTED = `${EXTENSION}.rejected`;
+/** Compressing this much blocks the thread for a few milliseconds. */
+const SMALL_BYTES = 256 * 1024;
 const END_OF_RECORD = Buffer.from("\r\n\r\n");
 
 /** The block of a record: bytes in memory, then those of a file. */
@@ -82,7 +84,8 @@ export class WarcWriter {
         this.#open = { name, size: 0 };
         await this.#append(first);
       }
-      for (const record of records) await this.#append(record);
+      if (records.every(isSmall)) await this.#appendAtOnce(records);
+      else for (const record of records) await this.#append(record);
     });
   }
 
@@ -110,6 +113,21 @@ export class WarcWriter {
     const file = createWriteStream(path, { flags: size === 0 ? "w" : "r+", start: size });
     await pipeline(Readable.from(recordBytes(record)), createGzip(), file);
     this.#open = { name, size: size + file.bytesWritten };
+  }
+
+  /** For small records, streams cost several times as much as the compression. */
+  async #appendAtOnce(records: readonly NewRecord[]): Promise<void> {
+    const members: Buffer[] = [];
+    for (const record of records) {
+      const { head, body } = record.block;
+      const content = body === undefined ? [] : [await readFile(body.path)];
+      members.push(gzipSync(Buffer.concat([headerOf(record), head, ...content, END_OF_RECORD])));
+    }
+    const bytes = Buffer.concat(members);
+    const { name, size } = this.#open ?? { name: "", size: 0 };
+    await using file = await openFile(this.#pathOf({ name }), size === 0 ? "w" : "r+");
+    for (let at = 0; at < bytes.length; ) at += (await file.write(bytes, at, bytes.length - at, size + at)).bytesWritten;
+    this.#open = { name, size: size + bytes.length };
   }
 
   #pathOf({ name }: { readonly name: string }): string {
@@ -191,8 +209,10 @@ export async function recoverOpenFiles(folder: string, noted: OpenFile | undefin
   return isWhole;
 }
 
-async function* recordBytes({ type, url, date, id, contentType, fields = {}, block }: NewRecord) {
-  const size = block.head.length + (block.body?.size ?? 0);
+const sizeOf = ({ head, body }: Block): number => head.length + (body?.size ?? 0);
+const isSmall = ({ block }: NewRecord): boolean => sizeOf(block) <= SMALL_BYTES;
+
+function headerOf({ type, url, date, id, contentType, fields = {}, block }: NewRecord): Buffer {
   const all: NonNullable<NewRecord["fields"]> = {
     "WARC-Type": type,
     "WARC-Target-URI": url,
@@ -201,10 +221,15 @@ async function* recordBytes({ type, url, date, id, contentType, fields = {}, blo
     ...fields,
     "WARC-Block-Digest": sha1Field(block.sha1),
     "Content-Type": contentType,
-    "Content-Length": String(size),
+    "Content-Length": String(sizeOf(block)),
   };
   const lines = Object.entries(all).flatMap(([name, value = []]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
-  yield Buffer.from(`WARC/1.1\r\n${lines.join("")}\r\n`);
+  return Buffer.from(`WARC/1.1\r\n${lines.join("")}\r\n`);
+}
+
+async function* recordBytes(record: NewRecord) {
+  const { block } = record;
+  yield headerOf(record);
   yield block.head;
   if (block.body !== undefined) yield* createReadStream(block.body.path) as AsyncIterable<Buffer>;
   yield END_OF_RECORD;
