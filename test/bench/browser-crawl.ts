@@ -26,7 +26,9 @@ export async function run(): Promise<void> {
     const perPage = [aloneMs, cpuMs, nodeMs].map((ms) => Math.round(ms / PAGES));
     rows.push([name, PAGES, ...perPage, cpuMs / aloneMs, (PAGES / wallMs) * 60_000]);
   }
-  console.log(table(["site", "pages", "Chromium, ms/page", "crawl, ms/page", "of it the node", "ratio", "pages/min"], rows));
+  console.log(
+    table(["site", "pages", "Chromium, ms/page", "crawl, ms/page", "of it the node", "ratio", "pages/min"], rows),
+  );
 }
 
 /** This process serves the site and drives the browser, and does not count. */

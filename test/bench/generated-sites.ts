@@ -36,11 +36,18 @@ export function articleSite(count: number): Promise<Website> {
       void response.writeHead(200, { "content-type": type, "cache-control": "max-age=3600" }).end(body);
   const pages: Record<string, string | SiteHandler> = {
     "/": `<!doctype html><title>All</title>${linksTo(paths)}`,
-    "/site.css": file("text/css", repeated(1_500, (at) => `.c${at} > p, .c${at}:hover { margin: ${at % 9}px; color: #${100 + (at % 900)} }`)),
+    "/site.css": file(
+      "text/css",
+      repeated(1_500, (at) => `.c${at} > p, .c${at}:hover { margin: ${at % 9}px; color: #${100 + (at % 900)} }`),
+    ),
   };
   const scripts = repeated(4, (script) => {
-    const part = (at: number) => `parts.push((list) => list.filter((one) => one % ${at + 2} > ${script}).map((one) => ({ id: "p${at}", one })));`;
-    pages[`/${script}.js`] = file("text/javascript", `{ const parts = [];${repeated(1_000, part)} for (const part of parts) part([1, 2, 3]); }`);
+    const part = (at: number) =>
+      `parts.push((list) => list.filter((one) => one % ${at + 2} > ${script}).map((one) => ({ id: "p${at}", one })));`;
+    pages[`/${script}.js`] = file(
+      "text/javascript",
+      `{ const parts = [];${repeated(1_000, part)} for (const part of parts) part([1, 2, 3]); }`,
+    );
     return `<script src="/${script}.js"></script>`;
   });
   const pictures = (prefix: string, number: number) =>
@@ -51,9 +58,13 @@ export function articleSite(count: number): Promise<Website> {
   const header = `<link rel="stylesheet" href="/site.css">${scripts}<nav>${linksTo(paths)}</nav>${pictures("/logo", PICTURES.shared)}`;
   for (const path of paths) {
     pages[`${path}.json`] = file("application/json", JSON.stringify(`${path} ${TEXT}`));
-    const sections = repeated(12, (at) => `<section class="c${at}"><h2>${path} ${at}</h2><p>${TEXT.slice(1_000)}</section>`);
+    const sections = repeated(
+      12,
+      (at) => `<section class="c${at}"><h2>${path} ${at}</h2><p>${TEXT.slice(1_000)}</section>`,
+    );
     const load = `fetch(location.pathname + ".json").then((one) => one.json()).then((text) => document.body.append(text))`;
-    pages[path] = `<!doctype html><title>${path}</title>${header}${pictures(path, PICTURES.own)}${sections}<script>${load}</script>`;
+    pages[path] =
+      `<!doctype html><title>${path}</title>${header}${pictures(path, PICTURES.own)}${sections}<script>${load}</script>`;
   }
   return startWebsite(pages);
 }

@@ -112,7 +112,8 @@ export class PageRecorder {
 
   /** Notes a response that the browser got, perhaps from its cache. */
   noteSeen(url: string, status: number, contentType: string | undefined): void {
-    if (status !== OK || !url.startsWith("http") || this.#seen.has(url) || this.#loadedChars >= MAX_LOADED_CHARS) return;
+    if (status !== OK || !url.startsWith("http") || this.#seen.has(url) || this.#loadedChars >= MAX_LOADED_CHARS)
+      return;
     this.#loadedChars += url.length;
     this.#seen.set(url, { url, method: "GET", status, mime: mimeOf(contentType), payload: undefined });
   }
