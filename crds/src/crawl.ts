@@ -6,7 +6,16 @@ import type { Static } from "typebox";
 import { collectionName } from "./archive-node/content.ts";
 import { CrawlStatusSchema } from "./crawl/status.ts";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
-import { crawlLimits, depth, excludedUrls, hostLimits, politeness, scope, steps } from "./schema/crawl-fields.ts";
+import {
+  crawlLimits,
+  depth,
+  excludedUrls,
+  hostLimits,
+  interact,
+  politeness,
+  scope,
+  steps,
+} from "./schema/crawl-fields.ts";
 import { cron, duration, labelName, labelSelector, objectName, reference, url } from "./schema/formats.ts";
 import { cronRule, durationRangeRule, selectorRule } from "./schema/meaning.ts";
 import {
@@ -188,6 +197,7 @@ export const CrawlSpecSchema = object(
         description: "Open pages in Chromium, in the browser pods of the ArchiveNodes.",
         absent: "Scripts are not run.",
       }),
+      interact,
       steps: steps("crawl-object-one-step", "steps"),
       session: labelName({
         description: "Saved login. Each ArchiveNode needs it, and must list it in `spec.allowInCrawls.sessions`.",

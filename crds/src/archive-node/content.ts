@@ -1,5 +1,14 @@
 /** Spec of an ArchiveNode, part 2: collections and what fills them. */
-import { crawlLimits, depth, excludedUrls, hostLimits, politeness, scope, steps } from "../schema/crawl-fields.ts";
+import {
+  crawlLimits,
+  depth,
+  excludedUrls,
+  hostLimits,
+  interact,
+  politeness,
+  scope,
+  steps,
+} from "../schema/crawl-fields.ts";
 import { cron, duration, labelName, network, objectName, reference, url } from "../schema/formats.ts";
 import { cronRule } from "../schema/meaning.ts";
 import { atomicList, boolean, cel, enumOf, map, mapList, object, set, string } from "../schema/structure.ts";
@@ -272,6 +281,7 @@ export const crawl = mapList(
             "Open pages in Chromium, for sites that are rendered by JavaScript. Chromium runs in a separate pod: see `browser`.",
           absent: "Scripts are not run.",
         }),
+        interact,
         steps: steps("crawl-one-step", "crawl[].steps"),
         proxy: crawlProxy,
         session: labelName({

@@ -1,6 +1,6 @@
 /** Fields that a Crawl has in common with the items of `spec.crawl` of an ArchiveNode. */
 import { duration, quantity } from "./formats.ts";
-import { atomicList, cel, enumOf, integer, object, set, string } from "./structure.ts";
+import { atomicList, boolean, cel, enumOf, integer, object, set, string } from "./structure.ts";
 
 export const scope = enumOf(
   {
@@ -103,3 +103,9 @@ export const steps = (id: string, field: string) =>
     ),
     { maxItems: 32 },
   );
+
+export const interact = boolean({
+  description:
+    "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use.",
+  absent: "true.",
+});

@@ -726,6 +726,9 @@ spec:
                       browser:
                         type: boolean
                         description: "Open pages in Chromium, for sites that are rendered by JavaScript. Chromium runs in a separate pod: see `browser`. Absent: Scripts are not run."
+                      interact:
+                        type: boolean
+                        description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
                       steps:
                         type: array
                         maxItems: 32

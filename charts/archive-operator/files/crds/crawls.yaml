@@ -314,6 +314,9 @@ spec:
                 browser:
                   type: boolean
                   description: "Open pages in Chromium, in the browser pods of the ArchiveNodes. Absent: Scripts are not run."
+                interact:
+                  type: boolean
+                  description: "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use. Absent: true."
                 steps:
                   type: array
                   maxItems: 32

@@ -1,14 +1,20 @@
 /**
  * Runs in a page that is being archived. Acts like a reader to trigger lazy loading: accepts cookies, closes pop-ups,
- * scrolls to its end, plays video and audio, and presses "load more".
+ * scrolls it and its lists to their ends, plays video and audio, and presses "load more".
  */
 
 /** @typedef {HTMLElement & { value?: string, disabled?: boolean, [pressed: symbol]: number }} Button */
 
+/** @param {import("./in-page-observer.js").PageObserver} observer */
 // @ts-expect-error: unused in this file
-// biome-ignore lint/correctness/noUnusedVariables: `page-behaviour.ts` calls it
-function readerActions() {
+// biome-ignore lint/correctness/noUnusedVariables: `in-page-calls.ts` calls it
+function readerActions({ all, awaited, findRoots, keepText, state }) {
   const STEP_MS = 60;
+  /** Besides the page itself. */
+  const MAX_SCROLLERS = 8;
+  const MIN_SCROLLER_PX = 80;
+  /** Lists that replace their rows have few elements. The text of a larger one would take long to read at each step. */
+  const MAX_LIST_ELEMENTS = 5_000;
   const MOST_LABEL_CHARS = 40;
   const MORE =
     /^(?:load|show|see|view) (?:\d+ )?more\b|^more (?:results|posts|articles|comments|items)$|^mehr (?:laden|anzeigen)$|^weitere .{0,20}(?:laden|anzeigen)$|^(?:voir|afficher) plus\b|^(?:cargar|mostrar|ver) más\b|^carica altr|^meer (?:laden|tonen)$/i;
@@ -24,7 +30,7 @@ function readerActions() {
   const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
   const playMedia = () => {
-    for (const media of /** @type {NodeListOf<HTMLMediaElement>} */ (document.querySelectorAll("video, audio"))) {
+    for (const media of /** @type {HTMLMediaElement[]} */ (all("video, audio"))) {
       if (media.played.length > 0) continue;
       media.muted = true;
       media.preload = "auto";
@@ -32,34 +38,105 @@ function readerActions() {
     }
   };
 
-  /** Applications often keep the window fixed and scroll an element in it. */
-  const scroller = () => {
-    const page = document.scrollingElement ?? document.documentElement;
-    if (page.scrollHeight > innerHeight) return page;
-    /** @param {Element} element */
-    const scrolls = (element) =>
-      element.clientHeight > innerHeight / 3 &&
-      element.scrollHeight > element.clientHeight &&
-      /auto|scroll/.test(getComputedStyle(element).overflowY);
-    const found = [...document.querySelectorAll("body, body *")].filter(scrolls);
-    return found.sort((a, b) => b.clientWidth - a.clientWidth)[0] ?? page;
+  /** Also those in closed tabs and menus, which scrolling would not reach. */
+  const loadLazyElements = () => {
+    for (const element of all("img[loading=lazy], iframe[loading=lazy]")) element.setAttribute("loading", "eager");
+  };
+
+  const AXES = /** @type {const} */ ([
+    { side: "top", at: "scrollTop", whole: "scrollHeight", visible: "clientHeight", overflow: "overflowY" },
+    { side: "left", at: "scrollLeft", whole: "scrollWidth", visible: "clientWidth", overflow: "overflowX" },
+  ]);
+  /** @typedef {{ element: HTMLElement, axis: (typeof AXES)[number] }} Scroller */
+
+  const pageElement = () => /** @type {HTMLElement} */ (document.scrollingElement ?? document.documentElement);
+  /** @type {Map<HTMLElement, ScrollToOptions>} Where each element was before it was scrolled. */
+  const starts = new Map();
+
+  /** The page, and the largest elements that scroll in it. @returns {Scroller[]} */
+  const scrollers = () => {
+    const page = pageElement();
+    const inner = all(":not(a, span, p, li, td, tr, code, pre, svg *)")
+      .filter((element) => element !== page)
+      .filter((element) => element.clientHeight >= MIN_SCROLLER_PX)
+      .flatMap((element) => {
+        /** @param {Scroller["axis"]} axis */
+        const scrolls = ({ whole, visible, overflow }) =>
+          element[whole] > element[visible] + 1 && /auto|scroll/.test(getComputedStyle(element)[overflow]);
+        const axis = AXES.find(scrolls);
+        return axis === undefined ? [] : { element, axis };
+      });
+    /** @param {Scroller} scroller */
+    const area = ({ element }) => element.clientWidth * element.clientHeight;
+    return [{ element: page, axis: AXES[0] }, ...inner.sort((a, b) => area(b) - area(a)).slice(0, MAX_SCROLLERS)];
+  };
+
+  /** @param {Scroller} scroller @param {number} position */
+  const scrollTo = async ({ element, axis }, position) => {
+    if (!starts.has(element)) starts.set(element, { top: element.scrollTop, left: element.scrollLeft });
+    element.scrollTo({ [axis.side]: position, behavior: "instant" });
+    await wait(STEP_MS);
+    // On a busy machine, the frame in which the page learns of the new position may not have come yet.
+    await Promise.race([new Promise(requestAnimationFrame), wait(4 * STEP_MS)]);
+  };
+
+  /** Most inner elements, such as menus, have all their content already. One jump shows that. @param {Scroller} scroller */
+  const reactsToScrolling = async (scroller) => {
+    const { element, axis } = scroller;
+    if (element === pageElement() || element.clientWidth > innerWidth / 2) return true;
+    if ([...awaited].some((one) => element.contains(one))) return true;
+    const [start, { changes }] = [element[axis.at], state];
+    await scrollTo(scroller, element[axis.whole]);
+    if (state.changes === changes) return false;
+    await scrollTo(scroller, start);
+    return true;
   };
 
   /**
-   * Pages with endless lists grow during scrolling.
+   * Endless lists grow during scrolling.
+   * @param {Scroller} scroller
    * @param {number} endMs
    * @returns whether there was anything to scroll
    */
-  const scrollDown = async (endMs) => {
-    const element = scroller();
-    const visible = Math.min(innerHeight, element.clientHeight);
-    const start = element.scrollTop;
-    for (let at = start; at < element.scrollHeight - visible && performance.now() < endMs; ) {
+  const scrollToEnd = async (scroller, endMs) => {
+    const { element, axis } = scroller;
+    const visible = Math.max(MIN_SCROLLER_PX, Math.min(innerHeight, element[axis.visible]));
+    const start = element[axis.at];
+    const end = () =>
+      element[axis.whole] - Math.min(element[axis.visible], axis === AXES[0] ? innerHeight : innerWidth);
+    if (start >= end() - 1) return false;
+    if (!(await reactsToScrolling(scroller))) return true;
+    for (let at = start; at < end() && performance.now() < endMs; ) {
+      const { removals } = state;
       at += visible * 0.8;
-      element.scrollTo({ top: at, behavior: "instant" });
-      await wait(STEP_MS);
+      await scrollTo(scroller, at);
+      if (state.removals > removals && element.getElementsByTagName("*").length < MAX_LIST_ELEMENTS) keepText(element);
     }
-    return element.scrollTop > start;
+    return element[axis.at] > start;
+  };
+
+  /** Drawing each step would take more processor time than loading the page. Its layout stays the same. */
+  const undrawn = new CSSStyleSheet();
+  undrawn.replaceSync(":root { opacity: 0 !important }");
+
+  /** @type {Scroller[]} */
+  let scrolled = [];
+
+  /** @param {number} endMs */
+  const scrollAll = async (endMs) => {
+    scrolled = scrollers();
+    let hasScrolled = false;
+    document.adoptedStyleSheets = [...document.adoptedStyleSheets, undrawn];
+    try {
+      // Inner elements first, and with half of the time each: an endless page would leave them none.
+      for (const [left, scroller] of [...scrolled.entries()].reverse()) {
+        const isLast = left === 0 || (left === 1 && pageElement().scrollHeight <= innerHeight);
+        if (await scrollToEnd(scroller, isLast ? endMs : (performance.now() + endMs) / 2)) hasScrolled = true;
+      }
+    } finally {
+      document.adoptedStyleSheets = document.adoptedStyleSheets.filter((sheet) => sheet !== undrawn);
+    }
+    return hasScrolled;
   };
 
   /** @param {Button} button */
@@ -67,12 +144,12 @@ function readerActions() {
   /** @param {Button} button */
   const isPressable = (button) => button.checkVisibility() && !button.disabled;
 
-  const elementCount = () => document.getElementsByTagName("*").length;
+  const elementCount = () => all("*").length;
   const PRESSED = Symbol.for("archive-node.elements-when-pressed");
 
   /** A button is pressed again only if the page has grown since. */
   const moreButton = () =>
-    [.../** @type {NodeListOf<Button>} */ (document.querySelectorAll(BUTTONS))].find((button) => {
+    /** @type {Button[]} */ (all(BUTTONS)).find((button) => {
       const label = labelOf(button);
       return (
         label.length <= MOST_LABEL_CHARS &&
@@ -82,18 +159,11 @@ function readerActions() {
       );
     });
 
-  /** The page's overlays, including those that consent tools keep in a shadow root. */
-  const overlays = () => {
-    const roots = [
-      document,
-      ...[...document.body.querySelectorAll(":scope > *")].flatMap((one) => one.shadowRoot ?? []),
-    ];
-    const elements = roots.flatMap((root) => [...root.querySelectorAll("dialog, aside, section, div, form")]);
-    return elements.filter((element) => {
+  const overlays = () =>
+    all("dialog, aside, section, div, form").filter((element) => {
       const { position } = getComputedStyle(element);
       return (position === "fixed" || position === "sticky" || element.matches(DIALOGS)) && element.checkVisibility();
     });
-  };
 
   /**
    * Consent is given rather than refused: third-party videos and maps often wait for it.
@@ -116,7 +186,7 @@ function readerActions() {
     }
   };
 
-  const height = () => scroller().scrollHeight;
+  const height = () => scrolled.reduce((sum, { element, axis }) => sum + element[axis.whole], 0);
 
   return {
     height,
@@ -128,18 +198,24 @@ function readerActions() {
     /** @returns what it did, and the height of the page before the click */
     pass: async (/** @type {number} */ mostMs) => {
       const endMs = performance.now() + mostMs;
+      findRoots();
       await close(overlays());
       playMedia();
-      const hasScrolled = await scrollDown(endMs);
+      loadLazyElements();
+      const { changes } = state;
+      const hasScrolled = await scrollAll(endMs);
       // Some appear only once a reader scrolls.
-      await close(overlays());
-      playMedia();
+      if (hasScrolled) await close(overlays());
+      if (state.changes > changes) playMedia();
       const before = height();
       const more = moreButton();
       if (more !== undefined) more[PRESSED] = elementCount();
       more?.click();
       return { height: before, hasScrolled, hasPressed: more !== undefined };
     },
-    scrollToTop: () => scroller().scrollTo({ top: 0, behavior: "instant" }),
+    scrollBack: async () => {
+      for (const [element, start] of starts) element.scrollTo({ ...start, behavior: "instant" });
+      await wait(STEP_MS);
+    },
   };
 }

@@ -1,7 +1,8 @@
 /** Scrolls through a page and presses "load more" until nothing more appears. Used for live pages and for their replay. */
-import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame, Page } from "playwright-core";
+import { callInPage } from "./in-page-calls.ts";
+import { framesOf, isOwnFrame } from "./page-reading.ts";
 
 export interface BehaviourOptions {
   readonly maxMs: number;
@@ -9,36 +10,38 @@ export interface BehaviourOptions {
   readonly idle: (maxMs: number) => Promise<unknown>;
 }
 
-/** Defines `readerActions`. */
-const ACTIONS = readFileSync(new URL("./in-page-behaviour.js", import.meta.url), "utf8");
 /** Maximum number of frames in which consent is given. Pages full of advertisements have more. */
 const MAX_FRAMES = 20;
 /** Time for the page to react to a click or scroll before its requests are checked. */
 const REACTION_MS = 300;
 
 interface Pass {
+  /** Of everything that scrolls, added up. */
   readonly height: number;
   readonly hasScrolled: boolean;
   readonly hasPressed: boolean;
 }
 
-export async function behaveLikeReader(page: Page, { maxMs, idle }: BehaviourOptions): Promise<void> {
+export async function behaveLikeReader(page: Page | Frame, { maxMs, idle }: BehaviourOptions): Promise<void> {
+  const main = "mainFrame" in page ? page.mainFrame() : page;
   const endMs = performance.now() + maxMs;
   const leftMs = () => Math.max(0, endMs - performance.now());
-  const main = page.mainFrame();
-  for (const frame of page.frames().slice(1, MAX_FRAMES)) await act(frame, "acceptInFrame()");
-  while (leftMs() > 0) {
-    const pass = await act<Pass>(main, `pass(${leftMs()})`);
-    if (pass === undefined || !(pass.hasScrolled || pass.hasPressed)) break;
-    await delay(REACTION_MS);
-    await idle(leftMs());
-    const hasGrown = ((await act<number>(main, "height()")) ?? 0) > pass.height;
-    if (!pass.hasPressed && !hasGrown) break;
-  }
-  await act(main, "scrollToTop()");
+  const frames = () => framesOf(main).slice(1, MAX_FRAMES);
+  for (const frame of frames()) await callInPage(frame, "reader", "acceptInFrame");
+  await readToEnd(main, leftMs, idle);
+  for (const frame of frames().filter((one) => isOwnFrame(one, main))) await readToEnd(frame, leftMs, idle);
 }
 
-/** @returns `undefined` when the page navigated meanwhile, which ends its scripts */
-function act<T>(frame: Frame, call: string): Promise<T | undefined> {
-  return frame.evaluate<T>(`(() => { ${ACTIONS}\nreturn readerActions().${call}; })()`).catch(() => undefined);
+async function readToEnd(frame: Frame, leftMs: () => number, idle: BehaviourOptions["idle"]): Promise<void> {
+  let hasMoved = false;
+  while (leftMs() > 0) {
+    const pass = await callInPage<Pass>(frame, "reader", "pass", leftMs());
+    if (pass === undefined || !(pass.hasScrolled || pass.hasPressed)) break;
+    hasMoved = true;
+    await delay(REACTION_MS);
+    await idle(leftMs());
+    const hasGrown = ((await callInPage<number>(frame, "reader", "height")) ?? 0) > pass.height;
+    if (!pass.hasPressed && !hasGrown) break;
+  }
+  if (hasMoved) await callInPage(frame, "reader", "scrollBack");
 }

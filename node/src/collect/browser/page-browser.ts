@@ -3,73 +3,63 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
 import { messageOf } from "../../contract/coded-error.ts";
-import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
+import type { CrawlConfig } from "../../contract/settings/crawls.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { type OpenContext, openContext } from "./browser-context.ts";
-import { behaveLikeReader } from "./page-behaviour.ts";
+import { TriedControls } from "./control-choice.ts";
+import { OBSERVER } from "./in-page-calls.ts";
+import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
+import { PageVisit, type ShownPage } from "./page-visit.ts";
+import { ReadOnlyGate } from "./read-only-gate.ts";
 
-/** What a reader sees of a page. */
-export interface RenderedPage {
-  readonly title: string;
-  readonly text: string;
-  /** Whether a password field is visible. */
-  readonly hasPasswordField: boolean;
-  /** Links to other pages, after scripts have run. */
-  readonly links: readonly string[];
-  /** PNG of the viewport. */
-  readonly screenshot: Buffer;
-  readonly date: Date;
+/** What a reader sees of a page, and what it refers to. */
+export interface RenderedPage extends ShownPage {
   readonly loaded: readonly LoadedResource[];
 }
 
-/** Timeouts per page. */
+export interface OpenOptions {
+  /** The fragment with which the page is opened, such as `#/ferns`. */
+  readonly route?: string;
+  /** Whether the crawl would fetch a link of this page. Only such links are clicked. */
+  readonly mayFollow?: (url: string) => boolean;
+}
+
 const TIMES_MS = {
-  load: 20_000,
-  /** A page counts as complete after this long without a request. */
-  quiet: 500,
-  /** Time to render after a response. */
-  rendering: 200,
-  longestWait: 10_000,
-  scrolling: 20_000,
-  whole: 60_000,
+  /** Until a page has been read. */
+  reading: 80_000,
+  /** From then on. */
+  exploring: MAX_EXPLORATION_MS + 40_000,
   /** A page that is unresponsive for this long counts as hung. Scripts of large applications take seconds. */
   hanging: 10_000,
-  /** For each configured step. */
-  step: 10_000,
   /** Wait for a browser that was already missing for the previous page. */
   missing: 5_000,
 };
-const HEARTBEAT_MS = 500;
-const MAX_LINKS = 10_000;
-const MAX_TEXT_CHARS = 4 * 1024 ** 2;
-const MAX_TITLE_CHARS = 10_000;
-/** Crawls do not follow longer links. One more character is kept, so that they can report them. */
-const MAX_URL_CHARS = 2_048;
-
-const LINKS = `[...document.querySelectorAll("a[href], area[href]")].slice(0, ${MAX_LINKS}).map((link) => String(link.href).slice(0, ${MAX_URL_CHARS + 1}))`;
-const PASSWORD_FIELD = `[...document.querySelectorAll("input[type=password]")].some((field) => field.checkVisibility())`;
-const TITLE = `document.title.slice(0, ${MAX_TITLE_CHARS})`;
-const TEXT = `(document.body?.innerText ?? "").slice(0, ${MAX_TEXT_CHARS})`;
+const HEARTBEAT_MS = 1_000;
 
 export interface PageBrowserParts extends RecorderParts {
   /** Steps to run on pages with a given URL prefix. */
   readonly steps?: CrawlConfig["steps"] | undefined;
+  /** Whether the controls of pages are tried. Defaults to true. */
+  readonly interact?: boolean | undefined;
   readonly login?: SessionState | undefined;
   readonly pod?: BrowserPod | undefined;
 }
 
 interface Running extends OpenContext {
   readonly recorder: PageRecorder;
+  readonly gate: ReadOnlyGate;
 }
 
 export class PageBrowser {
   readonly #parts: PageBrowserParts;
   readonly #hangingMs: number;
+  readonly #tried = new TriedControls();
+  readonly #restlessWorkers = new Set<string>();
   #running: Promise<Running> | undefined;
   #isMissing = false;
   #last: Promise<unknown> = Promise.resolve();
@@ -85,8 +75,8 @@ export class PageBrowser {
    *
    * @throws {CrawlError} `BROWSER_MISSING`, `BROWSER_FAILED`; {StorageError}; the signal's reason
    */
-  open(page: FetchedPage, signal: AbortSignal): Promise<RenderedPage> {
-    const opened = this.#last.then(() => this.#open(page, signal));
+  open(page: FetchedPage, signal: AbortSignal, options: OpenOptions = {}): Promise<RenderedPage> {
+    const opened = this.#last.then(() => this.#open(page, options, signal));
     this.#last = opened.catch(() => undefined);
     return opened;
   }
@@ -104,16 +94,16 @@ export class PageBrowser {
     }
   }
 
-  async #open(fetched: FetchedPage, signal: AbortSignal): Promise<RenderedPage> {
+  async #open(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
     signal.throwIfAborted();
-    const { context, recorder } = await this.#ready(signal);
-    const within = AbortSignal.any([signal, AbortSignal.timeout(TIMES_MS.whole)]);
+    const running = await this.#ready(signal);
+    const { recorder } = running;
     recorder.offer(fetched);
     recorder.takeLoaded();
     try {
-      const rendered = await unlessAborted(this.#render(context, fetched.url, recorder, within), within);
+      const shown = await this.#visit(running, fetched.url, options, signal);
       recorder.check();
-      return { ...rendered, loaded: recorder.takeLoaded() };
+      return { ...shown, loaded: recorder.takeLoaded() };
     } catch (error) {
       // Closing the browser also clears any hang or crash. The next page gets a new one.
       await this.close();
@@ -140,21 +130,39 @@ export class PageBrowser {
     }
   }
 
-  async #render(
-    context: BrowserContext,
-    url: string,
-    recorder: PageRecorder,
-    signal: AbortSignal,
-  ): Promise<Omit<RenderedPage, "loaded">> {
-    await this.#copyCookies(context, url);
-    const page = await context.newPage();
-    const rendered = new AbortController();
+  async #visit(running: Running, url: string, options: OpenOptions, signal: AbortSignal): Promise<ShownPage> {
+    const { route = "", mayFollow = () => false } = options;
+    const { context, recorder, gate } = running;
+    const { steps = [], interact = true, login, nowMs } = this.#parts;
+    const ended = new AbortController();
+    const during = AbortSignal.any([signal, ended.signal]);
+    const within = <T>(work: Promise<T>, ms: number) =>
+      unlessAborted(work, AbortSignal.any([during, AbortSignal.timeout(ms)]));
     try {
-      const watched = this.#watchForHang(page, AbortSignal.any([signal, rendered.signal]));
-      return await Promise.race([this.#read(page, url, { context, recorder }, signal), watched]);
+      const page = await within(this.#tab(context, url), TIMES_MS.reading);
+      const hung = this.#watchForHang(page, during);
+      const memory = { tried: this.#tried, restless: this.#restlessWorkers };
+      const visit = new PageVisit(page, { recorder, gate, ...memory, nowMs, signal: during });
+      const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading);
+      const finish = async () => {
+        if (interact) await visit.explore({ isLoggedIn: login !== undefined, mayFollow });
+        await visit.leave();
+      };
+      await within(Promise.race([finish(), hung]), TIMES_MS.exploring).catch(async () => {
+        // A control that blocks the page costs the browser, but not the page.
+        signal.throwIfAborted();
+        await this.close();
+      });
+      return visit.withFindings(shown);
     } finally {
-      rendered.abort();
+      ended.abort();
     }
+  }
+
+  /** The previous page leaves its tab behind, because a new one needs a new process. */
+  async #tab(context: BrowserContext, url: string): Promise<Page> {
+    await this.#copyCookies(context, url);
+    return context.pages()[0] ?? (await context.newPage());
   }
 
   /** The crawl may have received cookies before it reached this page. */
@@ -174,42 +182,10 @@ export class PageBrowser {
     }
   }
 
-  async #read(
-    page: Page,
-    url: string,
-    { context, recorder }: Pick<Running, "context" | "recorder">,
-    signal: AbortSignal,
-  ): Promise<Omit<RenderedPage, "loaded">> {
-    const { quiet, load, longestWait, scrolling } = TIMES_MS;
-    await page.goto(url, { waitUntil: "load", timeout: load }).catch((error: unknown) => {
-      // After the timeout, whatever has loaded is used.
-      if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
-    });
-    await recorder.waitForIdle(quiet, longestWait, signal);
-    for (const { url: begin, do: steps } of this.#parts.steps ?? []) {
-      if (!url.startsWith(begin)) continue;
-      for (const step of steps) await runStep(page, step);
-      await recorder.waitForIdle(quiet, longestWait, signal);
-    }
-    const idle = (maxMs: number) => recorder.waitForIdle(TIMES_MS.rendering, Math.min(maxMs, longestWait), signal);
-    await behaveLikeReader(page, { maxMs: scrolling, idle });
-    await recorder.waitForIdle(quiet, longestWait, signal);
-    const rendered = {
-      title: await page.evaluate<string>(TITLE),
-      text: await page.evaluate<string>(TEXT),
-      hasPasswordField: await page.evaluate<boolean>(PASSWORD_FIELD),
-      links: await linksOf(page),
-      date: new Date(this.#parts.nowMs()),
-      screenshot: await page.screenshot({ animations: "disabled", timeout: longestWait }),
-    };
-    // Also closes the windows that it opened.
-    await Promise.all(context.pages().map((open) => open.close()));
-    return rendered;
-  }
-
   async #start(signal: AbortSignal): Promise<Running> {
     const recorder = new PageRecorder(this.#parts);
-    const { handler } = recorder;
+    const gate = new ReadOnlyGate(recorder.handler);
+    const { handler } = gate;
     const { nowMs, pod } = this.#parts;
     // Later pages wait less for a browser pod that did not appear.
     const podWait = this.#isMissing ? { podWaitMs: TIMES_MS.missing } : {};
@@ -218,30 +194,7 @@ export class PageBrowser {
     const open = await openContext({ handler, nowMs, pod, signal, options, ...podWait });
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));
-    return { ...open, recorder };
+    await open.context.addInitScript(`void ${OBSERVER}`);
+    return { ...open, recorder, gate };
   }
-}
-
-/** A missing element is not a failure: an age prompt, for example, appears only once. */
-async function runStep(page: Page, step: PageStep): Promise<void> {
-  const options = { timeout: TIMES_MS.step };
-  const first = (selector: string) => page.locator(selector).first();
-  const exists = async (selector: string) => (await page.locator(selector).count()) > 0;
-  try {
-    if ("wait" in step) await first(step.wait).waitFor(options);
-    else if ("click" in step && (await exists(step.click))) await first(step.click).click(options);
-    else if ("into" in step && (await exists(step.into))) await first(step.into).fill(step.type, options);
-  } catch (error) {
-    if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
-  }
-}
-
-/** Links of the page and its frames. */
-async function linksOf(page: Page): Promise<readonly string[]> {
-  const links = new Set<string>();
-  for (const frame of page.frames()) {
-    if (links.size >= MAX_LINKS) break;
-    for (const link of await frame.evaluate<string[]>(LINKS).catch(() => [])) links.add(link);
-  }
-  return [...links];
 }

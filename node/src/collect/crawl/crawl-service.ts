@@ -43,6 +43,8 @@ export interface CrawlRequest {
   readonly collection?: string | undefined;
   /** Open pages in Chromium. */
   readonly browser?: boolean | undefined;
+  /** Try the controls of pages in the browser. Defaults to true. */
+  readonly interact?: boolean | undefined;
   /** Name of a saved session. */
   readonly session?: string | undefined;
   /** Networks that the seeds may be in. Absent: any that the node can reach, for users with access to its machine. */

@@ -74,6 +74,13 @@ export const CrawlConfigSchema = Type.Object({
       "x-absent": "scripts are not run",
     }),
   ),
+  interact: Type.Optional(
+    Type.Boolean({
+      description:
+        "With `browser`: try the search, menus, tabs and other controls of pages, to record what they load on first use.",
+      "x-absent": "`true`",
+    }),
+  ),
   steps: Type.Optional(
     Type.Array(
       Type.Object({

@@ -1,8 +1,9 @@
 /** Finds the web addresses in one line or cell, among quotes, bullets and remarks. Pure. */
 import { parse as parseHost } from "tldts";
+import { routeOf } from "../../contract/page-route.ts";
 
 export interface ListedUrl {
-  /** Normalised, without fragment. */
+  /** Normalised, without fragment unless that is a route. */
   readonly url: string;
   /** If false, `url` has `https`, and the site may support only `http`. */
   readonly hasScheme: boolean;
@@ -62,7 +63,7 @@ export function urlOf(text: string): Found {
   const url = URL.parse(hasScheme ? `${scheme[1]}://${text.slice(scheme[0].length)}` : `https://${text}`);
   if (url === null || /[^\w.:[\]-]/.test(url.hostname)) return { text, reason: "no-url" };
   if (url.username !== "" || url.password !== "") return { text, reason: "password" };
-  url.hash = "";
+  url.hash = routeOf(url.hash);
   return url.href.length > MAX_URL_CHARS ? { text, reason: "too-long" } : listed(url, hasScheme);
 }
 

@@ -119,6 +119,7 @@ function settingsOf(input: Input<"crawl">): Omit<CommandParams<"crawl-start">, "
   return {
     scope: scopeOf(scope),
     browser,
+    ...(input.skipControls && { interact: false }),
     ...(collection === undefined ? {} : { collection }),
     ...(session === undefined ? {} : { session }),
     ...limitsOf(input),

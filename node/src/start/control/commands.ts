@@ -105,7 +105,7 @@ const PageParams = Type.Object({
   ...PageWithdrawalSchema.properties,
 });
 
-const { scope, browser, session, limits, depth, hostLimits, delayMs, perHost, credentials } =
+const { scope, browser, interact, session, limits, depth, hostLimits, delayMs, perHost, credentials } =
   CrawlConfigSchema.properties;
 const NewCrawl = Type.Object({
   seed: Type.String({ minLength: 1, maxLength: 2048 }),
@@ -113,6 +113,7 @@ const NewCrawl = Type.Object({
   credentials,
   scope: Type.Optional(scope),
   browser,
+  interact,
   session,
   collection: Type.Optional(Type.String({ minLength: 1, maxLength: 63 })),
   limits: Type.Optional(Type.Partial(limits)),

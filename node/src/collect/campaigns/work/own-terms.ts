@@ -24,9 +24,11 @@ export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCra
   const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
     held.role === "owner" ? held.crawl : held.participation;
   const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
+  // It is not among the terms that the participants are told.
+  const interact = held.role === "owner" ? held.crawl.interact : undefined;
   const settings = {
     ...{ collection, scope, limits, delayMs: delay_ms, perHost: per_host },
-    ...withoutUndefined({ ...own, depth, exclude, steps, hostLimits: host_limits }),
+    ...withoutUndefined({ ...own, depth, exclude, steps, interact, hostLimits: host_limits }),
   };
   if (held.role === "owner") return settings;
   const { minDelayMs = 0, limits: ownLimits = {} } = held.participation;

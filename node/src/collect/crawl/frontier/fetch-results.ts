@@ -3,6 +3,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import { BROWSER_PROBLEMS, FAILURES } from "../../../contract/crawl-requests.ts";
+import { withoutRoute } from "../../../contract/page-route.ts";
 import type { ProblemKind } from "../report/crawl-report.ts";
 import { isSuspect } from "../report/page-fingerprint.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
@@ -184,7 +185,7 @@ export class FetchResults {
   #keepPayload(url: string, { digest, date }: KnownPayload, file: string | undefined): void {
     const payload = { url, digest, date };
     prepared(this.#database, "INSERT OR REPLACE INTO payloads VALUES (:url, :digest, :date)").run(payload);
-    const original = { ...payload, file: file ?? null };
+    const original = { ...payload, url: withoutRoute(url), file: file ?? null };
     prepared(this.#database, "INSERT OR IGNORE INTO originals VALUES (:digest, :url, :date, :file)").run(original);
   }
 }

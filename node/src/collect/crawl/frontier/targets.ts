@@ -23,6 +23,7 @@ export interface LinkSource extends Referrer {
 }
 
 export interface Target {
+  /** Has a fragment only if that is a route, which a browser opens. */
   readonly url: string;
   /** Link distance from a seed. */
   readonly depth: number;

@@ -27,7 +27,7 @@ export function settingsOf(
   nowMs: number,
 ): CrawlSettings {
   const { seed, moreSeeds = [], scope = "Page", browser = false, depth, session, networks, limits } = request;
-  const { hostLimits, delayMs, perHost } = request;
+  const { hostLimits, delayMs, perHost, interact } = request;
   const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
     throw invalid(`enter at most ${REQUEST_LIMITS.seeds} URLs, or use seedsFile in the configuration`);
@@ -38,6 +38,7 @@ export function settingsOf(
     seeds,
     scope,
     browser,
+    ...(interact === false && { interact }),
     ...(depth === undefined ? {} : { depth }),
     ...(session === undefined ? {} : { session }),
     limits: { ...DEFAULT_CRAWL_LIMITS, ...limits },
@@ -50,11 +51,12 @@ export function settingsOf(
   return withSchedule(withExclusions(settings, request.exclude ?? []), request.schedule, nowMs);
 }
 
-/** An edit keeps the limits that were chosen on the command line, for which the form has no fields. */
+/** An edit keeps the settings that were chosen on the command line, for which the form has no fields. */
 export function withKeptLimits(request: CrawlRequest, before: CrawlSettings): CrawlRequest {
   const defaults = isSinglePage(before) ? LIKE_A_BROWSER : DEFAULT_POLITENESS;
   const chosen = (name: keyof typeof defaults) => (before[name] === defaults[name] ? undefined : before[name]);
-  return { hostLimits: before.hostLimits, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
+  const { hostLimits, interact } = before;
+  return { hostLimits, interact, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */

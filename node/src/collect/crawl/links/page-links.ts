@@ -2,6 +2,7 @@
 import { createReadStream } from "node:fs";
 import { decodeContent } from "../../../archive/warc/payload.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
+import { routeOf } from "../../../contract/page-route.ts";
 import { asciiLocation } from "../../../platform/outgoing/web-client.ts";
 import { type DecodedText, decodeText } from "../../../search/text/charset.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
@@ -112,18 +113,30 @@ function refusal(link: string | undefined, base: string): Pick<PageAnalysis, "om
 /** Adds the links that a browser found after the page's scripts had run. */
 export function withRenderedLinks(
   found: PageAnalysis,
-  rendered: readonly string[],
+  { links: rendered, resources }: { readonly links: readonly string[]; readonly resources: readonly string[] },
   target: Target,
   following: FollowRules,
 ): PageAnalysis {
   const links = new LinkSet(Number.POSITIVE_INFINITY);
-  for (const link of rendered) links.add(link, target.url);
-  const { list: pages, repeating } = links;
+  const routes = new Set<string>();
+  for (const link of rendered) {
+    const route = routeOf(link);
+    const url = route === "" ? undefined : links.resolve(link, target.url);
+    if (route === "") links.add(link, target.url);
+    else if (url !== undefined) routes.add(`${url}${route}`);
+  }
+  const pages = [...links.list, ...routes];
+  const { repeating } = links;
+  const embedded = resources.flatMap((link) => crawlableUrl(link) ?? []);
   // The browser also finds the links of the source text.
   const counted = found.omissions.find(({ kind }) => kind === "long-url")?.links ?? 0;
   return {
     ...found,
-    links: [...found.links, ...followed(pages, target, following).map(withSource(forPages(found.source)))],
+    links: [
+      ...found.links,
+      ...resourceTargets(embedded, target).map(withSource(found.source)),
+      ...followed(pages, target, following).map(withSource(forPages(found.source))),
+    ],
     tooDeep: [...new Set([...found.tooDeep, ...tooDeep(pages, target, following)])],
     repeatingLink:
       found.repeatingLink ?? (repeating !== undefined && following.isInScope(repeating) ? repeating : undefined),

@@ -1,3 +1,4 @@
+import { routeOf, withoutRoute } from "../../../contract/page-route.ts";
 import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
 import { CrawlError } from "../errors.ts";
@@ -87,7 +88,7 @@ export class PageCaptures {
     const requests = { clientFor, headersFor: parts.headersFor, isExcluded: parts.isExcluded, cookies };
     const { folder, nowMs } = parts;
     const pauseHost = (host: string, pauseMs: number) => parts.turns.pause(host, pauseMs);
-    const { steps, login, browserPod: pod } = config;
+    const { steps, interact, login, browserPod: pod } = config;
     this.#browser = new PageBrowser({
       ...requests,
       folder,
@@ -97,6 +98,7 @@ export class PageCaptures {
       record,
       pauseHost,
       steps,
+      interact,
       login,
       pod,
     });
@@ -116,7 +118,7 @@ export class PageCaptures {
     // Its site may be taken away during the request.
     this.#scopes.set(target, this.#parts.scopeOf(target));
     const referer = refererFor(target.url, target.source);
-    const get = () => this.#parts.fetcher.get(target.url, this.#config.limits.bytes, signal, referer);
+    const get = () => this.#parts.fetcher.get(withoutRoute(target.url), this.#config.limits.bytes, signal, referer);
     const pauseMs = Math.max(this.#config.delayMs, this.#parts.rules.known(target.url)?.delayMs ?? 0);
     await using page = await withSecondTry(get, pauseMs, signal);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
@@ -139,6 +141,13 @@ export class PageCaptures {
       isInScope: (url) => this.#scopes.get(target)?.includes(url) === true,
       maxDepth: scope === "Page" ? 0 : depth,
     };
+  }
+
+  /** Whether the crawl would fetch a link of a page. */
+  #mayFollow(from: Target, url: string): boolean {
+    const { isInScope, maxDepth } = this.#following(from);
+    const { isExcluded, rules } = this.#parts;
+    return from.depth < maxDepth && isInScope(url) && !isExcluded(url) && rules.known(url)?.allows(url) === true;
   }
 
   /**
@@ -165,7 +174,7 @@ export class PageCaptures {
       status: page.status,
       links,
       seeds,
-      redirect: redirect === undefined ? undefined : this.#redirected(page, redirect),
+      redirect: redirect === undefined ? undefined : this.#redirected(page, redirect, routeOf(target.url)),
       problem: this.#hasExpired(page, target, found) ? { kind: "session-expired", detail } : reported,
       fingerprint,
       repeatingLink,
@@ -231,7 +240,9 @@ export class PageCaptures {
     const isInBrowser = target.isInBrowser === true || (browser === true && campaign === undefined);
     if (!isInBrowser || !found.needsBrowser) return plain;
     using _open = this.#references.during({ target, source: found.source });
-    const rendered = await this.#browser.open(page, signal).catch((error: unknown) => {
+    const route = routeOf(target.url);
+    const options = { route, mayFollow: (url: string) => this.#mayFollow(target, url) };
+    const rendered = await this.#browser.open(page, signal, options).catch((error: unknown) => {
       if (!(error instanceof CrawlError)) throw error;
       this.browserError = `${page.url}: ${error.message}`;
       return error.message;
@@ -248,9 +259,9 @@ export class PageCaptures {
       return { ...plain, ...all, result: "failed", problem: { kind: "not-shown", detail: rendered }, bytes };
     }
     const text = records.secrets?.hideInText(rendered.text) ?? rendered.text;
-    records.addSiteFiles(target, await records.write(renderedRecords(page.url, { ...rendered, text })));
+    records.addSiteFiles(target, await records.write(renderedRecords(`${page.url}${route}`, { ...rendered, text })));
     const { problem } = found;
-    const linked = { ...plain, ...withRenderedLinks(all, rendered.links, target, this.#following(target)) };
+    const linked = { ...plain, ...withRenderedLinks(all, rendered, target, this.#following(target)) };
     const gaps = gapsIn(rendered.loaded, { ...target, source: found.source });
     return {
       ...linked,
@@ -266,7 +277,9 @@ export class PageCaptures {
     };
   }
 
-  #redirected(page: FetchedPage, { target, cookies }: Redirect): Redirected {
+  #redirected(page: FetchedPage, { target: next, cookies }: Redirect, route: string): Redirected {
+    // As in a browser, the fragment survives a redirect.
+    const target = next && { ...next, url: `${next.url}${route}` };
     const jar = this.#parts.fetcher.cookies;
     for (const cookie of cookies) jar.set(page.url, cookie);
     return { target, sentCookies: page.cookies, nextCookies: target === undefined ? "" : jar.header(target.url) };

@@ -13,6 +13,7 @@ export const CRAWL_COMMANDS = {
         "Archive the URLs in this file, up to 1,000: text, CSV or a bookmark export. `-` reads standard input.",
       "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing.",
       "--browser": "Open pages in Chromium, for sites that are rendered by scripts.",
+      "--skip-controls": "With `--browser`: do not try the search, menus, tabs and other controls of pages.",
       "--scope SCOPE":
         "Links to follow: `page` for none, `prefix` for those below the folder of the URL, `host`, or `domain`. " +
         "Default: `page`.",

@@ -68,7 +68,7 @@ ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}<
 function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
   const { name, collection, seeds, seedsFile, scope, depth, schedule, browser, session, exclude } = settings;
-  const { networks, suspend } = settings;
+  const { interact, networks, suspend } = settings;
   const shownSeeds = seeds.length > 0 && seeds.length <= SHOWN_SEEDS ? seeds : undefined;
   const members = {
     collection,
@@ -78,6 +78,7 @@ function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, l
     depth,
     schedule,
     browser,
+    interact,
     session,
     exclude,
     networks,

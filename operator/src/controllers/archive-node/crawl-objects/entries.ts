@@ -18,8 +18,8 @@ import type { CrawlEntry } from "./delivered-crawl.ts";
 
 /** For the ArchiveNode that runs the crawl or owns the campaign. It lacks the lists of `seedsRefs`. */
 export function ownerEntry({ spec }: Crawl, placement: Placement, owner: Member): CrawlConfig {
-  const { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, steps, session } = spec;
-  const fields = { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, steps, session };
+  const { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, interact, steps, session } = spec;
+  const fields = { scope, depth, exclude, limits, hostLimits, politeness, schedule, browser, interact, steps, session };
   const crawl = {
     ...crawlOf({ ...definedOf(fields), name: placement.entryName, seeds: spec.seeds ?? [] }, owner.collection),
     ...(spec.suspend === true && { suspend: true }),

@@ -31,7 +31,7 @@ export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: Entry
     ...(depth === undefined ? {} : { depth }),
     ...(schedule === undefined ? {} : { schedule: scheduleForNode(schedule) }),
     ...(share === "Federation" ? { share } : {}),
-    ...(crawl.browser === true ? { browser: true } : {}),
+    ...browserOf(crawl),
     ...stepsOf(crawl),
     ...(crawl.session === undefined ? {} : { session: crawl.session }),
     ...hostLimitsOf(crawl),
@@ -43,6 +43,10 @@ export function crawlOf(crawl: CrawlSpec, firstCollection: string, paths?: Entry
     delayMs: politeness?.delay === undefined ? DEFAULT_POLITENESS.delayMs : durationMs(politeness.delay),
     perHost: politeness?.perHost ?? DEFAULT_POLITENESS.perHost,
   };
+}
+
+function browserOf({ browser, interact }: CrawlSpec): Pick<CrawlConfig, "browser" | "interact"> {
+  return { ...(browser === true && { browser }), ...(interact === false && { interact }) };
 }
 
 /** The API has no unions, but a validation rule admits only valid steps. */

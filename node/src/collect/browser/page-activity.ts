@@ -1,0 +1,78 @@
+/** Waits until a page has finished: no request is running, and neither its scripts nor its workers are computing. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Page, Worker } from "playwright-core";
+
+export interface ActivityParts {
+  readonly waitForIdle: (quietMs: number, maxMs: number) => Promise<void>;
+  /** The number of requests so far. */
+  readonly requests: () => number;
+  /** Scripts of workers that never came to rest on an earlier page. They are not waited for again. */
+  readonly restless: Set<string>;
+  readonly signal: AbortSignal;
+}
+
+/** For all workers of a page together. */
+const WORKERS_MS = 20_000;
+/** A page that answers later was computing. */
+const SLOW_ANSWER_MS = 300;
+const MAX_WORKERS = 16;
+const MAX_RESTLESS = 1_000;
+/**
+ * A worker runs it only between its own tasks. Ten timers take 30 ms in an idle worker, and longer in one that computes
+ * in slices.
+ */
+const TIMERS = "(async () => { for (let n = 0; n < 10; n += 1) await new Promise((go) => setTimeout(go)); })()";
+const SLOW_TIMERS_MS = 120;
+
+export class PageActivity {
+  readonly #page: Page;
+  readonly #parts: ActivityParts;
+  #workersLeftMs = WORKERS_MS;
+
+  constructor(page: Page, parts: ActivityParts) {
+    this.#page = page;
+    this.#parts = parts;
+  }
+
+  /** @param maxMs - does not include the time of workers. @throws the signal's reason */
+  readonly settle = async (quietMs: number, maxMs: number): Promise<void> => {
+    const { waitForIdle, requests, signal } = this.#parts;
+    let endMs = performance.now() + maxMs;
+    for (;;) {
+      await waitForIdle(quietMs, Math.max(0, endMs - performance.now()));
+      const before = requests();
+      const workedMs = maxMs === 0 ? 0 : await this.#waitForWorkers();
+      endMs += workedMs;
+      const answerMs = await timed(this.#page.evaluate("0"));
+      const wasBusy = workedMs > 0 || answerMs > SLOW_ANSWER_MS;
+      if (performance.now() >= endMs || (!wasBusy && requests() === before)) return;
+      await delay(quietMs, undefined, { signal });
+    }
+  };
+
+  /** @returns how long that took; 0 if they were idle */
+  async #waitForWorkers(): Promise<number> {
+    const { restless } = this.#parts;
+    const workers = this.#page.workers().filter((worker) => !restless.has(worker.url()));
+    if (workers.length === 0 || this.#workersLeftMs <= 0) return 0;
+    const busy = new Set<Worker>(workers.slice(0, MAX_WORKERS));
+    const answers = [...busy].map(async (worker) => {
+      if ((await timed(worker.evaluate(TIMERS))) < SLOW_TIMERS_MS) busy.delete(worker);
+    });
+    const answered = new AbortController();
+    const signal = AbortSignal.any([this.#parts.signal, answered.signal]);
+    const tookMs = await timed(Promise.race([Promise.all(answers), delay(this.#workersLeftMs, undefined, { signal })]));
+    answered.abort();
+    if (busy.size === 0) return 0;
+    this.#workersLeftMs -= tookMs + SLOW_ANSWER_MS;
+    if (this.#workersLeftMs <= 0 && restless.size < MAX_RESTLESS) for (const worker of busy) restless.add(worker.url());
+    return tookMs + SLOW_ANSWER_MS;
+  }
+}
+
+/** A page that navigates, or a worker that ends, has answered too. */
+async function timed(answer: Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await answer.catch(() => undefined);
+  return performance.now() - startMs;
+}

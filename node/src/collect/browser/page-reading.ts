@@ -1,0 +1,65 @@
+/** Reads the text and the references of a page and its frames. Used for live pages and for their replay. */
+import type { Frame } from "playwright-core";
+import { callInPage } from "./in-page-calls.ts";
+
+export interface References {
+  readonly links: readonly string[];
+  /** Addresses that scripts opened, or tried to open. */
+  readonly opened: readonly string[];
+  /** Files that the page names, perhaps without loading them, such as the variants of an image. */
+  readonly resources: readonly string[];
+}
+
+export interface PageReading extends References {
+  readonly title: string;
+  /** With that of shadow roots, of frames of the same origin, and of rows that a list has replaced. */
+  readonly text: string;
+  /** Whether a password field is visible. */
+  readonly hasPasswordField: boolean;
+}
+
+/** Pages full of advertisements have more. */
+const MAX_FRAMES = 50;
+const MAX_TEXT_CHARS = 4 * 1024 ** 2;
+const MAX_REFERENCES = 10_000;
+
+/** The frame of a page and those in it. One that has not begun to load has no URL, and calls would wait for it. */
+export function framesOf(page: Frame): readonly Frame[] {
+  const frames = [page];
+  for (const frame of frames) {
+    const children = frame.childFrames().filter((child) => child.url() !== "");
+    frames.push(...children.slice(0, MAX_FRAMES - frames.length));
+  }
+  return frames;
+}
+
+/** Whether a frame is part of the page, and not embedded from another site. */
+export function isOwnFrame(frame: Frame, page: Frame): boolean {
+  const parent = frame.parentFrame();
+  if (frame === page || parent === null) return true;
+  const url = frame.url();
+  const isSameOrigin = url.startsWith("about:") || URL.parse(url)?.origin === URL.parse(page.url())?.origin;
+  return isSameOrigin && isOwnFrame(parent, page);
+}
+
+/** @throws if the page keeps navigating or has crashed */
+export async function readPage(page: Frame): Promise<PageReading> {
+  const read = (frame: Frame) => callInPage<PageReading>(frame, "observer", "read");
+  const main = (await read(page)) ?? (await read(page));
+  if (main === undefined) throw new Error("the page could not be read");
+  let { text } = main;
+  let references = joined(main);
+  for (const frame of framesOf(page).slice(1)) {
+    const found = await read(frame);
+    if (found === undefined) continue;
+    references = joined(references, found);
+    if (found.text !== "" && isOwnFrame(frame, page)) text = `${text}\n${found.text}`.slice(0, MAX_TEXT_CHARS);
+  }
+  return { ...main, ...references, text };
+}
+
+export function joined(...parts: readonly Partial<References>[]): References {
+  const list = (name: keyof References) =>
+    [...new Set(parts.flatMap((part) => part[name] ?? []))].slice(0, MAX_REFERENCES);
+  return { links: list("links"), opened: list("opened"), resources: list("resources") };
+}

@@ -1,0 +1,148 @@
+/** One page in a tab: it is loaded and read, then its controls are tried, and then it is left without a trace. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { BrowserContext, Cookie, Page } from "playwright-core";
+import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
+import type { ChoiceRules, TriedControls } from "./control-choice.ts";
+import { PageActivity } from "./page-activity.ts";
+import { behaveLikeReader } from "./page-behaviour.ts";
+import { PageExploration } from "./page-exploration.ts";
+import { joined, type PageReading, readPage } from "./page-reading.ts";
+import type { PageRecorder } from "./page-recorder.ts";
+import type { ReadOnlyGate } from "./read-only-gate.ts";
+import { isActionUrl } from "./site-actions.ts";
+
+export interface ShownPage extends Omit<PageReading, "opened"> {
+  /** PNG of the viewport. */
+  readonly screenshot: Buffer;
+  readonly date: Date;
+}
+
+export interface VisitParts {
+  readonly recorder: Pick<PageRecorder, "waitForIdle">;
+  readonly gate: ReadOnlyGate;
+  readonly tried: TriedControls;
+  readonly restless: Set<string>;
+  readonly nowMs: () => number;
+  readonly signal: AbortSignal;
+}
+
+const TIMES_MS = {
+  load: 20_000,
+  /** A page counts as complete after this long without a request. */
+  quiet: 500,
+  /** Time to render after a response. */
+  rendering: 200,
+  longestWait: 10_000,
+  scrolling: 20_000,
+  /** For each configured step. */
+  step: 10_000,
+};
+
+export class PageVisit {
+  readonly #page: Page;
+  readonly #parts: VisitParts;
+  readonly #settle: PageActivity["settle"];
+  #opened: readonly string[] = [];
+  #exploration: PageExploration | undefined;
+  /** As they were before the first control was tried. */
+  #cookies: readonly Cookie[] | undefined;
+
+  constructor(page: Page, parts: VisitParts) {
+    this.#page = page;
+    this.#parts = parts;
+    const { recorder, gate, signal } = parts;
+    const waitForIdle = (quietMs: number, maxMs: number) => recorder.waitForIdle(quietMs, maxMs, signal);
+    this.#settle = new PageActivity(page, { ...parts, waitForIdle, requests: () => gate.passed }).settle;
+  }
+
+  async show(url: string, allSteps: NonNullable<CrawlConfig["steps"]>): Promise<ShownPage> {
+    const page = this.#page;
+    const { quiet, load, longestWait, scrolling, rendering } = TIMES_MS;
+    this.#parts.gate.takeUrls();
+    await page.goto(url, { waitUntil: "load", timeout: load }).catch(unlessTimeout);
+    await this.#settle(quiet, longestWait);
+    for (const { url: begin, do: steps } of allSteps) {
+      if (!url.startsWith(begin)) continue;
+      for (const step of steps) await runStep(page, step).catch(unlessTimeout);
+      await this.#settle(quiet, longestWait);
+    }
+    const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
+    await behaveLikeReader(page, { maxMs: scrolling, idle });
+    await this.#settle(quiet, longestWait);
+    const { opened, ...reading } = await readPage(page.mainFrame());
+    // A script that has loaded another document is gone, with what it observed.
+    const isElsewhere = URL.parse(page.url())?.pathname !== new URL(url).pathname;
+    this.#opened = isElsewhere ? [...opened, page.url()] : opened;
+    const date = new Date(this.#parts.nowMs());
+    return { ...reading, date, screenshot: await page.screenshot({ animations: "disabled", timeout: longestWait }) };
+  }
+
+  async explore(rules: Omit<ChoiceRules, "isForeign">): Promise<void> {
+    const { gate, tried, signal } = this.#parts;
+    const onBegin = async () => {
+      gate.isClosed = true;
+      this.#cookies = await this.#page.context().cookies();
+    };
+    const parts = { ...rules, tried, signal, onBegin, settle: this.#settle, takeUrls: () => gate.takeUrls() };
+    this.#exploration = new PageExploration(this.#page.mainFrame(), parts);
+    await this.#exploration.run();
+  }
+
+  /** Also closes the windows that the page opened. If it fails, the gate stays closed. */
+  async leave(): Promise<void> {
+    const page = this.#page;
+    const context = page.context();
+    const { recorder, gate, signal } = this.#parts;
+    const origin = URL.parse(page.url())?.origin;
+    for (const other of context.pages()) if (other !== page) await other.close();
+    await page.goto("about:blank", { waitUntil: "commit" });
+    if (this.#cookies === undefined) return;
+    await restoreCookies(context, this.#cookies);
+    if (origin?.startsWith("http") === true) await clearDatabases(page, origin);
+    // It has the page's `sessionStorage`.
+    await page.close();
+    // Requests may outlive their page.
+    await delay(TIMES_MS.rendering, undefined, { signal });
+    await recorder.waitForIdle(TIMES_MS.rendering, TIMES_MS.quiet, signal);
+    gate.isClosed = false;
+  }
+
+  /** Adds what scripts opened and controls revealed, as far as the visit came. */
+  withFindings(shown: ShownPage): ShownPage {
+    const { opened, resources } = joined(shown, { opened: this.#opened }, this.#exploration?.found ?? {});
+    const { links } = joined(shown, { links: opened.filter((url) => !isActionUrl(url)) });
+    const named = new Set(shown.resources);
+    return { ...shown, links, resources: resources.filter((url) => named.has(url) || !isActionUrl(url)) };
+  }
+}
+
+/** After a timeout, whatever has loaded is used. */
+function unlessTimeout(error: unknown): void {
+  if (!(error instanceof Error) || error.name !== "TimeoutError") throw error;
+}
+
+/** A missing element is not a failure: an age prompt, for example, appears only once. */
+async function runStep(page: Page, step: PageStep): Promise<void> {
+  const options = { timeout: TIMES_MS.step };
+  const first = (selector: string) => page.locator(selector).first();
+  const exists = async (selector: string) => (await page.locator(selector).count()) > 0;
+  if ("wait" in step) await first(step.wait).waitFor(options);
+  else if ("click" in step && (await exists(step.click))) await first(step.click).click(options);
+  else if ("into" in step && (await exists(step.into))) await first(step.into).fill(step.type, options);
+}
+
+/** Only those that scripts can set: a server may have replaced the cookie of its session. */
+async function restoreCookies(context: BrowserContext, before: readonly Cookie[]): Promise<void> {
+  const ofScripts = (cookies: readonly Cookie[]) =>
+    new Map(cookies.flatMap((one) => (one.httpOnly ? [] : [[`${one.domain} ${one.path} ${one.name}`, one] as const])));
+  const [old, now] = [ofScripts(before), ofScripts(await context.cookies())];
+  const added = [...now].flatMap(([key, cookie]) => (old.has(key) ? [] : { ...cookie, expires: 1 }));
+  const changed = [...old].flatMap(([key, cookie]) => (now.get(key)?.value === cookie.value ? [] : cookie));
+  await Promise.allSettled([...added, ...changed].map((cookie) => context.addCookies([cookie])));
+}
+
+/** Applications keep changes there that they could not send, and would send them from the next page. */
+async function clearDatabases(page: Page, origin: string): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Storage.clearDataForOrigin", { origin, storageTypes: "indexeddb" });
+}

@@ -1,0 +1,70 @@
+/** Recognises controls and URLs that change something on a site, even with `GET`, by their words. Pure. */
+
+/** Whole words, or with `\S*` their beginnings. */
+const anyOf = (words: string): RegExp =>
+  new RegExp(
+    `(?:^| )(?:${words
+      .trim()
+      .split(/\s*,\s*/)
+      .join("|")})(?= |$)`,
+    "u",
+  );
+
+/** Unambiguous, so they also count in URLs and class names. */
+const ACTIONS = anyOf(`
+  (?:user ?)?(?:log|sign) ?(?:out|off), end session, delete, del, remove, destroy, erase, purge, trash, discard, revoke,
+  deactivate, unsubscribe, subscribe, unfollow, unlike, unstar, unwatch, (?:up|down)?vote, approve, reject, unpublish,
+  ban, checkout, add ?to ?(?:cart|basket|bag|wishlist), mark (?:all )?(?:as )?(?:un)?read, rollback, shutdown, reboot,
+  abmelden, ausloggen, l(?:ö|oe)schen, entfernen, abbestellen, kündigen, d[ée]connexion, d[ée]connecter, supprimer,
+  cerrar ?sesi[oó]n, eliminar, borrar, excluir, elimina, esci, uitloggen, verwijder\\S*, wyloguj, usuń, выйти, выход, удалить`);
+
+/** Also common in names of files and classes, so they count only in labels and as the value of `action=`. */
+const VERBS = anyOf(`
+  add, create, save, send, submit, post, publish, upload, apply, confirm, yes, ok, accept, decline, cancel, clear, empty,
+  reset, restore, revert, undo, update, rename, move, merge, archive, block, report, flag, like, dislike, follow, star,
+  watch, favou?rite, bookmark, pin, rate, join, leave, invite, enable, disable, activate, install, uninstall, restart, stop,
+  buy, order, pay, purchase, donate, book, reserve, register, sign ?up, exit, quit, speichern, senden, absenden,
+  bestätigen, ja, kaufen, bestellen, hinzufügen, zurücksetzen, folgen, enregistrer, envoyer, confirmer, acheter, ajouter,
+  guardar, enviar, confirmar, comprar, añadir, salir, sair, salva, invia, opslaan`);
+
+/** These scripts have no spaces between words. */
+const UNSPACED = /退出|登出|注销|删除|刪除|削除|ログアウト|로그아웃|삭제/;
+/** Sites protect the `GET` requests that change something with such parameters. */
+const TOKEN_NAME = /csrf|xsrf|nonce|sesskey|authenticity_token|^_method$/i;
+const COMMAND_NAME = /^(?:action|act|do|op|cmd|command|task|method)$/i;
+/** Such as `delete-icon.svg`, or the script of a route. */
+const STATIC_FILE = /\.(?:m?js|css|map|wasm|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf|otf|mp[34]|webm|m4s|vtt|md)$/i;
+
+/** Lower case, with single spaces, also within `camelCase`. */
+export const wordsOf = (text: string): string =>
+  text
+    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
+    .replace(/[^\p{L}]+/gu, " ")
+    .toLowerCase()
+    .trim();
+
+/** @param names - identifiers, class names or paths */
+export const namesAction = (names: string): boolean => ACTIONS.test(wordsOf(names)) || UNSPACED.test(names);
+
+export const isActionLabel = (label: string): boolean => namesAction(label) || VERBS.test(wordsOf(label));
+
+/** @param url - may be relative */
+export function isActionUrl(url: string): boolean {
+  const parsed = URL.parse(url, "http://site.invalid/");
+  if (parsed === null) return true;
+  const { pathname, searchParams, hash } = parsed;
+  const isCommand = [...searchParams].some(
+    ([name, value]) => TOKEN_NAME.test(name) || namesAction(name) || (COMMAND_NAME.test(name) && isActionLabel(value)),
+  );
+  if (isCommand || STATIC_FILE.test(pathname)) return isCommand;
+  // Unlike `decodeURIComponent`, it accepts malformed escapes.
+  const path = new URLSearchParams(`path=${`${pathname}${hash}`.replaceAll("&", " ")}`).get("path") ?? "";
+  return namesAction(path) || LAST_VERB.test(path) || [...searchParams.values()].some(isActionValue);
+}
+
+/** Such as `/posts/7/like`. */
+const LAST_VERB =
+  /\/(?:like|follow|star|watch|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$/i;
+
+/** Such as `?route=account/logout`. Longer values are data, such as lists of modules. */
+const isActionValue = (value: string): boolean => value.length <= 60 && namesAction(value);

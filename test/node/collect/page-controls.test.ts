@@ -1,0 +1,190 @@
+/** What a crawl's browser finds by observing a page and trying its controls, and what it never sends meanwhile. */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import {
+  PageBrowser,
+  type PageBrowserParts,
+  type RenderedPage,
+} from "../../../node/src/collect/browser/page-browser.ts";
+import { PageFetcher } from "../../../node/src/collect/crawl/fetch/page-fetcher.ts";
+import { crawlHeaders } from "../../../node/src/collect/crawl/fetch/request-headers.ts";
+import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
+import { hasBrowser } from "../../testkit/browser.ts";
+import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
+import { startWebsite, type Website } from "../../testkit/website.ts";
+
+const MAX_BYTES = 64 * 1024 ** 2;
+const TEST_MS = 150_000;
+const signal = new AbortController().signal;
+
+const HEADER = `<header><button aria-expanded="false" onclick="fetch('/got/menu')">Menu</button></header>`;
+const REVIEWS = `<div role="tab" onclick="fetch('/got/reviews-' + document.title)">Reviews</div>`;
+
+const CONTROLS = `<!doctype html><title>ferns</title>${HEADER}${REVIEWS}<h1>Spleenwort</h1>
+  <button aria-label="Search" onclick="q.hidden = false; q.focus()"></button>
+  <form action="/results"><input id="q" name="q" hidden oninput="fetch('/got/index')"></form>
+  <details ontoggle="fetch('/got/details')"><summary>Care</summary></details>
+  <span style="cursor: pointer" onmouseenter="fetch('/got/hover')">Glossary</span>
+  <button onclick="this.insertAdjacentHTML('afterend', dialog.innerHTML)">Gallery</button>
+  <template id="dialog"><p>Revealed <a href="/revealed">more</a><button onclick="fetch('/got/nested')">Large</button></template>
+  <a href="#" title="Zoom in" onclick="fetch('/got/zoom-' + ++level); return false">+</a>
+  <button aria-label="Next slide" onclick="fetch('/got/slide-' + ++slide); this.disabled = slide === 3"></button>
+  <button onclick="window.open('/window')">Window</button><button onclick="location.href = '/assigned'">Elsewhere</button>
+  <button onclick="localStorage.theme = sessionStorage.theme = 'dark'; document.cookie = 'theme=dark'">Theme</button>
+  <a class="routed" href="/routed">Routed</a><a class="routed" href="/outside">Outside</a>
+  <iframe srcdoc="<button onclick=&quot;fetch('/got/framed')&quot;>Play</button>"></iframe>
+  <script>
+    let level = 0, slide = 0;
+    for (const link of document.querySelectorAll(".routed")) link.onclick = (event) => {
+      event.preventDefault();
+      history.pushState({}, "", link.href);
+      fetch("/got/data" + location.pathname);
+    };
+  </script>`;
+
+const SECOND = `<!doctype html><title>mosses</title>${HEADER}${REVIEWS}
+  <script>document.write("state:" + (localStorage.theme ?? "") + (sessionStorage.theme ?? "") + document.cookie + ".")</script>`;
+
+const UNSAFE = `<!doctype html><title>unsafe</title>
+  <button onclick="change()">Options</button>
+  <button onclick="fetch('/changed/by-label')">Delete</button>
+  <button onclick="fetch('/changed/by-icon')"><i class="icon-trash"></i></button>
+  <button aria-haspopup="true" onclick="fetch('/changed/by-german-label')">Abmelden</button>
+  <form method="post" action="/changed/form"><input type="search" name="q"><button>Go</button></form>
+  <iframe name="inner" srcdoc="<script>onmessage = () => fetch('/changed/frame', { method: 'PUT' })</script>"></iframe>
+  <script>
+    const post = (path) => fetch(location.origin + path, { method: "POST", keepalive: true });
+    const worker = new Worker(URL.createObjectURL(new Blob([
+      "onmessage = ({ data }) => { fetch(data + '/changed/worker', { method: 'POST' }); new WebSocket(data + '/changed/socket') }",
+    ])));
+    post("/got/post-while-loading");
+    function change() {
+      for (const method of ["POST", "PUT", "PATCH", "DELETE"]) fetch("/changed/fetch", { method });
+      fetch("/changed/override", { headers: { "X-HTTP-Method-Override": "DELETE" } });
+      fetch("/changed/7/delete");
+      new Image().src = "/changed/item?action=save";
+      navigator.sendBeacon("/changed/beacon");
+      new WebSocket("/changed/socket");
+      worker.postMessage(location.origin);
+      inner.postMessage("", "*");
+      window.open("/changed/logout");
+      for (const name of ["pagehide", "unload", "visibilitychange"]) addEventListener(name, () => post("/changed/" + name));
+      setInterval(() => post("/changed/later"), 100);
+      fetch("/got/options");
+    }
+  </script>`;
+
+const OBSERVED = `<!doctype html><title>observed</title><p id="host"></p><p id="pictures"></p>
+  <div><template shadowrootmode="open"><p>Declared</p><style>p { color: red }</style></template></div>
+  <div id="list" style="height: 200px; width: 300px; overflow: auto"><div style="height: 1000px"><p id="row" style="position: sticky; top: 0"></p></div></div>
+  <iframe srcdoc="<p>Framed <a href='/framed'>link</a>"></iframe>
+  <a href="#/?id=host">Heading</a><a href="#/ferns">Route</a>
+  <script>
+    host.attachShadow({ mode: "closed" }).innerHTML = '<a href="/shadowed">Enclosed</a>';
+    list.onscroll = () => {
+      const number = Math.floor(list.scrollTop / 200);
+      row.innerHTML = '<a href="/row-' + number + '">Row ' + number + "</a>";
+    };
+    pictures.innerHTML = '<picture><source media="print" srcset="/print.png 1x,/print-2.png 2x"><img src="/plain.png"></picture>';
+    document.head.appendChild(document.createElement("style")).sheet.insertRule(".unused { background: url(/unused.png) }");
+    history.pushState({}, "", "/pushed");
+    const work = "for (const end = Date.now() + 2500; Date.now() < end; ); postMessage(0)";
+    new Worker(URL.createObjectURL(new Blob([work]))).onmessage = () => fetch("/got/after-work");
+  </script>`;
+
+const PAGES: Readonly<Record<string, string>> = {
+  "/controls": CONTROLS,
+  "/second": SECOND,
+  "/unsafe": UNSAFE,
+  "/observed": OBSERVED,
+  "/member": `${HEADER}<button onclick="fetch('/got/unknown')">Go on</button><script></script>`,
+  "/blocking": `<h1>Shown</h1><button onclick="for (;;);">Calculate</button>`,
+};
+
+describe.skipIf(!hasBrowser())("with Chromium", () => {
+  const headersFor = crawlHeaders({}, []);
+  let folder: TempDir;
+  let site: Website;
+  let pages: PageFetcher;
+  let browser: PageBrowser;
+
+  function browserWith(settings: Partial<PageBrowserParts>, hangingMs?: number): PageBrowser {
+    const { clientFor, cookies } = pages;
+    const requests = { clientFor, headersFor, isExcluded: () => false, cookies, budget: () => pages.budget(MAX_BYTES) };
+    const parts = { ...requests, folder: folder.path, nowMs: Date.now, record: async () => {} };
+    return new PageBrowser({ ...parts, ...settings }, hangingMs);
+  }
+
+  beforeAll(async () => {
+    folder = await tempDir("page-controls");
+    site = await startWebsite(PAGES);
+    const limits = { room: new FreeSpace(folder.path, 0), leftBytes: () => MAX_BYTES };
+    pages = new PageFetcher({ ...limits, folder: folder.path, nowMs: Date.now, isNamed: () => true, headersFor });
+    browser = browserWith({});
+  });
+  afterAll(async () => {
+    await browser.close();
+    await pages.close();
+    await site[Symbol.asyncDispose]();
+    await folder.remove();
+  });
+
+  async function open(path: string, using = browser): Promise<RenderedPage> {
+    site.asked.length = 0;
+    await using page = await pages.get(`${site.url}${path}`, MAX_BYTES, signal);
+    return await using.open(page, signal, { mayFollow: (url) => !url.endsWith("/outside") });
+  }
+
+  async function openOnce(path: string, other: PageBrowser): Promise<RenderedPage> {
+    await using _closing = { [Symbol.asyncDispose]: () => other.close() };
+    return await open(path, other);
+  }
+
+  const got = () => site.asked.flatMap((path) => (path.startsWith("/got/") ? path.slice("/got/".length) : []));
+  const paths = (urls: readonly string[]) => urls.map((url) => url.slice(site.url.length));
+
+  test("controls are tried, shared ones once, and leave no trace in any page", { timeout: TEST_MS }, async () => {
+    const first = await open("/controls");
+    const loaded = ["menu", "reviews-ferns", "index", "details", "hover", "nested", "zoom-2", "slide-3", "framed"];
+    expect(got()).toEqual(expect.arrayContaining([...loaded, "data/routed"]));
+    expect(got()).not.toContain("data/outside");
+    expect(paths(first.links)).toEqual(expect.arrayContaining(["/revealed", "/window", "/assigned"]));
+    expect(paths(first.links).filter((path) => path.startsWith("/results?q="))).toHaveLength(1);
+    expect(site.asked).not.toContain("/assigned");
+    expect(first.text).not.toContain("Revealed");
+    expect((await open("/second")).text).toContain("state:.");
+    expect(got()).toEqual(["reviews-mosses"]);
+  });
+
+  test("nothing that could change the site is sent while controls are tried", { timeout: TEST_MS }, async () => {
+    const { links } = await open("/unsafe");
+    const asked = [...site.asked];
+    expect(got()).toEqual(["post-while-loading", "options"]);
+    await open("/unsafe");
+    expect(got()).toContain("post-while-loading");
+    expect([...asked, ...site.asked, ...links].filter((path) => path.includes("/changed/"))).toEqual([]);
+  });
+
+  test("a page is observed for the whole visit", { timeout: TEST_MS }, async () => {
+    const { text, links, resources } = await open("/observed");
+    for (const words of ["Enclosed", "Declared", "Framed", "Row 2"]) expect(text).toContain(words);
+    expect(text).not.toContain("color");
+    expect(paths(links)).toEqual(
+      expect.arrayContaining(["/shadowed", "/row-2", "/framed", "/pushed", "/pushed#/ferns"]),
+    );
+    expect(links.join()).not.toContain("?id=");
+    expect(paths(resources)).toEqual(expect.arrayContaining(["/print.png", "/print-2.png", "/unused.png"]));
+    expect(got()).toContain("after-work");
+  });
+
+  test.for([
+    ["with a login, only controls of a known purpose", { login: { cookies: [], origins: [] } }, ["menu"]],
+    ["without `interact`, no controls", { interact: false }, []],
+  ] as const)("%s are tried", { timeout: TEST_MS }, async ([_name, settings, expected]) => {
+    await openOnce("/member", browserWith(settings as Partial<PageBrowserParts>));
+    expect(got()).toEqual(expected);
+  });
+
+  test("a control that blocks its page does not cost the page", { timeout: TEST_MS }, async () => {
+    expect((await openOnce("/blocking", browserWith({}, 4_000))).text).toContain("Shown");
+  });
+});
