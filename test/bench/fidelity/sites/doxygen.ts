@@ -36,7 +36,8 @@ export const doxygen = staticSite({
       name: "use the tree",
       run: async (frame) => {
         await link(frame.locator("#nav-tree"), "Classes").click();
-        await see(frame, OPTICS.lead);
+        // The list omits the full stop.
+        await see(frame, OPTICS.lead.slice(0, -1));
       },
     },
     {

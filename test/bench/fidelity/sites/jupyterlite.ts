@@ -13,7 +13,7 @@ const PINS = ["jupyterlite-core==0.8.6", "jupyterlite-pyodide-kernel==0.8.6", "j
 /** The version that the kernel asks for. */
 const PYODIDE = "314.0.6";
 /** Python takes several times longer to start than any page takes to load. */
-const KERNEL_MS = 90_000;
+const KERNEL_MS = 180_000;
 
 const notebook = (text: string, code: string) =>
   JSON.stringify({
