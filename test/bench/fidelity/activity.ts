@@ -29,8 +29,10 @@ export class Activity {
       // Players keep their requests open. Those of a service worker belong to one of the page.
       if (request.serviceWorker() === null && request.resourceType() !== "media") this.#loading.add(request);
     });
-    // Not at the end of the body, which a script may never read.
-    context.on("response", (response) => end(response.request()));
+    context.on("response", (response) => {
+      // A script may never read the body.
+      if (["fetch", "eventsource"].includes(response.request().resourceType())) end(response.request());
+    });
     context.on("requestfinished", end).on("requestfailed", end);
   }
 

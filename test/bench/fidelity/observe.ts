@@ -97,10 +97,12 @@ class Visit implements AsyncDisposable {
     const find = () => this.#page.frames().find(isPage);
     const frame = await waitUntil("the frame of this replay mode", find, { deadlineMs: timeoutMs() });
     if (frame.parentFrame() !== null) await fillWindow(frame);
-    await frame.getByText(site.mainText).filter({ visible: true }).first().waitFor();
-    await site.checkMainContent?.(frame);
-    // Rendered on the server, a page shows its text before its scripts handle clicks.
+    const mainText = frame.getByText(site.mainText).filter({ visible: true }).first();
+    await mainText.waitFor();
+    // A page can show its text before its scripts handle clicks, or before they replace the text.
     await this.settledText(frame);
+    await mainText.waitFor();
+    await site.checkMainContent?.(frame);
     this.#frame = frame;
     return frame;
   }
