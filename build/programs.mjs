@@ -36,6 +36,7 @@ const PROGRAMS = {
         "src/dictionary.js",
         "src/regexPatterns.js",
       ],
+      "fake-indexeddb": ["LICENSE", "build/esm/index.js", "build/cjs"],
       "playwright-core": [
         "package.json",
         "browsers.json",

@@ -8,6 +8,7 @@ interface RewrittenPage {
   readonly isOutermost: boolean;
   /** The members that `archivedOwner` replaces. */
   readonly members: readonly string[];
+  readonly databasePath: string;
   /** Set in workers and frames that a script has created. */
   readonly archiveOrigin?: string;
 }

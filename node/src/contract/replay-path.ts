@@ -15,6 +15,9 @@ export const ALL_ARCHIVES = "memento";
  */
 export const WAYBACK = "web";
 
+/** An IndexedDB in memory, which rewritten pages load when they use one. */
+export const MEMORY_DATABASE_PATH = "/.archivestream/indexeddb.js";
+
 /**
  * The kind of resource that a browser requests, as a Wayback Machine modifier: page, framed page, style sheet, script,
  * image, other embedded object, or worker script. `xhr` is the request of a script, which gets the body unchanged.

@@ -163,10 +163,10 @@ function scriptCookies(headers: RawCapture["headers"]): string[] {
   return set.filter((cookie) => cookie.length <= MAX_COOKIE && !/;\s*httponly/i.test(cookie)).slice(0, MAX_COOKIES);
 }
 
-/** A site on its own host needs only its pages rewritten. */
+/** A site on its own host needs only its pages and scripts rewritten. */
 function kindToRewrite(mediaType: string, purpose: Purpose, site: SiteView | undefined): BodyKind | undefined {
   const kind = bodyKind(mediaType, purpose);
-  return site === undefined || kind === "page" ? kind : undefined;
+  return site === undefined || kind === "page" || kind === "script" ? kind : undefined;
 }
 
 /** Lower case, without parameters. */

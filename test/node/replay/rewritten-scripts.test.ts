@@ -106,6 +106,13 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
     `return ["serviceWorker" in navigator, await navigator.serviceWorker.register("/sw.js").catch(({ name }) => name)]`,
     [false, "SecurityError"],
   ],
+  IndexedDB: [
+    `const opening = indexedDB.open("notes"); opening.onupgradeneeded = () => opening.result.createObjectStore("all").put("fern", 1);
+     await event(opening, "success");
+     const reading = opening.result.transaction("all").objectStore("all").get(IDBKeyRange.only(1)); await event(reading, "success");
+     return [reading.result, reading instanceof IDBRequest]`,
+    ["fern", true],
+  ],
   styles: [
     `const add = (html) => { document.body.insertAdjacentHTML("beforeend", html); return document.body.lastChild };
      const { style } = add("<p>a"); style.backgroundImage = "url(/property.png)";

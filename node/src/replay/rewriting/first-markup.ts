@@ -1,6 +1,6 @@
 /** Builds the elements that run the archive's own scripts before anything else in an archived page. */
 import { readFileSync } from "node:fs";
-import type { Purpose } from "../../contract/replay-path.ts";
+import { MEMORY_DATABASE_PATH, type Purpose } from "../../contract/replay-path.ts";
 import { withoutComments } from "../../contract/script-text.ts";
 import type { PageLocation } from "./archived-addresses.ts";
 import { quoted } from "./markup.ts";
@@ -18,7 +18,7 @@ const pageScript = scriptElement(`const settings = document.currentScript;
 settings.remove();
 (function runInPage(page) {
 const { ${BUILT_IN} } = globalThis;
-${partsOf("tokens script addresses requests code")}if (isWorker) return;
+${partsOf("tokens script addresses requests database code")}if (isWorker) return;
 ${partsOf("styles markup elements late place frames windows memory")}})(JSON.parse(settings.dataset.page));
 `);
 
@@ -37,5 +37,6 @@ function scriptElement(source: string): (settings: object) => string {
 }
 
 export function firstMarkup({ place, purpose }: { readonly place: PageLocation; readonly purpose: Purpose }): string {
-  return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp", members: PLACE_MEMBERS });
+  const fixed = { members: PLACE_MEMBERS, databasePath: MEMORY_DATABASE_PATH };
+  return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp", ...fixed });
 }

@@ -92,4 +92,3 @@ replaceMethod(navigator, "sendBeacon", () => () => true);
 for (const name of ["RTCPeerConnection", "webkitRTCPeerConnection", "caches", "cookieStore"])
   delete (/** @type {Patched} */ (globalThis)[name]);
 for (const name of ["serviceWorker", "locks"]) delete Object.getPrototypeOf(navigator)[name];
-replaceValue(globalThis, "indexedDB", undefined);

@@ -1,6 +1,6 @@
 /**
  * Rewrites a script so that it sees the original address of its page. Browsers do not let `location` and `top` be
- * replaced, so the script is changed to reach them through functions that `in-page-place.js` defines. Those return any
+ * replaced, so the script is changed to reach them through functions that `in-page-windows.js` defines. Those return any
  * other value unchanged, which is why nothing here needs to know what a name refers to. Strings, comments, templates and
  * regular expressions stay as they are, and so do line numbers. Runs in the node (`script.ts`) and in the browser. Pure.
  *
@@ -15,6 +15,8 @@
  * @typedef {object} ScriptRules
  * @property {readonly string[]} members - objects pass through `archivedOwner` before these members are used
  * @property {ModuleRules} [modules] - absent: the browser has real addresses, and only members and `top` are rewritten
+ * @property {(member: string, from: number, to: number) => string | undefined} [callFor] - what precedes an owner that
+ *   spans these offsets, or `top` itself for an empty member; `undefined` leaves it unchanged
  */
 /**
  * @typedef {object} ModuleRules
@@ -27,7 +29,7 @@
  * @typedef {object} ScriptLevel
  * @property {number} chain - where the current chain of members and calls begins; -1 if it cannot be wrapped
  * @property {boolean} isOptional - the chain contains `?.`
- * @property {boolean} namesMember - a key of this object is one of the members
+ * @property {string | undefined} member - the first key of this object that is one of the members
  * @property {{ opening: string, from: number, to: number } | undefined} argument - the first one, if it is to be wrapped
  */
 
@@ -53,7 +55,7 @@ const MAX_SCRIPT_GROWTH = 4 * 1024 ** 2;
 const literalOf = (text) =>
   JSON.stringify(text).replace(NOT_ASCII, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 /** @returns {ScriptLevel} */
-const newLevel = () => ({ chain: -1, isOptional: false, namesMember: false, argument: undefined });
+const newLevel = () => ({ chain: -1, isOptional: false, member: undefined, argument: undefined });
 
 class ScriptRewriter {
   #text;
@@ -121,6 +123,17 @@ class ScriptRewriter {
     this.#edit(to, to, closing);
   }
 
+  /**
+   * @param {string} member - empty for `top` itself
+   * @param {number} from
+   * @param {number} to
+   */
+  #wrapFor(member, from, to, closing = ")") {
+    const { callFor = () => (member === "" ? "archivedTop(" : "archivedOwner(") } = this.#rules;
+    const opening = callFor(member, from, to);
+    if (opening !== undefined) this.#wrap(opening, from, to, closing);
+  }
+
   #read() {
     const tokens = this.#tokens;
     const { type } = tokens;
@@ -161,22 +174,23 @@ class ScriptRewriter {
 
   /**
    * Wraps the current chain, whose next member is one of the rules.
+   * @param {string} member
    * @param {number} to
    */
-  #wrapOwner(to) {
+  #wrapOwner(member, to) {
     const { chain, isOptional } = this.#level;
     if (chain < 0) return;
     const sign = this.#text.charAt(to);
     // The rest of an optional chain must still be skipped.
     const optional = sign === "[" ? ")?." : ")?";
-    this.#wrap("archivedOwner(", chain, to, isOptional && sign !== "?" ? optional : ")");
+    this.#wrapFor(member, chain, to, isOptional && sign !== "?" ? optional : ")");
   }
 
   #readProperty() {
     const { word, to } = this.#tokens;
     const isOfWindow = (word === "top" || word === "eval") && WINDOW_NAMES.has(this.#owner);
     if (word === "eval" && isOfWindow) this.#evalEnd = to;
-    else if (isOfWindow || this.#rules.members.includes(word)) this.#wrapOwner(this.#dotAt);
+    else if (isOfWindow || this.#rules.members.includes(word)) this.#wrapOwner(word, this.#dotAt);
   }
 
   #readName() {
@@ -186,7 +200,7 @@ class ScriptRewriter {
     if (word === "top") this.#readTop();
     else if (word === "eval") this.#evalEnd = to;
     else if (word === "location" && this.#rules.modules !== undefined) this.#readLocation();
-    if (this.#rules.members.includes(word) && this.#isKey()) this.#level.namesMember = true;
+    if (this.#rules.members.includes(word) && this.#isKey()) this.#level.member ??= word;
   }
 
   /** Only where the name is certainly read. */
@@ -194,7 +208,7 @@ class ScriptRewriter {
     const tokens = this.#tokens;
     const isCompared = COMPARISONS.has(tokens.previousType) && tokens.isBefore(ENDS_OPERAND);
     if (this.#level.chain >= 0 && (isCompared || tokens.isBefore(IS_MEMBER_OWNER)))
-      this.#wrap("archivedTop(", tokens.from, tokens.to);
+      this.#wrapFor("", tokens.from, tokens.to);
   }
 
   /** Whether the name is that of a member in an object, a pattern or a class. */
@@ -269,7 +283,7 @@ class ScriptRewriter {
     QUOTED_MEMBER.lastIndex = to;
     const name = QUOTED_MEMBER.exec(this.#text)?.[2];
     if (name !== undefined && this.#rules.members.includes(name))
-      this.#wrapOwner(previousType === "?." ? this.#dotAt : from);
+      this.#wrapOwner(name, previousType === "?." ? this.#dotAt : from);
   }
 
   /** What the first argument of this call is wrapped in. */
@@ -285,17 +299,17 @@ class ScriptRewriter {
 
   #close() {
     const tokens = this.#tokens;
-    const { argument, namesMember } = this.#level;
+    const { argument, member } = this.#level;
     this.#level = this.#outer.pop() ?? this.#level;
     if (!tokens.endsValue) this.#level.chain = -1;
     // Before a brace, these were the parameters of a method.
     if (argument !== undefined && !tokens.isBefore(/\{/y))
       this.#wrap(argument.opening, argument.from, argument.to < 0 ? tokens.from : argument.to);
-    if (!namesMember || !tokens.endsValue) return;
+    if (member === undefined || !tokens.endsValue) return;
     DESTRUCTURED.lastIndex = tokens.afterGap(tokens.to);
     const source = DESTRUCTURED.exec(this.#text)?.[1];
     const end = DESTRUCTURED.lastIndex;
-    if (source !== undefined) this.#wrap("archivedOwner(", end - source.length, end);
+    if (source !== undefined) this.#wrapFor(member, end - source.length, end);
   }
 }
 

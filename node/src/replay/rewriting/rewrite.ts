@@ -8,6 +8,7 @@ import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
+import { rewriteSiteScript } from "../sites/site-script.ts";
 import { ArchivedAddresses, type PageLocation } from "./archived-addresses.ts";
 import { firstMarkup } from "./first-markup.ts";
 import { type MarkupRules, rewriteMarkup } from "./markup.ts";
@@ -91,17 +92,22 @@ function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decod
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const first = siteMarkup(place, site, cookies);
-  return { addresses, decode, first, firstWithin: () => first, firstSandboxed: policyMarkup(site.space) };
+  return { addresses, decode, first, firstWithin: () => first, firstSandboxed: policyMarkup(site.space),
+    changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),
+    changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
+  };
 }
 
 /** A script without a declared character set uses that of the page. */
-function scriptOf({ bytes, contentType, place, requested = place }: BodyToRewrite): RewrittenBody {
+function scriptOf({ bytes, contentType, place, site, requested = place }: BodyToRewrite): RewrittenBody {
   const charset = declaredCharset(contentType);
   // A module that is imported with two timestamps would run twice, so all use that of the page.
   const addresses = new ArchivedAddresses({ ...place, timestamp: requested.timestamp });
   const script = withRequestedCallback(latin1(bytes), place.url, requested.url);
+  const rewritten =
+    site === undefined ? rewriteScript(script, addresses, place.url) : rewriteSiteScript(script, site.space.isShared === true);
   return {
-    bytes: Buffer.from(rewriteScript(script, addresses, place.url), "latin1"),
+    bytes: Buffer.from(rewritten, "latin1"),
     contentType: charset === undefined ? "text/javascript" : `text/javascript; charset=${charset}`,
   };
 }

@@ -6,13 +6,14 @@ import type { PageAddresses } from "./archived-addresses.ts";
 interface ScriptRules {
   readonly members: readonly string[];
   readonly modules?: { readonly base: string; readonly addressOf: (specifier: string) => string | undefined };
+  readonly callFor?: (member: string, from: number, to: number) => string | undefined;
 }
 
 const source = ["tokens", "script"]
   .map((part) => readFileSync(new URL(`./in-page-${part}.js`, import.meta.url), "utf8"))
   .join("");
 type Rewriter = (text: string, rules: ScriptRules) => string;
-const rewrittenScript = (compileFunction(`"use strict";${source}return rewrittenScript`) as () => Rewriter)();
+export const rewrittenScript = (compileFunction(`"use strict";${source}return rewrittenScript`) as () => Rewriter)();
 
 /** The members that `archivedOwner` of a rewritten page replaces. */
 export const PLACE_MEMBERS: readonly string[] = ["location", "postMessage", "document"];

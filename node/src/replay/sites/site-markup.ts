@@ -11,6 +11,7 @@ const PARTS = [
   "entry",
   "links",
   "messages",
+  "place",
   "frames",
   "navigation",
   "databases",

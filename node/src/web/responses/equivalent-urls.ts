@@ -7,7 +7,7 @@ import { epochSecondsOf } from "../../contract/timestamp.ts";
 /** A parameter without `=` has an empty name. */
 type Parameter = readonly [name: string, value: string];
 
-/** Names that have no other use, whatever the value. The service worker replaces the name of a JSONP callback. */
+/** Names that have no other use, whatever the value. The script rewriter replaces the name of a JSONP callback. */
 const ALWAYS_VOLATILE = /^(?:cache[-_]?bust(?:er)?|no[-_]?cache|(?:json[p_]?)?callback|jsonp)$/;
 /** Names that are volatile with a long number. */
 const VOLATILE_NAME = /^(?:_+|_dc|cache|cb|ord|rand(?:om)?|rnd|uniq(?:ue)?)$/;

@@ -14,7 +14,7 @@ const YEARS_LATER = "2026-01-01T00:00:00Z";
 const PAGE = '<img src="/retried.png"><img src="/broken.png"><img src="/unchanged.png"><img src="/orphan.png">';
 
 function record(path: string, body: string, status = 200, date = AT) {
-  const type = path.startsWith("checked") ? "text/html" : "text/plain";
+  const type = /^(?:checked|static)/.test(path) ? "text/html" : "text/plain";
   return warcRecord({
     uri: SITE + path,
     date,
@@ -29,6 +29,8 @@ const RECORDS = [
   record("checked-frame", "frame", 200, YEARS_LATER),
   record("list.html", "first page"),
   record("list.json", "first page"),
+  record("static.html", "search form"),
+  record("static", "front page"),
   record("", "home"),
   record("search", "empty form"),
   record("app.js", "script"),
@@ -101,6 +103,8 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
     ["page", "topic?t=13", undefined],
     ["part", "topic?t=13", undefined],
     ["page", "list.html?page=2", undefined],
+    ["page", "static.html?page=2", undefined],
+    ["page", "static?s=ferns", undefined],
     ["page", "list.html?v=2", undefined],
     ["part", "list.json?page=2", undefined],
     ["page", "?s=covid-19-vaccination", undefined],
@@ -118,12 +122,25 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
   ])("the %s %s gets %s", async (kind, path, expected) => {
     expect(await get(kind, path)).toBe(expected);
   });
+
+  test("a static page is shown for a query that was not captured", async () => {
+    expect(await get("page", "static.html?q=ferns&area=default")).toContain("search form");
+  });
+});
+
+test("the toolbar says that a page was captured without the query, which the page still gets", async () => {
+  const { text } = await client.call(`/default/${TIME}/${SITE}static.html?q=ferns`);
+  expect(text).toContain("Captured without the query");
+  expect(text).toContain(`mp_/${SITE}static.html?q=ferns"`);
 });
 
 test.each(["page", "part"])("a form that was not recorded gets no other response as a %s", async (kind) => {
   const headers = { host, "content-type": "application/x-www-form-urlencoded" };
   const answer = await client.call(atSite(kind, "search"), { method: "POST", headers, body: "q=ferns" });
   expect(answer.status).toBe(404);
+  const path = `/default/${TIME}${kind === "page" ? "mp" : "xhr"}_/${SITE}search`;
+  const sent = { method: "POST", headers: { "content-type": headers["content-type"] }, body: "q=ferns" };
+  expect((await client.call(path, sent)).status).toBe(404);
 });
 
 test("resources that bypass the service worker are chosen in the same way", async () => {

@@ -1,6 +1,6 @@
 /**
  * Finds the capture for a request of a browser, in every replay mode. A page is shown only for its own URL and request
- * body. A resource may also get the response to an equivalent request (`web/responses/equivalent-urls.ts`).
+ * body, and a static file also for other queries (`static-pages.ts`). A resource may also get the response to an equivalent request (`web/responses/equivalent-urls.ts`).
  */
 import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
@@ -11,6 +11,7 @@ import type { View } from "../../archive/services/view.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
 import { isEquivalent, mayBeVolatile, plainUrl } from "./equivalent-urls.ts";
 import { capturesOf } from "./listed-captures.ts";
+import { isStaticPage, staticPageUrl } from "./static-pages.ts";
 
 interface Wanted {
   /** With the request body, as the index appends it. */
@@ -39,7 +40,7 @@ export function findRequestedCapture(
 ): Promise<RawCapture | undefined> {
   const view: View = requested.holders === undefined ? requested : { ...requested, holders: "of-all" };
   const find = (url: string) => captures.nearest(view, wanted.timestamp, url, signal, wanted.use);
-  return wanted.use === "page" ? find(wanted.url) : findResource({ cdx, find }, view, wanted, signal);
+  return wanted.use === "page" ? findPage(find, wanted.url) : findResource({ cdx, find }, view, wanted, signal);
 }
 
 /** The same for a request with any method, whose body is part of what identifies the response. */
@@ -60,6 +61,20 @@ export async function findResponse(
 /** The parts of a request that {@link findResponse} needs. Its route must take bodies as buffers. */
 export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
   return { method, contentType: headers["content-type"], body: body instanceof Uint8Array ? body : undefined };
+}
+
+/** Looks up the URL of a page, and then the static file at its path. */
+export async function findPage<T extends RawCapture>(
+  find: (url: string) => Promise<T | undefined>,
+  url: string,
+): Promise<T | undefined> {
+  const exact = await find(url);
+  const path = exact === undefined ? staticPageUrl(url) : undefined;
+  if (path === undefined) return exact;
+  const file = await find(path);
+  if (file === undefined || isStaticPage(file)) return file;
+  await file[Symbol.asyncDispose]();
+  return undefined;
 }
 
 /** Looks up the URL of a resource, and then its equivalents. */

@@ -14,15 +14,13 @@ import { type Header, needed, withinBudget } from "./header-budget.ts";
 const OMITTED =
   /^(?:access-control-|connection$|content-encoding$|content-length$|content-range$|content-security-policy|cross-origin-|document-policy|keep-alive$|link$|nel$|origin-agent-cluster$|permissions-policy|refresh$|report|set-cookie|speculation-rules$|strict-transport-security$|transfer-encoding$|x-frame-options$)/i;
 
-/** @param requestedUrl - the worker is told the recorded URL if it differs */
-export function siteHeaders(capture: RawCapture, space: SiteSpace, requestedUrl = capture.url): readonly Header[] {
-  const { length, url } = capture;
+export function siteHeaders(capture: RawCapture, space: SiteSpace): readonly Header[] {
+  const { length } = capture;
   const ofBody = bodyHeaders(capture);
   const coding = ofBody.find(([name]) => name.toLowerCase() === "content-encoding");
   return withinBudget([
     ...needed("required", prefixed(ofBody)),
     ...needed("optional", prefixed(otherFields(capture))),
-    ...needed("important", url === requestedUrl ? [] : [["archive-url", encodeURI(url.toWellFormed())]]),
     ...needed("required", [
       ...(coding === undefined ? [] : [coding]),
       ...(coding === undefined && length !== undefined ? [[`${PREFIX}Content-Length`, String(length)] as const] : []),

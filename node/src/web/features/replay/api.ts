@@ -40,6 +40,7 @@ import { needsRefreshPage, sendRedirect } from "../../responses/send-redirect.ts
 import { wholeCapture } from "../../responses/whole-capture.ts";
 import { pagePath } from "../../ui/paths.ts";
 import { redirectToNearest } from "../memento/api.ts";
+import { memoryDatabaseRoutes } from "./memory-database.ts";
 
 export interface CaptureRoutesOptions {
   readonly captures: SharedCaptureService;
@@ -166,6 +167,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
 
   // Peers ask only for recorded captures.
   if (app.prefix !== "") return;
+  await app.register(memoryDatabaseRoutes);
   await app.register(async (withBodies) => {
     acceptBodies(withBodies);
     const method = ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"];

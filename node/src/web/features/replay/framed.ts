@@ -5,6 +5,7 @@ import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
 import { policySource } from "../../../contract/site-host.ts";
+import { findPage } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
 import { sendPage } from "../../responses/send-page.ts";
@@ -24,7 +25,7 @@ export async function sendFramed(
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const capture = await options.mementos.nearest(view, asked, url, signal);
+  const capture = await findPage((wanted) => options.mementos.nearest(view, asked, wanted, signal), url);
   if (capture === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   await capture[Symbol.asyncDispose]();
   const { timestamp, heldBy } = capture;

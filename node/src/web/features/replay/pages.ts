@@ -96,6 +96,7 @@ function bar(page: ReplayPage, language: Language): Html {
 <nav aria-label="${t.captures}">${step(previous, "‹", t.previous)}
 <a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)}</span></a>
 ${step(next, "›", t.next)}</nav>${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
+${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${t.withoutQuery}</span>` : undefined}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}
 <details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a></header>`;

@@ -10,10 +10,11 @@ export const de: typeof en = {
   next: "Nächste Aufnahme",
   allCaptures: "Alle Aufnahmen",
   incomplete: "Ein Archiv antwortet nicht: Teile können fehlen",
+  withoutQuery: "Ohne die URL-Parameter erfasst",
   heldBy: "Im Bestand von",
   limited: "Eingeschränkte Ansicht",
   limits:
-    "Diese Seite wird mit umgeschriebenen URLs angezeigt. Webanwendungen, Web Worker und PDF-Dateien funktionieren möglicherweise nicht.",
+    "Diese Seite wird mit umgeschriebenen URLs angezeigt. Was sie speichert, geht beim Verlassen verloren, und PDF-Dateien sowie manche Webanwendungen funktionieren möglicherweise nicht.",
   download: "Herunterladen",
   downloadHint: "Die unveränderte Antwort des Servers",
   withoutScripts: "Diese Website ohne Skripte anzeigen",

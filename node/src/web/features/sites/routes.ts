@@ -20,7 +20,7 @@ import { languageOf } from "../../requests/language.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
 import { type ShownSite, SITE_PATH } from "../../requests/site-request.ts";
 import { bodyHeaders } from "../../responses/capture-headers.ts";
-import { findRequestedCapture } from "../../responses/find-requested-capture.ts";
+import { findRequestedCapture, findResponse, sentIn } from "../../responses/find-requested-capture.ts";
 import { fitsHeader } from "../../responses/header-budget.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { type LookUpOptions, lookUpMissing } from "../../responses/look-up-missing.ts";
@@ -43,7 +43,7 @@ import { SITE_START_POLICY, siteResumePage, siteStartPage, siteWorkerScript } fr
 
 const CaptureQuery = Type.Object({
   url: Type.String(),
-  for: Type.Union([Type.Literal("page"), Type.Literal("part")]),
+  for: Type.Union([Type.Literal("page"), Type.Literal("part"), Type.Literal("script")]),
   /** For a page in a frame: URL of the parent page. */
   parent: Type.Optional(Type.String()),
 });
@@ -174,7 +174,8 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     if (url === undefined) throw new HttpProblem("bad-request", "url: not an address");
     const { parent } = request.query;
     if (parent !== undefined) refuseForeignParent(requested, parent, options);
-    return sendPart(request, reply, { ...requested, url, isPage: request.query.for === "page" }, options);
+    const kind = { isPage: request.query.for === "page", isScript: request.query.for === "script" };
+    return sendPart(request, reply, { ...requested, url, ...kind }, options);
   });
 };
 
@@ -210,37 +211,27 @@ function refuseNavigation({ headers }: FastifyRequest): void {
 interface ResourceRequest extends ShownSite {
   readonly url: string;
   readonly isPage: boolean;
+  /** The browser will run it. */
+  readonly isScript?: boolean;
 }
 
 async function sendPart(
   request: FastifyRequest,
   reply: FastifyReply,
-  { site, space, url, isPage }: ResourceRequest,
+  { site, space, url, isPage, isScript = false }: ResourceRequest,
   options: SiteRoutesOptions,
 ): Promise<FastifyReply> {
   const { access, callerOf, pages, deadlineMs } = options;
   const { collection, timestamp } = site;
   const view = access.view(callerOf(request), collection);
-  const body = request.body instanceof Uint8Array ? request.body : undefined;
-  const lookupUrl = pages.requestUrl(url, {
-    method: request.method,
-    contentType: request.headers["content-type"],
-    body,
-  });
-  const use = isPage ? "page" : "resource";
-  // Some tools store responses without their requests. Only a request without a body cannot have meant another one.
-  const mayLackRequest = !isPage && lookupUrl !== url && (body?.length ?? 0) === 0;
+  const wanted = { url, timestamp, use: isPage ? "page" : "resource", sent: sentIn(request) } as const;
+  const shownAs = { collection, site: { space, timestamp, origin: site.origin }, requested: { url, timestamp } };
   const open = async (): Promise<RawCapture | undefined> => {
     const signal = deadlineSignal(request, deadlineMs);
-    const find = (address: string) => findRequestedCapture(options, view, { url: address, timestamp, use }, signal);
-    const recorded = (await find(lookupUrl)) ?? (mayLackRequest ? await find(url) : undefined);
+    const recorded = await findResponse(options, view, wanted, signal);
     const found = recorded && wholeCapture(recorded);
-    if (found === undefined || !isPage) return found;
-    return pages.browsable(
-      found,
-      { collection, purpose: "mp", site: { space, timestamp, origin: site.origin } },
-      signal,
-    );
+    if (found === undefined || !(isPage || isScript)) return found;
+    return pages.browsable(found, { ...shownAs, purpose: isPage ? "mp" : "js" }, signal);
   };
   const capture = await open();
   options.onLookup?.({ method: request.method, url, status: capture?.status });
@@ -255,7 +246,7 @@ async function sendPart(
     const [inHeader, inBody] = fitsHeader(target) ? [target, ""] : ["", target];
     return reply.headers({ "archive-status": capture.status, "archive-location": inHeader }).send(inBody);
   }
-  for (const [name, value] of siteHeaders(capture, space, url)) reply.header(name, value);
+  for (const [name, value] of siteHeaders(capture, space)) reply.header(name, value);
   reply.header("archive-status", capture.status);
   reply.code(200);
   whileCaptureAllowed(request, capture, open, { ...options, collections: view.collections });

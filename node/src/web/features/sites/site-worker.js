@@ -117,28 +117,6 @@ const documentLink = (address, site) => {
   );
 };
 
-/**
- * JSONP callback names change on every request, so the recorded name is replaced with the current one.
- * @param {string} asked
- * @param {string} recorded
- * @param {Response} found
- */
-const withCallback = async (asked, recorded, found) => {
-  const now = new URL(asked).searchParams;
-  const then = new URL(recorded).searchParams;
-  const names = [...now.keys()].filter(
-    (name) => /^[\w$.]+$/.test(then.get(name) ?? "") && then.get(name) !== now.get(name),
-  );
-  const text = names.length === 0 ? "" : await found.clone().text();
-  const start = /** @type {RegExpExecArray} */ (
-    /^\s*(?:\/\*\*\/\s*)?(?:typeof [\w$.]+ ?=== ?'function' ?&& ?)?/.exec(text)
-  )[0].length;
-  const name = names.find((one) => text.startsWith(`${then.get(one)}(`, start));
-  return name === undefined
-    ? found.body
-    : now.get(name) + text.slice(start + /** @type {string} */ (then.get(name)).length);
-};
-
 /** WebTransport bypasses this worker. In pages, and in workers created from text, `in-site-frames.js` disables it. */
 const WITHOUT_TRANSPORT = "delete self.WebTransport;";
 
@@ -184,7 +162,9 @@ let credentials = "omit";
  */
 const ask = async (request, site) => {
   const isPage = request.mode === "navigate";
-  const asked = new URLSearchParams({ url: request.url, for: isPage ? "page" : "part" });
+  // The archive rewrites scripts, which would then fail a check of their digest.
+  const kind = request.destination === "script" && request.integrity === "" ? "script" : "part";
+  const asked = new URLSearchParams({ url: request.url, for: isPage ? "page" : kind });
   if (site !== undefined) asked.set("site", site);
   if (isPage && request.destination !== "document") asked.set("parent", request.referrer);
   /** @type {[string, string][]} */
@@ -253,8 +233,6 @@ const answerRecorded = async (request, clientId, site) => {
  * @param {string} [site]
  */
 const pageResponse = async (request, found, status, site) => {
-  const recorded = found.headers.get("archive-url");
-  const isScript = request.destination === "script" && recorded !== null;
   const headers = headersOf(found);
   if (site !== undefined && isFramedDocument(request, headers)) {
     await found.body?.cancel();
@@ -263,7 +241,7 @@ const pageResponse = async (request, found, status, site) => {
   // The browser's memory cache would give one site the file that another has at the same path.
   if (site !== undefined) headers.set("cache-control", "no-store");
   /** @type {BodyInit | null} */
-  let body = isScript ? await withCallback(request.url, recorded, found) : found.body;
+  let body = found.body;
   if (/worker$/.test(request.destination)) {
     body = new Blob([
       WITHOUT_TRANSPORT,
