@@ -1,5 +1,6 @@
 /** Archived sites on the replay host, which they all share, in a real browser. */
 
+import { hash } from "node:crypto";
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
@@ -41,6 +42,8 @@ const twin = (name: string, other: string) => ({
   [`https://${name}.example/find?__wb_method=post&q=${name}`]: page(`<h1>found ${name}</h1>`),
 });
 
+const SIGNED = `note("signed", typeof location.hostname)`;
+
 const CAPTURES: Readonly<Record<string, string>> = {
   ...twin("one", "two"),
   ...twin("two", "one"),
@@ -78,6 +81,17 @@ const CAPTURES: Readonly<Record<string, string>> = {
     onmessage = async ({ data, origin, source }) =>
       source.postMessage([data, origin, localStorage.getItem("by"), await (await fetch("/data.txt")).text()], "*");
     (opener ?? parent).postMessage("hello", "https://app.example");</script>`),
+  "https://www.paper.example/host": page(`<a href="/next"></a><script src="/host.js"></script><script>
+    note("links", [document.links[0].hostname === location.hostname, document.links[0].href.startsWith(location.origin)]);
+    note("isTop", [top === self, window.top === window]);
+    onhashchange = () => note("fragment", location.hash); onhashchange();
+    const integrity = "sha256-${hash("sha256", SIGNED, "base64")}";
+    document.head.append(Object.assign(document.createElement("script"), { src: "/signed.js", integrity }));
+    new Worker("/host-worker.js", { type: "module" }).onmessage = ({ data }) => note("worker", data);</script>`),
+  "https://www.paper.example/host.js": `const l = window.location; note("name", [l.hostname, l.host === "www.paper.example"]);`,
+  "https://www.paper.example/signed.js": SIGNED,
+  "https://www.paper.example/host-worker.js": `import "/host-part.js";`,
+  "https://www.paper.example/host-part.js": `postMessage(new URL("https://a.example/").hostname);`,
   "https://www.paper.example/": page(`<script>
     (async () => {
       document.domain = "paper.example"; note("domain", document.domain);
@@ -287,6 +301,18 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 90_000 }, () => {
     await using framed = await visit(cited("https://www.paper.example/"));
     await notesOf(frameOf(framed)).toEqual(expected);
     await using alone = await visit(`http://${TIME}---www-paper-example.localhost:${port}/`);
+    await notesOf(alone.mainFrame()).toEqual(expected);
+  });
+
+  test("scripts see the original host name, here and on site hosts", async () => {
+    const both = [true, true];
+    const name = ["www.paper.example", true];
+    const expected = { name, links: both, isTop: both, fragment: "#a", signed: "string", worker: "a.example" };
+    await using framed = await visit(cited("https://www.paper.example/host#a"));
+    await notesOf(frameOf(framed)).toEqual(expected);
+    await framed.evaluate('location.hash = "b"');
+    await notesOf(frameOf(framed)).toMatchObject({ fragment: "#b" });
+    await using alone = await visit(`http://${TIME}---www-paper-example.localhost:${port}/host#a`);
     await notesOf(alone.mainFrame()).toEqual(expected);
   });
 

@@ -3,7 +3,8 @@
  * (`web/features/replay/memory-database.ts`). Runs in pages and workers after `in-page-requests.js`.
  */
 
-const DATABASE_GLOBALS = `indexedDB IDBCursor IDBCursorWithValue IDBDatabase IDBFactory IDBIndex IDBKeyRange IDBObjectStore
+const DATABASE_GLOBALS =
+  `indexedDB IDBCursor IDBCursorWithValue IDBDatabase IDBFactory IDBIndex IDBKeyRange IDBObjectStore
 IDBOpenDBRequest IDBRequest IDBTransaction IDBVersionChangeEvent`.split(/\s+/);
 // biome-ignore lint/security/noGlobalEval: getters cannot wait for a script element
 const evaluate = globalThis.eval;
@@ -30,5 +31,9 @@ for (const name of DATABASE_GLOBALS) {
     loadDatabase();
     return Reflect.get(globalThis, name);
   };
-  Object.defineProperty(globalThis, name, { get, set: (value) => replaceValue(globalThis, name, value), configurable: true });
+  Object.defineProperty(globalThis, name, {
+    get,
+    set: (value) => replaceValue(globalThis, name, value),
+    configurable: true,
+  });
 }

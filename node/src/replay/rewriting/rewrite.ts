@@ -92,7 +92,12 @@ function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decod
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const first = siteMarkup(place, site, cookies);
-  return { addresses, decode, first, firstWithin: () => first, firstSandboxed: policyMarkup(site.space),
+  return {
+    addresses,
+    decode,
+    first,
+    firstWithin: () => first,
+    firstSandboxed: policyMarkup(site.space),
     changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
   };
@@ -105,7 +110,9 @@ function scriptOf({ bytes, contentType, place, site, requested = place }: BodyTo
   const addresses = new ArchivedAddresses({ ...place, timestamp: requested.timestamp });
   const script = withRequestedCallback(latin1(bytes), place.url, requested.url);
   const rewritten =
-    site === undefined ? rewriteScript(script, addresses, place.url) : rewriteSiteScript(script, site.space.isShared === true);
+    site === undefined
+      ? rewriteScript(script, addresses, place.url)
+      : rewriteSiteScript(script, site.space.isShared === true);
   return {
     bytes: Buffer.from(rewritten, "latin1"),
     contentType: charset === undefined ? "text/javascript" : `text/javascript; charset=${charset}`,

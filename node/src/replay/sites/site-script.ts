@@ -22,7 +22,8 @@ export function rewriteSiteScript(script: string, isFramed: boolean): string {
   if (!MAY_CHECK_HOST.test(script) && !(isFramed && MAY_USE_TOP.test(script))) return script;
   const namesHost = script.includes("hostname");
   const callFor = (member: string, from: number, to: number): string | undefined => {
-    if (member === "" || member === "top") return isFramed ? callOf(member ? "archivedOwner" : "archivedTop") : undefined;
+    if (member === "" || member === "top")
+      return isFramed ? callOf(member ? "archivedOwner" : "archivedTop") : undefined;
     // A URL that is built from the host name needs the port that belongs to it.
     if (member === "port") return namesHost ? callOf("archivedOwner") : undefined;
     const before = script.slice(Math.max(0, from - CONTEXT_CHARS), from);

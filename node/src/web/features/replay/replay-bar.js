@@ -10,7 +10,13 @@
   const fragment = () => (location.hash === "#rewritten" ? "" : location.hash);
   let wantedFragment = fragment();
   // Browsers do not send the fragment, so the server cannot have put it into the frame's address.
-  if (wantedFragment !== "") frame.src += wantedFragment;
+  if (wantedFragment !== "") {
+    // Outside the document, so that the change does not race with the load that has begun.
+    const marker = new Text();
+    frame.replaceWith(marker);
+    frame.src += wantedFragment;
+    marker.replaceWith(frame);
+  }
   addEventListener("hashchange", () => {
     wantedFragment = fragment();
     frame.contentWindow?.postMessage({ archivestream: "fragment", fragment: wantedFragment }, "*");

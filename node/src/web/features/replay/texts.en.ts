@@ -11,7 +11,8 @@ export const en = {
   withoutQuery: "Captured without the query",
   heldBy: "Held by",
   limited: "Limited view",
-  limits: "This page is shown with rewritten URLs. What it stores is lost when you leave it, and PDF files and some web applications may not work.",
+  limits:
+    "This page is shown with rewritten URLs. What it stores is lost when you leave it, and PDF files and some web applications may not work.",
   download: "Download",
   downloadHint: "The original response",
   withoutScripts: "Show this site without scripts",
