@@ -20,17 +20,22 @@ const callOf = (name: string): string => `Object(globalThis.${name}??(v=>v))(`;
 /** @param isFramed - the page is in a frame of the archive's page, which is not its `top` */
 export function rewriteSiteScript(script: string, isFramed: boolean): string {
   if (!MAY_CHECK_HOST.test(script) && !(isFramed && MAY_USE_TOP.test(script))) return script;
-  const namesHost = script.includes("hostname");
+  const anywhere = new Map<string, string>();
+  if (isFramed) anywhere.set("", "archivedTop").set("top", "archivedOwner");
+  // A URL that is built from the host name needs the port that belongs to it.
+  if (script.includes("hostname")) anywhere.set("port", "archivedOwner");
   const callFor = (member: string, from: number, to: number): string | undefined => {
-    if (member === "" || member === "top")
-      return isFramed ? callOf(member ? "archivedOwner" : "archivedTop") : undefined;
-    // A URL that is built from the host name needs the port that belongs to it.
-    if (member === "port") return namesHost ? callOf("archivedOwner") : undefined;
     const before = script.slice(Math.max(0, from - CONTEXT_CHARS), from);
-    if (member === "hostname") return SEARCHED_IN_URL.test(before) ? undefined : callOf("archivedOwner");
-    // Routers compare `host` and `origin` with real URLs. Only a comparison with a literal means the original.
-    const isCheck = AFTER_LITERAL.test(before) || BEFORE_LITERAL.test(script.slice(to, to + CONTEXT_CHARS));
-    return isCheck ? callOf("archivedSite") : undefined;
+    const name = anywhere.get(member) ?? functionFor(member, before, script.slice(to, to + CONTEXT_CHARS));
+    return name === undefined ? undefined : callOf(name);
   };
   return rewrittenScript(script, { members: MEMBERS, callFor });
+}
+
+/** @param before - the text before the owner of the member, as `after` is the text behind it */
+function functionFor(member: string, before: string, after: string): string | undefined {
+  if (member === "hostname") return SEARCHED_IN_URL.test(before) ? undefined : "archivedOwner";
+  if (member !== "host" && member !== "origin") return undefined;
+  // Routers compare these with real URLs. Only a comparison with a literal means the original.
+  return AFTER_LITERAL.test(before) || BEFORE_LITERAL.test(after) ? "archivedSite" : undefined;
 }
