@@ -2,10 +2,16 @@
  * `node build/programs.mjs NAME...` bundles programs of this repository, each into the folder `dist` beside its sources. Those whose
  * sources are as they were the last time are left alone.
  */
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildOnce, ROOT } from "./build-once.mjs";
 import { bundle } from "./bundle.mjs";
+
+/** Their names contain digests. Source maps are left out. */
+const RUFFLE_FILES = readdirSync(new URL(".", import.meta.resolve("@ruffle-rs/ruffle"))).filter(
+  (name) => !name.endsWith(".map"),
+);
 
 const PROGRAMS = {
   node: {
@@ -29,6 +35,7 @@ const PROGRAMS = {
       "@fastify/fast-json-stringify-compiler",
     ],
     packageFiles: {
+      "@ruffle-rs/ruffle": RUFFLE_FILES,
       eld: [
         "src/entries/static.small.js",
         "src/ngrams/small.js",

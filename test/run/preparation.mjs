@@ -36,7 +36,7 @@ const PACKAGES = [
   "unzip",
 ];
 /** Tests that need these are skipped where they are unavailable. */
-const OPTIONAL_PACKAGES = ["haproxy", "nginx", "nftables", "chromium"];
+const OPTIONAL_PACKAGES = ["haproxy", "nginx", "nftables", "chromium", "firefox-esr"];
 
 async function providePackages() {
   await installPackages(PACKAGES);

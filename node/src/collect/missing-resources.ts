@@ -1,10 +1,16 @@
 /**
  * Finds the resources that an archived page needs and the archive lacks or holds only as errors, from the references in the stored page, its
- * styles and its frames. Nothing is fetched. Resources that scripts request are not included.
+ * styles and its frames. Nothing is fetched. What scripts request is included only if the caller has observed it.
  */
 import { setImmediate as othersFirst } from "node:timers/promises";
 import { isError } from "../archive/captures/capture-choice.ts";
-import type { MissingResource, PageResources, SubstitutedResource } from "../archive/services/missing-resources.ts";
+import type {
+  FailedRequest,
+  MissingResource,
+  MissingResourceService,
+  PageResources,
+  SubstitutedResource,
+} from "../archive/services/missing-resources.ts";
 import type {
   CaptureListService,
   ListedCapture,
@@ -59,12 +65,12 @@ export interface ShownCaptures {
 export async function findMissingResources(
   shown: ShownCaptures,
   view: View,
-  { url, timestamp }: { readonly url: string; readonly timestamp: string },
+  { url, timestamp, requests = [] }: Parameters<MissingResourceService["of"]>[1],
   signal: AbortSignal,
 ): Promise<PageResources | undefined> {
   const page = await shown.captures.nearest(view, timestamp, url, signal);
   if (page === undefined) return undefined;
-  const wanted = new WantedResources(page.url);
+  const wanted = new WantedResources(page.url, requests);
   await wanted.read(page, { url: page.url, level: 0 });
   const missing: MissingResource[] = [];
   const substituted: SubstitutedResource[] = [];
@@ -77,7 +83,11 @@ export async function findMissingResources(
       missing.push(resource);
     else substituted.push(...(await substitution(shown, resource.url, found, at)));
   }
-  const { count: resources, isCut } = wanted;
+  // Their bodies are not kept, so they cannot be looked up again.
+  const sent = requests.filter(({ method }) => method !== undefined);
+  missing.push(...sent.map((request) => ({ ...request, namedBy: page.url, isRequested: true as const })));
+  const { isCut } = wanted;
+  const resources = wanted.count + sent.length;
   return { url: page.url, timestamp: page.timestamp, resources, missing, substituted, isCut };
 }
 
@@ -147,13 +157,17 @@ async function substitution(
 
 /** Distinct resources in order of discovery. It can grow during iteration. */
 class WantedResources {
+  readonly #page: string;
+  readonly #requests: readonly FailedRequest[];
   readonly #known: Set<string>;
   readonly #wanted: Wanted[] = [];
   #readCount = 0;
   #leftBytes = MAX_READ_BYTES;
   #isCut = false;
 
-  constructor(page: string) {
+  constructor(page: string, requests: readonly FailedRequest[]) {
+    this.#page = page;
+    this.#requests = requests;
     this.#known = new Set([page]);
   }
 
@@ -196,8 +210,16 @@ class WantedResources {
     return isLeft;
   }
 
-  [Symbol.iterator](): Iterator<Wanted> {
-    return this.#wanted[Symbol.iterator]();
+  /** Requests come last, so that a resource that a style sheet references is attributed to it. */
+  *[Symbol.iterator](): Iterator<Wanted> {
+    yield* this.#wanted;
+    let next = this.#wanted.length;
+    for (const { url, method } of this.#requests) {
+      if (method !== undefined || this.#known.has(url)) continue;
+      this.#known.add(url);
+      this.#wanted.push({ url, namedBy: this.#page, level: 1, isRequested: true });
+    }
+    for (; next < this.#wanted.length; next += 1) yield this.#wanted[next] as Wanted;
   }
 }
 

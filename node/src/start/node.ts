@@ -80,6 +80,7 @@ import { crawlsReport } from "./operator-settings/crawls-report.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
 import { createInnerConnections, createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
 import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
+import { modeOfReaders } from "./replay-hosts.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { memberStatus } from "./role.ts";
 import { createLogins, displayAddress, lockComponent, type Node, tokenReporter } from "./running-node.ts";
@@ -307,7 +308,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const comparisons = new Comparisons({
     config,
     services,
-    openReplay: () => openReplaySource(routes),
+    openReplay: () => openReplaySource(routes, (isPublic) => modeOfReaders(loaded, isPublic)),
     browsers,
     isCrawling: async () =>
       (await crawls.service.all()).some(({ state, obstacle }) => state === "running" || obstacle?.kind === "browser"),
@@ -332,9 +333,13 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   });
   const missingFetches = new MissingFetches({
     ...intake,
-    missingResources: services.missingResources,
+    missingResources: comparisons.missingResources,
     withdrawnPages: services.withdrawnPages,
-    fetched: (page) => comparisons.compare(page),
+    checkAgain: (page, signal) => comparisons.checkAgain(page, signal),
+    exclusionsOf: async (page) => {
+      const name = (await comparisons.of(page))?.crawl;
+      return (await crawls.service.all()).find(({ settings }) => settings.name === name)?.settings.exclude ?? [];
+    },
     ofTrustedPeers: search.ofTrustedPeers,
     nowMs: () => Date.now(),
   });
@@ -543,6 +548,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       restores: buckets.restores,
       copies,
       coverage: coverage.checks,
+      quality: { comparisons, missingFetches },
       free: (...call) => sync.keeping.free(...call),
       verify: (signal) => verifyAll(services.stored, signal),
       freed: async (signal) => freedRows(await sync.keeping.freed(signal)),

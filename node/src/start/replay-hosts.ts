@@ -6,8 +6,9 @@ import { siteOf } from "../collect/crawl/scope/scope.ts";
 import { archivedSitesProblem } from "../contract/archived-sites-check.ts";
 import type { NodeConfig } from "../contract/config-schema.ts";
 import { pathPrefixOf } from "../contract/public-url.ts";
-import { replayHostProblem } from "../contract/replay-mode.ts";
-import { SiteHosts } from "../web/requests/site-request.ts";
+import { type ReplayMode, replayHostProblem } from "../contract/replay-mode.ts";
+import type { LoadedConfig } from "../platform/config/config.ts";
+import { isLocalHost, SiteHosts } from "../web/requests/site-request.ts";
 
 type Settings = Pick<NodeConfig, "archivedSites" | "replayHost" | "publicUrl">;
 
@@ -22,6 +23,13 @@ export function configuredHosts(config: Settings): SiteHosts {
     isHostUsed ? { url: replayHost, archive: publicUrl } : undefined,
     [ofSites, ofHost].filter((problem) => problem !== undefined),
   );
+}
+
+/** A standalone archive that has no address for others is read on its own machine, where sites have hosts. */
+export function modeOfReaders({ config, embedded }: LoadedConfig, isPublic: boolean): ReplayMode {
+  const { publicUrl, listen } = config;
+  const isLocal = embedded && publicUrl === undefined && isLocalHost(listen.web ?? "localhost");
+  return isLocal ? "SiteHosts" : configuredHosts(config).modeOf(isPublic);
 }
 
 /** Site hosts show private collections too, so their scripts must not be able to set cookies for the archive. */

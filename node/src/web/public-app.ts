@@ -31,11 +31,12 @@ import { syncRoutes } from "./features/federation/sync.ts";
 import type { SyncRoutesOptions } from "./features/federation/sync-options.ts";
 import { tunnelRoutes } from "./features/federation/tunnel.ts";
 import { type WithdrawalRequestRoutesOptions, withdrawalRequestRoutes } from "./features/federation/withdrawals.ts";
+import { flashPlayerRoutes } from "./features/flash/routes.ts";
 import { healthRoutes } from "./features/health/api.ts";
 import { mementoRoutes } from "./features/memento/api.ts";
 import { waybackAvailableRoutes } from "./features/memento/wayback-api.ts";
 import { ON_REPLICA, type PrimaryServices } from "./features/primary-services.ts";
-import { CAPTURE_PATH, captureRoutes, TICKET_PATH } from "./features/replay/api.ts";
+import { CAPTURE_PATH, type CaptureRoutesOptions, captureRoutes, TICKET_PATH } from "./features/replay/api.ts";
 import { memberRoutes } from "./features/replicas/api.ts";
 import { type CommandRoutesOptions, commandRoutes } from "./features/replicas/commands-api.ts";
 import { type MemberCheck, requireProofWithMirrors } from "./features/replicas/member-check.ts";
@@ -212,7 +213,9 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
 }
 
 /** Serves only archived content, on an origin that shares nothing with the API. */
-export async function createReplayApp(options: PublicAppOptions): Promise<FastifyInstance> {
+export async function createReplayApp(
+  options: PublicAppOptions & Pick<CaptureRoutesOptions, "onLookup">,
+): Promise<FastifyInstance> {
   // Links stay on the separate host of this listener.
   const app = createApp({ ...options, publicUrl: undefined, pathPrefix: pathPrefixOf(options.publicUrl) });
   enforceRoles(app, options);
@@ -222,8 +225,9 @@ export async function createReplayApp(options: PublicAppOptions): Promise<Fastif
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);
-  await app.register(captureRoutes, captures);
+  await app.register(captureRoutes, { ...captures, onLookup: options.onLookup });
   await app.register(mementoRoutes, captures);
+  await app.register(flashPlayerRoutes);
   refuseOtherMethods();
   return app;
 }
@@ -245,6 +249,7 @@ async function limitedRoutes(app: FastifyInstance, options: PublicAppOptions): P
   const people = { ...captureOptions(options), sites };
   await app.register(captureRoutes, people);
   await app.register(mementoRoutes, people);
+  await app.register(flashPlayerRoutes);
   await app.register(waybackAvailableRoutes, people);
   if (options.leafSearch !== undefined) {
     // Peers get only local captures, never those of other peers.

@@ -7,6 +7,7 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import type { FastifyInstance } from "fastify";
 import { OPEN_PATH } from "../contract/site-host.ts";
 import { type AppOptions, createApp } from "./app.ts";
+import { flashPlayerRoutes } from "./features/flash/routes.ts";
 import { siteCallers } from "./features/sites/access-routes.ts";
 import { siteProbeRoutes } from "./features/sites/probe-routes.ts";
 import { type SiteRoutesOptions, siteRoutes } from "./features/sites/routes.ts";
@@ -42,6 +43,7 @@ export async function createSites(
   enforceRoles(sites);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);
+  await sites.register(flashPlayerRoutes);
   await sites.register(siteRoutes, captures);
   await sites.ready();
   return {

@@ -89,6 +89,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // There is no report until the copies have been counted.
     `[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/copies/report"\nchecks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "503"]\n`,
     // No schema can describe a valid date. The other operations with dates get generated ones: see `refusing`.
+    '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/check"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     // The node would crawl the generated hosts. `test/node/campaigns/api.test.ts` tests it.
     '[[operations]]\ninclude-name = "POST /api/v1/campaigns"\nenabled = false\n',
@@ -126,6 +127,7 @@ test("documents every path, with problem responses for errors", async () => {
     "/api/v1/campaigns/{name}/sites.csv",
     "/api/v1/campaigns/{name}/terms",
     "/api/v1/collections",
+    "/api/v1/collections/{collection}/check",
     "/api/v1/collections/{collection}/checks",
     "/api/v1/collections/{collection}/copies",
     "/api/v1/collections/{collection}/copies/files",

@@ -1,8 +1,16 @@
 /** The interface for finding what an archived page needs and the archive lacks. It is a part of `archive.ts`. */
 import type { View } from "./view.ts";
 
-export interface MissingResource {
+/** A request of a replayed page that found no capture, or only a failure of the server. */
+export interface FailedRequest {
   readonly url: string;
+  /** Absent: `GET` or `HEAD`. */
+  readonly method?: string;
+}
+
+export interface MissingResource extends FailedRequest {
+  /** The source of the page does not reference it: it was requested when the page ran in a browser. */
+  readonly isRequested?: true;
   /** The page, style or frame that references it. */
   readonly namedBy: string;
   /** The status of its capture, if that is an error or has no content; absent: there is no capture to show. */
@@ -30,10 +38,13 @@ export interface PageResources {
 }
 
 export interface MissingResourceService {
-  /** Checks the capture nearest to `timestamp`; `undefined` if the page itself is not held. */
+  /**
+   * Checks the capture nearest to `timestamp`; `undefined` if the page itself is not held. `requests` are looked up in
+   * addition to what the page references.
+   */
   of(
     view: View,
-    page: { readonly url: string; readonly timestamp: string },
+    page: { readonly url: string; readonly timestamp: string; readonly requests?: readonly FailedRequest[] },
     signal: AbortSignal,
   ): Promise<PageResources | undefined>;
 }

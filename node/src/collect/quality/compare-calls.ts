@@ -1,28 +1,32 @@
 /** Calls and results of the comparison thread. They are plain data, because they are sent between threads. */
+import type { ReplayMode } from "../../contract/replay-mode.ts";
 import type { BrowserPod } from "../../platform/config/env.ts";
 
-export interface ComparedPage {
-  /** On the host of the archived site: `http://20240506070809---town-example.localhost/`. */
+export interface ShownPage {
+  /** Where the listener of the check shows it: `http://20240506070809---town-example.localhost/`. */
   readonly shownAt: string;
-  /** PNG. */
-  readonly picture: Uint8Array;
-  /** The record of the rendered text, as stored. */
-  readonly text: string;
+  readonly mode: ReplayMode;
+  /** Also tries the controls that were tried on other pages of the site. */
+  readonly isThorough: boolean;
+}
+
+export interface ComparedPage extends ShownPage {
+  /** The crawl's screenshot (PNG) and its record of the rendered text, as stored. */
+  readonly recorded: { readonly picture: Uint8Array; readonly text: string } | undefined;
   /** Where the browser runs, if the operator has started pods for that. */
   readonly pod: BrowserPod | undefined;
 }
 
-export interface Difference {
-  /** 0: identical, 1: completely different; absent if the recorded screenshot cannot be read. */
-  readonly picture: number | undefined;
-  readonly text: number;
+export interface Compared {
+  /** 0: identical, 1: completely different; `picture` is absent if the recorded screenshot cannot be read. */
+  readonly difference: { readonly picture: number | undefined; readonly text: number } | undefined;
   /** JPEG of the replayed page. */
   readonly preview: Uint8Array;
 }
 
 // A type, not an interface: it must fit the index signature of the calls.
 export type CompareCalls = {
-  readonly compare: (page: ComparedPage) => Promise<Difference>;
+  readonly compare: (page: ComparedPage) => Promise<Compared>;
   /** Closes the browser. */
   readonly end: () => Promise<void>;
 };

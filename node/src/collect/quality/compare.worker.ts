@@ -49,7 +49,7 @@ useTemporaryFolder(folder);
 const browser = new ReplayBrowser(handler);
 
 const calls: CompareCalls = {
-  compare: async ({ shownAt, picture, text, pod }) => {
+  compare: async ({ recorded, pod, ...shown }) => {
     // In Kubernetes, its pod may have to start first.
     await browser.start(pod).catch(async (error: unknown) => {
       await browser.close();
@@ -60,10 +60,12 @@ const calls: CompareCalls = {
       throw new Error(`the page did not render within ${PAGE_MS / 1_000} s`);
     });
     try {
-      const replayed = await Promise.race([browser.show(shownAt), tooLate]);
+      const replayed = await Promise.race([browser.show(shown), tooLate]);
       return {
-        picture: screenshotDifference(picture, replayed.picture),
-        text: textDifference(plainText(text), replayed.text),
+        difference: recorded && {
+          picture: screenshotDifference(recorded.picture, replayed.picture),
+          text: textDifference(plainText(recorded.text), replayed.text),
+        },
         preview: replayed.preview,
       };
     } catch (error) {

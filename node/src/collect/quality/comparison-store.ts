@@ -1,7 +1,9 @@
-/** Stores comparison results: one line each in a file, and a small screenshot of the replayed page. */
+/** Stores comparison results: one line each in a file, and beside it the screenshot and failed requests of the replayed page. */
 import { createHash } from "node:crypto";
 import { appendFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { FailedRequest } from "../../archive/services/missing-resources.ts";
+import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
@@ -10,7 +12,23 @@ export interface CheckedPage extends PageRef {
   readonly crawl?: string | undefined;
 }
 
+export interface WaitingPage extends CheckedPage {
+  /** A user asked for the check: it is opened in a browser even without a screenshot, and all its controls are tried. */
+  readonly isThorough?: boolean;
+}
+
+/** What was seen of a page in the browser. */
+export interface Observed {
+  /** JPEG. */
+  readonly preview?: Uint8Array | undefined;
+  readonly requests?: readonly FailedRequest[];
+}
+
 export interface Comparison extends CheckedPage {
+  /** How the page was replayed; absent if it was not opened in a browser. */
+  readonly mode?: ReplayMode | undefined;
+  /** Those of the missing resources that only its scripts requested. */
+  readonly requested?: number | undefined;
   /** 0: identical, 1: completely different; absent if no screenshot was recorded or the page could not be compared. */
   readonly difference?: { readonly picture?: number | undefined; readonly text: number } | undefined;
   /** Why it could not be compared. */
@@ -42,14 +60,21 @@ export class ComparisonStore {
 
   /** JPEG of the replayed page. */
   async preview(page: PageRef): Promise<Buffer | undefined> {
-    return readFile(this.#previewFile(pageKey(page))).catch(() => undefined);
+    return readFile(this.#file(pageKey(page), "jpg")).catch(() => undefined);
   }
 
-  async add(comparison: Comparison, preview: Uint8Array | undefined): Promise<void> {
+  async requests(page: PageRef): Promise<readonly FailedRequest[]> {
+    const text = await readIfExists(this.#file(pageKey(page), "json"));
+    return text === undefined ? [] : (JSON.parse(text) as readonly FailedRequest[]);
+  }
+
+  async add(comparison: Comparison, { preview, requests = [] }: Observed = {}): Promise<void> {
     const entries = await this.#entries();
     const key = pageKey(comparison);
-    if (preview === undefined) await rm(this.#previewFile(key), { force: true });
-    else await writeFile(this.#previewFile(key), preview);
+    if (preview === undefined) await rm(this.#file(key, "jpg"), { force: true });
+    else await writeFile(this.#file(key, "jpg"), preview);
+    if (requests.length === 0) await rm(this.#file(key, "json"), { force: true });
+    else await writeDurably(this.#file(key, "json"), JSON.stringify(requests));
     entries.delete(key);
     entries.set(key, comparison);
     await appendFile(this.#list, `${JSON.stringify(comparison)}\n`);
@@ -66,15 +91,15 @@ export class ComparisonStore {
   }
 
   /** Saves the pages that were still queued when the node stopped. */
-  async keepWaiting(pages: readonly CheckedPage[]): Promise<void> {
+  async keepWaiting(pages: readonly WaitingPage[]): Promise<void> {
     await mkdir(this.#folder, { recursive: true });
     await writeDurably(this.#waiting, JSON.stringify(pages));
   }
 
-  async takeWaiting(): Promise<readonly CheckedPage[]> {
+  async takeWaiting(): Promise<readonly WaitingPage[]> {
     const text = await readIfExists(this.#waiting);
     await rm(this.#waiting, { force: true });
-    return text === undefined ? [] : (JSON.parse(text) as readonly CheckedPage[]);
+    return text === undefined ? [] : (JSON.parse(text) as readonly WaitingPage[]);
   }
 
   get #waiting(): string {
@@ -85,13 +110,13 @@ export class ComparisonStore {
     return join(this.#folder, "comparisons.ndjson");
   }
 
-  #previewFile(key: string): string {
-    return join(this.#folder, `${createHash("sha256").update(key).digest("hex")}.jpg`);
+  #file(key: string, extension: "jpg" | "json"): string {
+    return join(this.#folder, `${createHash("sha256").update(key).digest("hex")}.${extension}`);
   }
 
   async #remove(entries: Map<string, Comparison>, key: string): Promise<void> {
     entries.delete(key);
-    await rm(this.#previewFile(key), { force: true });
+    for (const extension of ["jpg", "json"] as const) await rm(this.#file(key, extension), { force: true });
   }
 
   #entries(): Promise<Map<string, Comparison>> {

@@ -1,6 +1,6 @@
 /**
- * Checks crawled pages one at a time while no crawl runs: their missing resources and, for browser crawls, how the
- * replayed page differs from the recorded screenshot and text.
+ * Checks crawled pages one at a time while no crawl runs: their missing resources and, for browser crawls, which requests
+ * of the replayed page fail and how it differs from the recorded screenshot and text.
  */
 
 import { mkdir, rm } from "node:fs/promises";
@@ -14,11 +14,11 @@ import type {
   ListedCapture,
   RawCaptureService,
 } from "../../archive/archive.ts";
-import type { MissingResourceService } from "../../archive/services/missing-resources.ts";
+import type { FailedRequest, MissingResourceService } from "../../archive/services/missing-resources.ts";
 import type { View } from "../../archive/services/view.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
-import { siteOrigin } from "../../contract/site-host.ts";
+import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -26,7 +26,8 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
-import { type CheckedPage, type Comparison, ComparisonStore } from "./comparison-store.ts";
+import { type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
+import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
 export type { Comparison };
@@ -39,15 +40,24 @@ export interface ComparisonService {
   held<P extends { readonly page: PageRef }>(pages: readonly P[], signal: AbortSignal): Promise<readonly P[]>;
   /** The crawl's screenshot (PNG) and the replayed page (JPEG). */
   pictures(page: PageRef, signal: AbortSignal): Promise<Partial<Record<"recorded" | "replayed", Buffer>>>;
-  /** Moves a page to the front of the queue. */
+  /** What pages reference, and what they requested when they were last opened in the browser. */
+  readonly missingResources: MissingResourceService;
+  /** Moves a page to the front of the queue. It is opened in the browser even if its crawl used none. */
   compare(page: PageRef): Promise<void>;
   isWaiting(page: PageRef): boolean;
 }
 
 /** Serves only the archived sites of one collection to the comparison browser. */
 export interface OpenReplay extends ReplaySource, AsyncDisposable {
-  /** Which collection the browser may see. */
-  readonly show: (collection: string) => void;
+  /**
+   * Lets the browser see the collection of this page only, and reports its lookups until the next call.
+   *
+   * @returns the mode that readers get for the page, and its address in that mode
+   */
+  readonly show: (
+    page: PageRef,
+    observe: (lookup: Lookup) => void,
+  ) => { readonly mode: ReplayMode; readonly shownAt: string };
 }
 
 export interface ComparisonsParts {
@@ -70,6 +80,7 @@ const CRAWL_FILE_NAME = /^(.+)-\d{17}\.warc\.gz$/;
 const PAUSE_MS = 20;
 const MAX_WAITING = 10_000;
 const BUSY_MS = 5_000;
+const POLL_MS = 200;
 /** Maximum time between a page and its screenshot. Other screenshots of the page belong to other crawls. */
 const MAX_SCREENSHOT_DELAY_SECONDS = 10 * 60;
 /** Includes starting the browser. The thread has its own shorter limits. */
@@ -90,9 +101,23 @@ interface CrawledFile {
 
 interface ComparingParts {
   readonly thread: WorkerCalls<CompareCalls>;
-  readonly port: number;
+  readonly replay: OpenReplay;
   readonly browser: () => BrowserPermit | undefined;
 }
+
+interface Opening {
+  readonly page: PageRef;
+  readonly picture: Buffer | undefined;
+  readonly isThorough: boolean;
+  readonly permit: BrowserPermit;
+}
+
+interface Opened extends Pick<Comparison, "mode" | "difference" | "trouble"> {
+  readonly preview?: Uint8Array;
+  readonly requests: readonly FailedRequest[];
+}
+
+const NOT_OPENED: Opened = { requests: [] };
 
 export class Comparisons implements ComparisonService, Component {
   readonly name = "comparisons";
@@ -100,7 +125,7 @@ export class Comparisons implements ComparisonService, Component {
   readonly #store: ComparisonStore;
   readonly #lifetime = new AbortController();
   /** By key, in queue order. */
-  #waiting = new Map<string, CheckedPage>();
+  #waiting = new Map<string, WaitingPage>();
   #working: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -164,9 +189,40 @@ export class Comparisons implements ComparisonService, Component {
     return { ...(recorded && { recorded }), ...(replayed && { replayed }) };
   }
 
+  readonly missingResources: MissingResourceService = {
+    of: async (view, page, signal) => {
+      const { captureLists, missingResources } = this.#parts.services;
+      const held = await captureLists.best(view, page.url, page.timestamp, signal);
+      const requests = held ? await this.#store.requests({ ...held, collection: view.name }) : [];
+      const found = await missingResources.of(view, { ...page, requests }, signal);
+      return found && { ...found, isCut: found.isCut || requests.length >= MAX_FAILED_REQUESTS };
+    },
+  };
+
   async compare(page: PageRef): Promise<void> {
-    const before = await this.#store.of(page);
-    this.#waiting = new Map([[pageKey(page), { ...page, crawl: before?.crawl }], ...this.#waiting]);
+    await this.#queueFirst(page, true);
+  }
+
+  /**
+   * Repeats the check of a page whose resources have changed. If it runs in the browser, this waits for it as long as
+   * it makes progress, since scripts that were missing may request more.
+   */
+  async checkAgain(page: PageRef, signal: AbortSignal): Promise<void> {
+    const wasOpened = (await this.#store.of(page))?.mode !== undefined;
+    await this.#queueFirst(page, wasOpened);
+    const endMs = performance.now() + PAGE_MS;
+    while (wasOpened && this.isWaiting(page) && performance.now() < endMs && !(await this.#parts.isCrawling())) {
+      await delay(POLL_MS, undefined, { signal });
+    }
+  }
+
+  async #queueFirst({ collection, url, timestamp }: PageRef, isThorough: boolean): Promise<void> {
+    const page = { collection, url, timestamp };
+    const waiting = this.#waiting.get(pageKey(page));
+    const crawl = (await this.#store.of(page))?.crawl ?? waiting?.crawl;
+    const first = { ...page, crawl, isThorough: isThorough || waiting?.isThorough === true };
+    this.#waiting.delete(pageKey(page));
+    this.#waiting = new Map([[pageKey(page), first], ...this.#waiting]);
     this.#workSoon(0);
   }
 
@@ -203,7 +259,7 @@ export class Comparisons implements ComparisonService, Component {
   async #work(): Promise<void> {
     const { config, openReplay, isCrawling, browsers } = this.#parts;
     if (await isCrawling()) return browsers.setWaiting("comparisons", []);
-    // Only pages with a screenshot need a browser, for which a pod may have to be started.
+    // Not all pages need a browser, for which a pod may have to be started.
     let permit: BrowserPermit | undefined;
     const browser = (): BrowserPermit | undefined => {
       permit ??= browsers.tryAcquire("background");
@@ -226,55 +282,63 @@ export class Comparisons implements ComparisonService, Component {
     try {
       for (let page = this.#next(); page !== undefined; page = this.#next()) {
         if (await isCrawling()) return;
-        replay.show(page.collection);
-        if (!(await this.#comparePage(page, { thread, port, browser }))) return;
+        if (!(await this.#comparePage(page, { thread, replay, browser }))) return;
         browsers.setWaiting("comparisons", []);
-        this.#waiting.delete(pageKey(page));
+        // It may have been queued again meanwhile.
+        if (this.#waiting.get(pageKey(page)) === page) this.#waiting.delete(pageKey(page));
         await delay(PAUSE_MS, undefined, { signal: this.#lifetime.signal });
       }
     } finally {
-      // Pages without a screenshot need no browser.
       const hasBegun = (await thread.usage()) !== undefined;
       if (hasBegun) await thread.call("end", undefined as never, AbortSignal.timeout(PAGE_MS)).catch(() => undefined);
       await thread.close();
     }
   }
 
-  #next(): CheckedPage | undefined {
+  #next(): WaitingPage | undefined {
     const [next] = this.#waiting.values();
     return next;
   }
 
   /** @returns false if the page has to wait for a browser */
-  async #comparePage(page: CheckedPage, { thread, port, browser }: ComparingParts): Promise<boolean> {
+  async #comparePage({ isThorough = false, ...page }: WaitingPage, parts: ComparingParts): Promise<boolean> {
     const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(PAGE_MS)]);
-    let about = { ...page, missing: 0, comparedAt: new Date().toISOString() };
+    const { missingResources } = this.#parts.services;
+    const about = { ...page, missing: 0, comparedAt: new Date().toISOString() };
     try {
-      const found = await this.#parts.services.missingResources.of(viewOf(page.collection), page, signal);
-      if (found === undefined) return true;
-      about = { ...about, missing: found.missing.length };
       const picture = await this.#recorded(page, "view", signal);
-      if (picture === undefined) {
-        await this.#store.add(about, undefined);
-        return true;
-      }
-      const permit = browser();
-      if (permit === undefined) return false;
-      const shownAt = addressOf(page, port);
-      if (shownAt === undefined) throw new Error("the host name of the archived site is too long");
-      const text = (await this.#recorded(page, "text", signal))?.toString() ?? "";
-      const { preview, ...difference } = await thread.call(
-        "compare",
-        { shownAt, picture, text, pod: permit.pod },
-        signal,
-      );
-      await this.#store.add({ ...about, difference }, preview);
+      const needsBrowser = picture !== undefined || isThorough;
+      const permit = needsBrowser ? parts.browser() : undefined;
+      if (needsBrowser && permit === undefined) return false;
+      const { preview, requests, ...seen } =
+        permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
+      const found = await missingResources.of(viewOf(page.collection), { ...page, requests }, signal);
+      if (found === undefined) return true;
+      const requested = permit && found.missing.filter(({ isRequested }) => isRequested).length;
+      await this.#store.add({ ...about, ...seen, missing: found.missing.length, requested }, { preview, requests });
     } catch (error) {
       this.#lifetime.signal.throwIfAborted();
-      const trouble = messageOf(error);
-      await this.#store.add({ ...about, trouble }, undefined);
+      await this.#store.add({ ...about, trouble: messageOf(error) });
     }
     return true;
+  }
+
+  /** The failed requests are also returned for a page that does not render: they may be the reason. */
+  async #open(
+    { page, picture, isThorough, permit }: Opening,
+    { thread, replay }: ComparingParts,
+    signal: AbortSignal,
+  ): Promise<Opened> {
+    const failed = new FailedRequests();
+    const { mode, shownAt } = replay.show(page, failed.observe);
+    const recorded = picture && { picture, text: (await this.#recorded(page, "text", signal))?.toString() ?? "" };
+    try {
+      const compared = await thread.call("compare", { shownAt, mode, isThorough, recorded, pod: permit.pod }, signal);
+      return { ...compared, mode, requests: failed.all };
+    } catch (error) {
+      this.#lifetime.signal.throwIfAborted();
+      return { trouble: messageOf(error), mode, requests: failed.all };
+    }
   }
 
   /** What a crawl with a browser recorded of a page. */
@@ -305,14 +369,6 @@ async function* pagesIn(
     const capturedAt = repeated.get(shown);
     if (capturedAt !== undefined) yield { url: shown, timestamp: capturedAt };
   }
-}
-
-function addressOf({ collection, timestamp, url }: PageRef, port: number): string | undefined {
-  const { origin, pathname, search } = new URL(url);
-  const domain = `localhost:${port}`;
-  const space = { scheme: "http:", domain, archive: `http://${domain}`, pathPrefix: "" } as const;
-  const shown = siteOrigin(space, { collection, timestamp, origin });
-  return shown && shown + pathname + search;
 }
 
 const viewOf = (collection: string): View => ({ name: collection, collections: [collection], audience: undefined });

@@ -71,8 +71,10 @@ export interface MissingFetchesParts {
     signal: AbortSignal,
   ) => Promise<RawCapture | undefined>;
   readonly intake: IntakeService;
-  /** Called when a page's missing resources may have been added. */
-  readonly fetched: (page: PageRef) => Promise<void>;
+  /** Called when missing resources of a page may have been added. Afterwards it may lack others. */
+  readonly checkAgain: (page: PageRef, signal: AbortSignal) => Promise<void>;
+  /** The exclusion patterns of the crawl that captured a page. */
+  readonly exclusionsOf: (page: PageRef) => Promise<readonly string[]>;
   readonly logger: Pick<Logger, "warn">;
   readonly nowMs: () => number;
 }
@@ -82,7 +84,7 @@ const MAX_RUNNING = 4;
 const MAX_KEPT = 200;
 const LONGEST_MS = 15 * 60_000;
 const MAX_BYTES = 1024 ** 3;
-/** Fetched resources can reference more, such as fonts in style sheets. */
+/** Fetched resources can reference more, such as fonts in style sheets and the imports of modules. */
 const MAX_ROUNDS = 4;
 const CONCURRENT_PEER_REQUESTS = 8;
 
@@ -138,7 +140,6 @@ export class MissingFetches implements MissingFetchService, Component {
     const limit = AbortSignal.timeout(LONGEST_MS);
     try {
       await new Fetching(this.#parts, task).run(AbortSignal.any([this.#lifetime.signal, limit]));
-      await this.#parts.fetched(page);
     } catch (error) {
       running.error = limit.aborted
         ? `it took longer than ${LONGEST_MS / 60_000} minutes`
@@ -177,14 +178,20 @@ class Fetching {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    const {
+      page,
+      running: { resources },
+    } = this.#task;
     for (let round = 0; ; round += 1) {
-      const { resources } = this.#task.running;
-      const lacking = (await this.#findMissing(signal))?.missing ?? [];
+      // Other methods could change something on the site.
+      const lacking = (await this.#findMissing(signal))?.missing.filter(({ method }) => method === undefined) ?? [];
       for (const resource of lacking) this.#revokeFound(resource);
       const wanted = lacking.filter(({ url }) => !resources.has(url));
       if (wanted.length === 0 || round === MAX_ROUNDS) return;
       for (const resource of wanted) resources.set(resource.url, { ...resource, outcome: { kind: "waiting" } });
       await this.#fetchAll(wanted, signal);
+      const hasAdded = wanted.some(({ url }) => resources.get(url)?.outcome.kind === "found");
+      if (hasAdded) await this.#parts.checkAgain(page, signal);
     }
   }
 
@@ -207,8 +214,10 @@ class Fetching {
   /** Resources fetched before a failure are archived too. */
   async #fetchAll(wanted: readonly MissingResource[], signal: AbortSignal): Promise<void> {
     try {
+      const { urlMatcher } = await import("../../platform/config/url-patterns.ts");
+      const isExcluded = urlMatcher(await this.#parts.exclusionsOf(this.#task.page));
       const shown = wanted.filter(({ url }) => {
-        const reason = this.#hiddenBy(url);
+        const reason = isExcluded(url) ? "the crawl excludes it" : this.#hiddenBy(url);
         if (reason !== undefined) this.#settle(url, { kind: "not-found", reason });
         return reason === undefined;
       });

@@ -4,6 +4,7 @@ import type { BrowserPod } from "../../platform/config/env.ts";
 import { type OpenContext, openContext } from "../browser/browser-context.ts";
 import { behaveLikeReader } from "../browser/page-behaviour.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
+import type { ShownPage } from "./compare-calls.ts";
 
 export interface ReplayedPage {
   /** PNG of the viewport. */
@@ -41,12 +42,12 @@ export class ReplayBrowser {
     return (await this.#open).context;
   }
 
-  /** @param url - on the host of the archived site. @throws as `start`; whatever the browser throws */
-  async show(url: string): Promise<ReplayedPage> {
+  /** @throws as `start`; whatever the browser throws */
+  async show(shown: ShownPage): Promise<ReplayedPage> {
     const context = await this.start();
     const page = await context.newPage();
     try {
-      return await read(page, url);
+      return await read(page, shown);
     } finally {
       await Promise.all(context.pages().map((open) => open.close()));
     }
@@ -61,10 +62,10 @@ export class ReplayBrowser {
   }
 }
 
-async function read(page: Page, url: string): Promise<ReplayedPage> {
+async function read(page: Page, { shownAt, mode }: ShownPage): Promise<ReplayedPage> {
   // The first page of a host starts its service worker, and loads itself again.
-  await page.goto(url, { waitUntil: "commit", timeout: TIMES_MS.start });
-  await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
+  await page.goto(shownAt, { waitUntil: "commit", timeout: TIMES_MS.start });
+  if (mode !== "Rewriting") await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
   const waitForState = (state: "load" | "networkidle", timeout: number) =>
     page.waitForLoadState(state, { timeout }).catch(() => undefined);
   await waitForState("load", TIMES_MS.load);

@@ -9,6 +9,8 @@
 const isWorker = typeof document === "undefined";
 const archiveOrigin = page.archiveOrigin ?? new URL(document.baseURI).origin;
 const ownPath = `${page.pathPrefix}/${page.collection}/`;
+/** The archive's own files (`contract/flash-player.ts`). */
+const FLASH_PLAYER = /\/\.archivestream\/ruffle\/[\w.]+$/;
 const FETCHES_NOTHING = /^(?:#|data:|blob:|javascript:|about:|$)/i;
 /** @param {string} text */
 const asPattern = (text) => text.replace(/[^\w/]/g, "\\$&");
@@ -132,5 +134,7 @@ const archived = (address, purpose, base) => {
   if (FETCHES_NOTHING.test(String(address).trimStart())) return address;
   const url = originalUrl(address, base);
   if (url?.protocol !== "http:" && url?.protocol !== "https:") return address;
+  const ofPlayer = FLASH_PLAYER.exec(url.pathname);
+  if (ofPlayer !== null) return archiveOrigin + page.pathPrefix + ofPlayer[0];
   return `${archiveOrigin}${ownPath}${page.timestamp}${purpose}_/${url.href}`;
 };

@@ -5,8 +5,8 @@ import { type BodyKind, rewriteBody } from "./rewrite.ts";
 const PLACE = { collection: "main", timestamp: "20200102030405", url: "http://example.org/a/b.html" };
 const PREFIX = "/main/20200102030405";
 
-/** Without the element that the archive inserts. */
-const OWN = /<script data-page=.*?\]\]><\/script>/s;
+/** Without the elements that the archive inserts. */
+const OWN = /(?:<script data-page=.*?\]\]><\/script>)+/s;
 
 function rewritten(text: string | Uint8Array, contentType = "text/html; charset=utf-8", kind: BodyKind = "page") {
   const bytes = typeof text === "string" ? Buffer.from(text) : text;

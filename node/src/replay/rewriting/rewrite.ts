@@ -6,6 +6,7 @@ import iconv from "iconv-lite";
 import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
+import { flashMarkup } from "../flash/flash-markup.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
@@ -78,7 +79,7 @@ function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode
   return {
     addresses,
     decode,
-    first: body.kind === "page" ? firstMarkup(body) : "",
+    first: body.kind === "page" ? firstMarkup(body) + flashOf(body, body.place.pathPrefix) : "",
     firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup({ place: body.place, purpose: "if" }) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
@@ -87,7 +88,8 @@ function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode
 }
 
 /** URLs of scripts, styles and images stay unchanged, because the service worker intercepts requests to any host. */
-function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decode: Decode): MarkupRules {
+function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupRules {
+  const { place, cookies = [] } = body;
   const addresses = site.space.isShared
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
@@ -95,12 +97,16 @@ function siteRules({ place, cookies = [] }: BodyToRewrite, site: SiteView, decod
   return {
     addresses,
     decode,
-    first,
+    first: first + flashOf(body),
     firstWithin: () => first,
     firstSandboxed: policyMarkup(site.space),
     changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
   };
+}
+
+function flashOf({ kind, bytes, place: { timestamp } }: BodyToRewrite, pathPrefix = ""): string {
+  return kind === "page" ? flashMarkup({ source: latin1(bytes), timestamp, pathPrefix }) : "";
 }
 
 /** A script without a declared character set uses that of the page. */

@@ -49,6 +49,7 @@ import {
   type InvitationResults,
 } from "./invitation-commands.ts";
 import { MIRROR_COMMANDS, MIRROR_SCHEMAS, type MirrorContext, type MirrorResults } from "./mirror-commands.ts";
+import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
 
 export interface Elsewhere {
@@ -62,6 +63,7 @@ export interface CommandContext
     CollectionContext,
     CopyContext,
     CoverageContext,
+    QualityContext,
     FederationContext,
     InvitationContext,
     MirrorContext {
@@ -168,6 +170,7 @@ export const COMMAND_SCHEMAS = {
   ...COLLECTION_SCHEMAS,
   ...COPY_SCHEMAS,
   ...COVERAGE_SCHEMAS,
+  ...QUALITY_SCHEMAS,
 } as const satisfies Readonly<Record<string, TSchema>>;
 
 export type CommandName = keyof typeof COMMAND_SCHEMAS;
@@ -178,6 +181,7 @@ export interface CommandResults
     CollectionResults,
     CopyResults,
     CoverageResults,
+    QualityResults,
     FederationResults,
     InvitationResults,
     MirrorResults {
@@ -263,6 +267,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...COLLECTION_COMMANDS,
   ...COPY_COMMANDS,
   ...COVERAGE_COMMANDS,
+  ...QUALITY_COMMANDS,
 };
 
 /** They change nothing. */
@@ -296,6 +301,8 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "coverage-status",
   "coverage-sites",
   "coverage-remove",
+  "check-start",
+  "check-status",
 ]);
 
 /** @throws {ControlError} */

@@ -12,6 +12,7 @@ import { IDENTITY_COMMANDS } from "./identity-commands.ts";
 import { INVITATION_COMMANDS } from "./invitation-commands.ts";
 import { MIRROR_COMMANDS } from "./mirror-commands.ts";
 import { PEER_COMMANDS } from "./peer-commands.ts";
+import { QUALITY_COMMANDS } from "./quality-commands.ts";
 import { RELAY_COMMANDS } from "./relay-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
 import { TOKEN_COMMANDS } from "./token-commands.ts";
@@ -20,6 +21,7 @@ export const COMMANDS = {
   ...SERVE_COMMANDS,
   ...CRAWL_COMMANDS,
   ...CAMPAIGN_COMMANDS,
+  ...QUALITY_COMMANDS,
   ...COVERAGE_COMMANDS,
   ...BACKUP_COMMANDS,
   ...IDENTITY_COMMANDS,

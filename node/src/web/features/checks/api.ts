@@ -5,6 +5,7 @@ import type { ComparisonService } from "../../../collect/quality/comparisons.ts"
 import type { ReviewService } from "../../../collect/quality/reviews.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { CollectionName, ProblemReplies } from "../../responses/schemas.ts";
+import { ReplayModeSchema } from "./missing-api.ts";
 
 export interface CheckRoutesOptions {
   readonly comparisons: ComparisonService;
@@ -27,6 +28,10 @@ const Reply = Type.Object({
       timestamp: Type.String({ description: "When it was captured, 14 digits" }),
       crawl: Type.Optional(Type.String()),
       missing: Type.Integer({ minimum: 0, description: "Resources that the collection lacks" }),
+      requested: Type.Optional(
+        Type.Integer({ minimum: 0, description: "Those of them that only its scripts request" }),
+      ),
+      replay_mode: Type.Optional(ReplayModeSchema),
       picture_difference: Type.Optional(Share),
       text_difference: Type.Optional(Share),
       trouble: Type.Optional(Type.String({ description: "Why the page could not be compared" })),
@@ -48,7 +53,7 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
       schema: {
         summary: "Check results of crawled pages",
         description:
-          "Each page is checked once its crawl is over. `…/missing` lists the resources. A response has at most 1,000 pages.",
+          "Each page is checked once its crawl is over. `…/check` lists the resources. A response has at most 1,000 pages.",
         security: [{ token: [] }],
         params: Type.Object({ collection: CollectionName }),
         querystring: Query,
@@ -67,6 +72,7 @@ export const checkRoutes: FastifyPluginAsyncTypebox<CheckRoutesOptions> = async 
           url,
           timestamp,
           missing,
+          ...(check.mode !== undefined && { replay_mode: check.mode, requested: check.requested ?? 0 }),
           ...(check.crawl !== undefined && { crawl: check.crawl }),
           ...(difference?.picture !== undefined && { picture_difference: difference.picture }),
           ...(difference !== undefined && { text_difference: difference.text }),

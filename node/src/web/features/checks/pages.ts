@@ -48,7 +48,7 @@ export function checkPage(page: CheckPage, language: Language): string {
 ${comparisonSection(page, language)}${reviewSection(page, language)}
 <section aria-labelledby="missing"><h2 id="missing">${t.missing}</h2>
 <p role="status" id="status">${summaryOf(page, language)}</p>
-<div id="live">${page.fetch && fetchedList(page.fetch, page, language)}${missingList(page, language)}${fetchForm(page, language)}
+<div id="live">${requestsSection(page, language)}${page.fetch && fetchedList(page.fetch, page, language)}${missingList(page, language)}${fetchForm(page, language)}
 ${substitutedSection(found, language)}</div></section>
 ${LIVE_SCRIPT}${unsavedInputGuard(language)}`;
   return pageOf({ language, title: `${t.title} ${url}`, main, query: "" });
@@ -69,7 +69,7 @@ function comparisonSection(page: CheckPage, language: Language): Html | undefine
   return html`<section aria-labelledby="comparison"><h2 id="comparison">${t.comparison}</h2>
 <p>${isComparing ? t.comparing : (difference ?? t.notComparedYet)}</p>
 <div class="pictures">${figure(pictures.recorded, t.recorded)}${figure(pictures.replayed, t.replayed)}</div>
-${formToken === undefined || isComparing ? undefined : again}</section>`;
+${formToken === undefined || isComparing || pictures.recorded === undefined ? undefined : again}</section>`;
 }
 
 /** @returns `undefined` when the page was not compared */
@@ -79,6 +79,18 @@ function differenceText(comparison: Comparison | undefined, language: Language):
   if (difference === undefined) return trouble === undefined ? undefined : t.comparisonFailed(inEnglish(trouble));
   const { picture, text } = difference;
   return picture === undefined ? t.textDiffers(text) : t.bothDiffer(picture, text);
+}
+
+/** Says whether the requests of scripts are included. Pages with a screenshot have the button in their comparison. */
+function requestsSection(page: CheckPage, language: Language): Html {
+  const t = TEXTS[language];
+  const { comparison, pictures, isComparing, formToken } = page;
+  if (isComparing) return html`<p data-running>${t.opening}</p>`;
+  const mode = comparison?.mode;
+  const form = html`<form method="post" action="/check/compare">${formTokenField(formToken ?? "")}${pageFields(page)}
+<p><button class="minor">${t.openInBrowser}</button></p></form>`;
+  const hasForm = formToken !== undefined && pictures.recorded === undefined;
+  return html`<p>${mode === undefined ? t.notOpened : t.opened(t.modes[mode])}</p>${hasForm ? form : undefined}`;
 }
 
 function reviewSection(page: CheckPage, language: Language): Html | undefined {
@@ -122,13 +134,14 @@ function summaryOf({ found, fetch }: CheckPage, language: Language): string {
 
 function missingList({ found, fetch }: CheckPage, language: Language): Html | undefined {
   const listed = new Set(fetch?.resources.map(({ url }) => url));
-  const others = found.missing.filter(({ url }) => !listed.has(url));
+  const others = found.missing.filter(({ url, method }) => method !== undefined || !listed.has(url));
   if (others.length === 0) return undefined;
-  const items = others.map(({ url, namedBy, status }) => {
+  const items = others.map(({ url, namedBy, status, method, isRequested }) => {
     const t = TEXTS[language];
     const recorded = status === undefined ? undefined : html`<span class="facts">${t.recordedAs(status)}</span>`;
     const by = namedBy === found.url ? undefined : html`<span class="facts">${t.referencedBy(namedBy)}</span>`;
-    return html`<li>${url}${recorded}${by}</li>`;
+    const how = isRequested && html`<span class="facts">${method === undefined ? t.requested : t.sent(method)}</span>`;
+    return html`<li>${url}${recorded}${by}${how}</li>`;
   });
   return html`<ul class="plain changes">${items}</ul>`;
 }
@@ -172,7 +185,7 @@ function fetchForm(page: CheckPage, language: Language): Html | undefined {
   const t = TEXTS[language];
   const { collection, found, fetch, formToken, isAdministrator } = page;
   const { url, timestamp, missing } = found;
-  if (missing.length === 0 || fetch?.isOver === false) return undefined;
+  if (missing.every(({ method }) => method !== undefined) || fetch?.isOver === false) return undefined;
   if (formToken === undefined) {
     return html`<p>${t.logIn(`/login?next=${encodeURIComponent(checkPath(collection, timestamp, url))}`)}</p>`;
   }
@@ -208,7 +221,7 @@ export function checksPage({ show, crawl, page, pages, others }: ChecksPage, lan
     const current = name === show ? new Html(' aria-current="true"') : undefined;
     return html`<li><a href="${checksPath(name, crawl)}"${current}>${t.filters[name]}</a></li>`;
   });
-  const columns = [t.page, t.difference, t.missing, t.review, t.capturedColumn];
+  const columns = [t.page, t.difference, t.missing, t.modeColumn, t.review, t.capturedColumn];
   const table = html`<div class="wide" tabindex="0" role="region" aria-label="${t.table}"><table class="list"><thead><tr>${columns.map((column) => html`<th scope="col">${column}</th>`)}</tr></thead>
 <tbody>${pages.map((checked) => checkedRow(checked, language))}</tbody></table></div>
 ${others === 0 ? undefined : html`<p><a rel="next" href="${checksPath(show, crawl)}&amp;page=${page + 1}">${t.more(others)}</a></p>`}`;
@@ -225,7 +238,7 @@ function checkedRow({ page, comparison, review }: CheckedPage, language: Languag
   const { number, date } = FORMATS[language];
   const { collection, timestamp, url } = page;
   const difference = differenceText(comparison, language) ?? t.notCompared;
-  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}</td><td>${comparison && number(comparison.missing)}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
+  return html`<tr><td class="url"><a href="${checkPath(collection, timestamp, url)}">${url}</a></td><td>${difference}</td><td>${comparison && number(comparison.missing)}</td><td>${comparison?.mode && t.modes[comparison.mode]}</td><td>${review && reviewText(review, language)}</td><td>${t.capturedIn(date(timestamp), collection)}</td></tr>`;
 }
 
 function reviewText({ verdict, note }: Review, language: Language): string {

@@ -68,7 +68,12 @@ export const checkPageRoutes: FastifyPluginAsyncTypebox<CheckPagesOptions> = asy
     async (request, reply) => {
       const { collection, ...page } = request.query;
       const view = access.view(callerOf(request), collection);
-      const found = await lookUpMissing(request, options, view, page);
+      const found = await lookUpMissing(
+        request,
+        { ...options, missingResources: comparisons.missingResources },
+        view,
+        page,
+      );
       if (found === undefined) throw new HttpProblem("not-found", "the page is not in this collection");
       const { url, timestamp } = found;
       const isWritable = access.isWritable(callerOf(request), collection);

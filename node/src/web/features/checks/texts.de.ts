@@ -40,8 +40,17 @@ export const de: typeof en = {
   complete: (resources) =>
     `Das Archiv enthält alles, was die Seite, ihre Stile und ihre Frames einbinden: ${count(resources, "Ressource", "Ressourcen")}.`,
   incomplete: (missing, resources) =>
-    `Nicht in der Sammlung: ${number(missing)} von ${count(resources, "Ressource", "Ressourcen")} der Seite, ihrer Stile und ihrer Frames.`,
+    `Nicht in der Sammlung: ${number(missing)} von ${count(resources, "Ressource", "Ressourcen")}, die die Seite braucht.`,
   truncated: "Sie bindet mehr Ressourcen ein, als geprüft wurden.",
+  opening: "Die Prüfung der Seite ist eingeplant.",
+  notOpened: "Die Seite wurde nicht im Browser geöffnet. Was ihre Skripte anfordern, ist daher nicht enthalten.",
+  opened: (mode) =>
+    `Die Seite wurde im Browser geöffnet, und ihre Bedienelemente wurden ausprobiert. Wiedergabemodus, wie für Lesende: ${mode}.`,
+  openInBrowser: "Im Browser prüfen",
+  modes: { SiteHosts: "Ein Host je Website", ReplayHost: "Ein gemeinsamer Host", Rewriting: "Umschreiben" },
+  requested: "Beim Ausführen der Seite angefordert",
+  sent: (method) =>
+    `Beim Ausführen der Seite mit ${method} angefordert. Wird nicht abgerufen, weil das die Website verändern könnte.`,
   referencedBy: (url) => `Eingebunden von ${url}`,
   recordedAs: (status) => `Mit Status ${status} aufgenommen`,
   substituted: "Ressourcen aus anderen Aufnahmen",
@@ -67,6 +76,7 @@ export const de: typeof en = {
   table: "Geprüfte Seiten",
   page: "Seite",
   difference: "Abweichung",
+  modeColumn: "Wiedergabemodus",
   capturedColumn: "Aufgenommen",
   capturedIn: (date, collection) => html`${date} in ${collection}`,
   notCompared: "Nicht verglichen",

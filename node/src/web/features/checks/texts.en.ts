@@ -40,8 +40,17 @@ export const en = {
   complete: (resources: number) =>
     `The archive has everything that the page, its styles and its frames reference: ${count(resources, "resource", "resources")}.`,
   incomplete: (missing: number, resources: number) =>
-    `Missing from the collection: ${number(missing)} of ${count(resources, "resource", "resources")} that the page, its styles and its frames reference.`,
+    `Missing from the collection: ${number(missing)} of ${count(resources, "resource", "resources")} that the page needs.`,
   truncated: "It references more resources than were checked.",
+  opening: "The page is queued for a check.",
+  notOpened: "The page has not been opened in a browser, so what its scripts request is not included.",
+  opened: (mode: string) =>
+    `The page was opened in a browser and its controls were tried. Replay mode, as for readers: ${mode}.`,
+  openInBrowser: "Check in a browser",
+  modes: { SiteHosts: "Site hosts", ReplayHost: "One replay host", Rewriting: "Rewriting" },
+  requested: "Requested when the page ran",
+  sent: (method: string) =>
+    `Requested with ${method} when the page ran. It is not fetched, since that could change the site.`,
   referencedBy: (url: string) => `Referenced by ${url}`,
   recordedAs: (status: number) => `Recorded with status ${status}`,
   substituted: "Resources from other captures",
@@ -66,6 +75,7 @@ export const en = {
   table: "Checked pages",
   page: "Page",
   difference: "Difference",
+  modeColumn: "Replay mode",
   capturedColumn: "Captured",
   capturedIn: (date: Html, collection: string) => html`${date} in ${collection}`,
   notCompared: "Not compared",

@@ -59,11 +59,9 @@ export interface CaptureRoutesOptions {
   /** Deadline for finding the capture, in milliseconds. Sending it has no deadline. */
   readonly deadlineMs: number;
   /** Tells the quality check what a replayed page requested. `status` is the recorded one; absent: no capture. */
-  readonly onLookup?: (lookup: {
-    readonly method: string;
-    readonly url: string;
-    readonly status?: number | undefined;
-  }) => void;
+  readonly onLookup?:
+    | ((lookup: { readonly method: string; readonly url: string; readonly status?: number | undefined }) => void)
+    | undefined;
 }
 
 export const CAPTURE_PATH = "/:collection/:stamp/*";

@@ -1,0 +1,26 @@
+/** Builds the element that lets an archived page play Flash movies, in every replay mode. */
+import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
+import { inPageScript } from "../rewriting/first-markup.ts";
+
+const flashScript = inPageScript([new URL("./in-page-flash.js", import.meta.url)]);
+
+/** Browsers stopped playing Flash at the start of this year. */
+const END_OF_FLASH = "2021";
+const MENTIONS_FLASH = /\.swf\b|swfobject|shockwave|AC_RunActiveContent/i;
+
+interface FlashPage {
+  readonly source: string;
+  /** Of its capture, 14 digits. */
+  readonly timestamp: string;
+  /** Precedes the archive's paths on the host of the page. */
+  readonly pathPrefix: string;
+}
+
+/**
+ * Scripts are told of a Flash plug-in only if the page was probably made for one. A newer page that prefers Flash to
+ * its alternative would otherwise request a movie that no crawler has seen.
+ */
+export function flashMarkup({ source, timestamp, pathPrefix }: FlashPage): string {
+  const hasPlugin = timestamp < END_OF_FLASH || MENTIONS_FLASH.test(source);
+  return flashScript({ path: pathPrefix + FLASH_PLAYER_PATH, hasPlugin });
+}
