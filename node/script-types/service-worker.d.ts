@@ -14,4 +14,8 @@ interface WorkerGlobalScope {
   /** Set on the replay host. */
   readonly shared?: { readonly resumePage: string; readonly archive: string };
 }
+/** For `in-site-databases.js`; as in `dom.d.ts`. */
+// biome-ignore lint/suspicious/noExplicitAny: the APIs are patched by name, so their signatures are unknown
+type Patched = any;
+type PatchedMethod = (this: Patched, ...args: Patched[]) => Patched;
 type WorkerTexts = typeof import("../src/web/features/sites/texts.en.ts").en;

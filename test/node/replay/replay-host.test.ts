@@ -92,6 +92,11 @@ const CAPTURES: Readonly<Record<string, string>> = {
   "https://www.paper.example/signed.js": SIGNED,
   "https://www.paper.example/host-worker.js": `import "/host-part.js";`,
   "https://www.paper.example/host-part.js": `postMessage(new URL("https://a.example/").hostname);`,
+  "https://frames.example/": `<frameset cols="50%,50%"><frame name="menu" src="menu"><frame name="main" src="https://two.example/next"></frameset>`,
+  "https://frames.example/menu": page(`<a href="text" target="main">text</a> <a href="text" target="_top">alone</a>
+    <form method="post" action="https://one.example/find" target="main"><button name="q" value="one">find</button></form>
+    <button onclick="window.open('https://one.example/next', 'main')">open</button>`),
+  "https://frames.example/text": page("<h1>a text</h1>"),
   "https://www.paper.example/": page(`<script>
     (async () => {
       document.domain = "paper.example"; note("domain", document.domain);
@@ -274,6 +279,21 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 90_000 }, () => {
       await tab.evaluate("history.back()");
       await shows(tab, "one");
     }
+  });
+
+  test("a frame's links keep their site in other frames", async () => {
+    await using tab = await visit(cited("https://frames.example/"));
+    const part = (name: string) => inner(tab).frameLocator(`[name=${name}]`);
+    await part("main").getByText("next of two").waitFor();
+    await part("menu").getByText("text").click();
+    await part("main").getByText("a text").waitFor();
+    await part("menu").getByText("find").click();
+    await part("main").getByText("found one").waitFor();
+    await part("menu").getByText("open").click();
+    await part("main").getByText("next of one").waitFor();
+    await part("menu").getByText("alone").click();
+    await shows(tab, "a text");
+    await tab.waitForURL(cited("https://frames.example/text"));
   });
 
   test("a restarted service worker knows the open pages, and forgets closed ones", async () => {

@@ -14,15 +14,37 @@ const citableAddress = (address) => {
   return named.startsWith(namedRoot()) ? linkRoot() + named.slice(namedRoot().length) : address;
 };
 /**
- * The sandbox keeps pages from navigating the archive's page, so the outermost frame takes its place.
+ * @param {string} name
+ * @param {Window} start
+ * @returns {Window | undefined}
+ */
+const findFrame = (name, start) => {
+  if (isForeign(start)) return undefined;
+  if (start.name === name) return start;
+  const inner = Array.from({ length: start.length }, (_, at) => findFrame(name, /** @type {Window} */ (start[at])));
+  return inner.find((found) => found !== undefined);
+};
+/**
+ * The frame that a target names. The sandbox lets a page navigate only itself and the frames within it, so links and
+ * forms for a frame are followed in that frame's own document.
  * @param {string} target
  */
-const targetHere = (target) => {
-  const isTop = /^_top$/i.test(target) || (/^_parent$/i.test(target) && window === outermost);
-  if (!isTop || outermost === top) return target;
-  if (window === outermost) return "_self";
-  outermost.name ||= "archivestream-top";
-  return outermost.name;
+const frameNamed = (target) => {
+  if (/^(?:_self|_blank)?$/i.test(target)) return undefined;
+  if (/^_top$/i.test(target)) return outermost;
+  if (/^_parent$/i.test(target)) return frameElement?.ownerDocument.defaultView ?? window;
+  return findFrame(target, window) ?? findFrame(target, outermost);
+};
+const clickNatively = HTMLElement.prototype.click;
+/**
+ * @param {Window} frame
+ * @param {string} address
+ */
+const openIn = (frame, address) => {
+  const link = frame.document.createElementNS("http://www.w3.org/1999/xhtml", "a");
+  setAttribute.call(link, "href", namedAddress(address));
+  setAttribute.call(link, "target", "_self");
+  clickNatively.call(link);
 };
 
 /**
@@ -64,21 +86,24 @@ const targetOf = (element) =>
 /**
  * @param {Element} link
  * @param {boolean} isForNewTab
+ * @returns {boolean} whether the browser still has to follow the link
  */
 const aimLink = (link, isForNewTab) => {
   const address = getAttribute.call(link, "href");
-  if (address === null || link.hasAttribute("download")) return;
-  const target = targetHere(targetOf(link));
-  if (isForNewTab || /^_blank$/i.test(target)) return setBriefly(link, "href", citableAddress(address));
-  if (target !== targetOf(link)) setBriefly(link, "target", target);
-  if (!/^(?:_self)?$/i.test(target)) setBriefly(link, "href", namedAddress(address));
+  if (address === null || link.hasAttribute("download")) return true;
+  const target = isForNewTab ? "_blank" : targetOf(link);
+  const frame = frameNamed(target);
+  if (frame !== undefined) openIn(frame, address);
+  else if (/^_blank$/i.test(target)) setBriefly(link, "href", citableAddress(address));
+  else if (!/^(?:_self)?$/i.test(target)) setBriefly(link, "href", namedAddress(address));
+  return frame === undefined;
 };
 for (const type of /** @type {const} */ (["click", "auxclick", "contextmenu"])) {
   /** @param {MouseEvent} event */
   const aim = (event) => {
     const link = linkOf(event);
     const isForNewTab = type !== "click" || event.ctrlKey || event.metaKey || event.shiftKey;
-    if (link !== undefined) beforeDefault(event, () => aimLink(link, isForNewTab));
+    if (link !== undefined) beforeDefault(event, () => aimLink(link, isForNewTab) || event.preventDefault());
   };
   addEventListener(type, aim, true);
 }
@@ -88,27 +113,49 @@ replaceMethod(
   "click",
   (native) =>
     function () {
-      if (!this.isConnected && this.localName === "a") aimLink(this, false);
-      native.call(this);
+      if (this.isConnected || this.localName !== "a" || aimLink(this, false)) native.call(this);
     },
 );
 
+const submitNatively = HTMLFormElement.prototype.submit;
 /**
- * @param {Element} form
- * @param {Element | null} [submitter]
+ * @param {Window} frame
+ * @param {Record<string, string>} attributes
+ * @param {FormData} fields
+ */
+const submitIn = ({ document: other }, attributes, fields) => {
+  const copy = other.createElement("form");
+  for (const [name, value] of Object.entries(attributes)) setAttribute.call(copy, name, value);
+  for (const [name, value] of fields) {
+    const text = typeof value === "string" ? value : value.name;
+    Element.prototype.append.call(copy, Object.assign(other.createElement("input"), { type: "hidden", name, value: text }));
+  }
+  other.documentElement.append(copy);
+  submitNatively.call(copy);
+};
+/**
+ * @param {HTMLFormElement} form
+ * @param {HTMLElement | null} [submitter]
+ * @returns {boolean} whether the browser still has to submit the form
  */
 const aimForm = (form, submitter) => {
   /** @type {(name: string) => [Element, string]} */
   const placeOf = (name) => (submitter?.hasAttribute(`form${name}`) ? [submitter, `form${name}`] : [form, name]);
-  const [ofAction, action] = placeOf("action");
-  setBriefly(ofAction, action, namedAddress(getAttribute.call(ofAction, action) || location.href));
-  const [ofTarget, name] = placeOf("target");
-  const target = getAttribute.call(ofTarget, name) ?? targetOf(form);
-  if (targetHere(target) !== target) setBriefly(ofTarget, name, targetHere(target));
+  /** @param {string} name */
+  const read = (name) => getAttribute.call(...placeOf(name)) ?? "";
+  if (/^dialog$/i.test(read("method"))) return true;
+  const action = namedAddress(read("action") || location.href);
+  const frame = frameNamed(read("target") || targetOf(form));
+  if (frame === undefined) setBriefly(...placeOf("action"), action);
+  else {
+    const how = { method: read("method"), enctype: read("enctype"), "accept-charset": document.characterSet };
+    submitIn(frame, { ...how, action, target: "_self" }, new FormData(form, submitter));
+  }
+  return frame === undefined;
 };
 addEventListener(
   "submit",
-  (event) => beforeDefault(event, () => aimForm(/** @type {Element} */ (event.target), event.submitter)),
+  (event) => beforeDefault(event, () => aimForm(/** @type {HTMLFormElement} */ (event.target), event.submitter) || event.preventDefault()),
   true,
 );
 replaceMethod(
@@ -116,16 +163,20 @@ replaceMethod(
   "submit",
   (native) =>
     function () {
-      aimForm(this);
-      native.call(this);
+      if (aimForm(this)) native.call(this);
     },
 );
 
 // A window that can talk to its opener stays on the replay host.
 replaceMethod(window, "open", (native) => (address = "", target = "_blank", features = "") => {
-  const name =
-    /\bno(?:opener|referrer)\b/i.test(features) && /^(?:_blank)?$/i.test(target) ? citableAddress : namedAddress;
-  return native.call(window, address === "" ? "" : name(String(address)), targetHere(String(target)), features);
+  const frame = address === "" ? undefined : frameNamed(String(target));
+  if (frame !== undefined) {
+    openIn(frame, String(address));
+    return frame;
+  }
+  const isDetached = /\bno(?:opener|referrer)\b/i.test(features) && /^(?:_blank)?$/i.test(target);
+  const name = isDetached ? citableAddress : namedAddress;
+  return native.call(window, address === "" ? "" : name(String(address)), target, features);
 });
 
 /**

@@ -1,12 +1,13 @@
 /**
- * The toolbar that shows the capture date, with links to other captures and to missing resources. It has only links,
- * because archived scripts could trigger any other control. Runs in the browser after `in-site-time.js`.
+ * The toolbar that shows the capture date, with links to other captures and to missing resources. Nothing in it changes the archive,
+ * because archived scripts could trigger any control. Runs in the browser after `in-site-time.js`.
  */
 const STYLE = `
   :host { all: initial !important; position: fixed !important; right: 0.75rem !important; bottom: 0.75rem !important; z-index: 2147483647 !important; }
   nav { display: flex; flex-wrap: wrap; gap: 0.5em 0.9em; margin-left: 0.75rem; padding: 0.45em 0.8em; border-radius: 0.5em; background: #1d3b53; color: #fff; font: 13px/1.4 system-ui, sans-serif; box-shadow: 0 1px 5px #0006; }
   span { flex-basis: 100%; max-height: 4.2em; overflow: auto; overflow-wrap: anywhere; }
   a { color: #fff; text-underline-offset: 0.2em; }
+  button { margin: -0.45em -0.5em; padding: 0 0.5em; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
   @media print { :host { display: none !important; } }
 `;
 /**
@@ -48,6 +49,11 @@ const showToolbar = () => {
   };
   // The archive's page around the frame has the date and the other captures.
   if (window !== top) links.calendar.remove();
+  // It may cover controls of the page.
+  const close = add(bar, "button", "\u00d7");
+  close.title = texts.hide;
+  close.setAttribute("aria-label", texts.hide);
+  close.addEventListener("click", () => host.remove());
   if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
   // Single-page applications change their URL while they are open.
   const lead = () => {

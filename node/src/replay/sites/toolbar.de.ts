@@ -7,4 +7,5 @@ export const de: typeof en = {
   missing: "Fehlende Ressourcen",
   captureClock: "Zeit der Aufnahme verwenden",
   presentClock: "Heutige Zeit verwenden",
+  hide: "Diese Leiste ausblenden",
 };

@@ -6,4 +6,5 @@ export const en = {
   missing: "Missing resources",
   captureClock: "Use the clock of the capture",
   presentClock: "Use today's clock",
+  hide: "Hide this toolbar",
 };
