@@ -46,7 +46,9 @@ type Answer = string | { readonly body: string; readonly headers: Readonly<Recor
 
 async function store(answers: Readonly<Record<string, Answer>>): Promise<void> {
   const records = Object.entries(answers).map(([uri, answer]) => {
-    const block = httpResponse(typeof answer === "string" ? { headers: HTML, body: `<!doctype html><body>${answer}` } : answer);
+    const block = httpResponse(
+      typeof answer === "string" ? { headers: HTML, body: `<!doctype html><body>${answer}` } : answer,
+    );
     return warcRecord({ uri, date: "2024-05-06T07:08:09Z", block });
   });
   expect((await archive.upload(gzipEach(records))).status).toBeLessThan(300);
@@ -54,7 +56,12 @@ async function store(answers: Readonly<Record<string, Answer>>): Promise<void> {
 
 /** Of all frames of a tab. */
 async function headings(tab: Page): Promise<readonly string[]> {
-  const found = tab.frames().map((frame) => frame.locator("h1").allTextContents().catch(() => []));
+  const found = tab.frames().map((frame) =>
+    frame
+      .locator("h1")
+      .allTextContents()
+      .catch(() => []),
+  );
   return (await Promise.all(found)).flat();
 }
 
@@ -148,7 +155,9 @@ describe.skipIf(!hasBrowser()).each([
     }
     for (const [id, key] of [["other"], ["blank"], ["opened"], ["plain", "Control"], ["made", "Control"]] as const) {
       const opened = context.waitForEvent("page");
-      await within(tab).locator(`#${id}`).click(key === undefined ? {} : { modifiers: [key] });
+      await within(tab)
+        .locator(`#${id}`)
+        .click(key === undefined ? {} : { modifiers: [key] });
       const next = await opened;
       await isNext(next);
       await next.close();

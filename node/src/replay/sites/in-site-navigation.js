@@ -128,7 +128,10 @@ const submitIn = ({ document: other }, attributes, fields) => {
   for (const [name, value] of Object.entries(attributes)) setAttribute.call(copy, name, value);
   for (const [name, value] of fields) {
     const text = typeof value === "string" ? value : value.name;
-    Element.prototype.append.call(copy, Object.assign(other.createElement("input"), { type: "hidden", name, value: text }));
+    Element.prototype.append.call(
+      copy,
+      Object.assign(other.createElement("input"), { type: "hidden", name, value: text }),
+    );
   }
   other.documentElement.append(copy);
   submitNatively.call(copy);
@@ -155,7 +158,11 @@ const aimForm = (form, submitter) => {
 };
 addEventListener(
   "submit",
-  (event) => beforeDefault(event, () => aimForm(/** @type {HTMLFormElement} */ (event.target), event.submitter) || event.preventDefault()),
+  (event) =>
+    beforeDefault(
+      event,
+      () => aimForm(/** @type {HTMLFormElement} */ (event.target), event.submitter) || event.preventDefault(),
+    ),
   true,
 );
 replaceMethod(

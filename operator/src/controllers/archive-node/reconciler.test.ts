@@ -303,6 +303,10 @@ test.each<[ArchiveNode["spec"], string]>([
     },
     "spec.endpoint.archivedSites.url: use a URL",
   ],
+  [
+    { endpoint: { publicURL: "https://a.example.org", replayHost: "https://a.example.org:444" } },
+    "spec.endpoint.replayHost: use another host",
+  ],
   [{ endpoint: { publicURL: "https://archive.example.org:99999" } }, "spec.endpoint.publicURL: write a URL"],
 ])("an unusable setting is reported before pods get it: %j", async (spec, message) => {
   const world = setUp();

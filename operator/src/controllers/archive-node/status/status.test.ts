@@ -28,6 +28,16 @@ test("a node whose pods are healthy and up to date is ready and not reconciling"
   });
 });
 
+test("the replay mode is the one that the pods report, with what the next better one needs", () => {
+  const replayOf = (replayMode: string) => statusOf({ observed: { facts: nodeFacts({ replayMode }) } }).replay;
+  expect(replayOf("Rewriting")).toEqual({
+    mode: "Rewriting",
+    message: expect.stringContaining("replayHost") as unknown,
+  });
+  expect(replayOf("ReplayHost")?.mode).toBe("ReplayHost");
+  expect(replayOf("OfANewerRelease")).toBeUndefined();
+});
+
 test("a new object is reconciling, and says what it waits for", () => {
   const status = statusOf({ observed: { statefulSet: undefined, pods: [], claims: [], facts: { pods: new Map() } } });
   expect(condition(status, "Reconciling")?.status).toBe("True");
