@@ -6,10 +6,12 @@ import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { startNodeInMode } from "../../testkit/replay-modes.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 
-const PAGE = `<!doctype html><title>Moss</title><h1>Moss</h1><script>
+const PAGE = `<!doctype html><title>Moss</title><h1>Moss</h1>
+<button aria-haspopup="menu" aria-expanded="false" onclick="fetch('/menu.txt')">Menu</button><script>
 fetch("/held.txt");
 fetch("/fetched.txt");
 fetch("/private/secret.txt");
+fetch("/account/logout");
 fetch("/orders", { method: "POST" });
 const request = new XMLHttpRequest();
 request.open("GET", "/sent.txt");
@@ -52,22 +54,23 @@ async function checkAndFetch(mode: ReplayMode): Promise<void> {
 
   const { replay_mode, missing, fetched } = await check("--fetch", "--private");
   expect(replay_mode).toBe(mode);
-  expect(pathsOf(fetched)).toEqual(["/fetched.txt", "/first.js", "/second.js", "/sent.txt", "/worker.js"]);
-  expect(missing).toMatchObject([
-    { url: `${site.url}/private/secret.txt`, reason: "the robots.txt of the site excludes it" },
+  expect(pathsOf(fetched)).toEqual(["/fetched.txt", "/first.js", "/menu.txt", "/second.js", "/sent.txt", "/worker.js"]);
+  expect(missing.toSorted((a, b) => a.url.localeCompare(b.url))).toMatchObject([
+    { url: `${site.url}/account/logout`, reason: "the request could change the site" },
     { url: `${site.url}/orders`, method: "POST" },
+    { url: `${site.url}/private/secret.txt`, reason: "the robots.txt of the site excludes it" },
   ]);
-  expect(site.asked.filter((path) => /orders|private|held|moss/.test(path))).toEqual([]);
+  expect(site.asked.filter((path) => /orders|logout|private|held|moss/.test(path))).toEqual([]);
 
   const web = `http://127.0.0.1:${new URL(archive.url).port}`;
   const headers = { authorization: `Bearer ${node.token}` };
   const get = (path: string) => fetch(web + path, { headers });
   expect(await (await get("/api/v1/collections/default/checks")).json()).toMatchObject({
-    checks: [{ url, missing: 2, requested: 2, replay_mode: mode }],
+    checks: [{ url, missing: 3, requested: 3, replay_mode: mode }],
   });
   expect(await (await get(`/api/v1/collections/default/check?url=${url}`)).json()).toMatchObject({
     replay_mode: mode,
-    missing: [{ requested: true }, { requested: true, method: "POST" }],
+    missing: [{ requested: true }, { requested: true }, { requested: true, method: "POST" }],
   });
   const page = await (await get(`/check?collection=default&timestamp=20240506070809&url=${url}`)).text();
   expect(page).toContain("Requested with POST when the page ran");

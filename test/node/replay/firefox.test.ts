@@ -24,7 +24,7 @@ const application = (live: string) => ({
   [`${live}/app?q=moss`]: `<!doctype html><title>Moss</title><link rel="stylesheet" href="${live}/style.css">
 <a href="${live}/next">next</a>${REPORT}<script>
 addEventListener("load", () => getComputedStyle(document.body).color === "rgb(0, 128, 0)" && report("style"));
-addEventListener("message", ({ data }) => data === "frame" && report(data));
+addEventListener("message", ({ data }) => /^(frame|inner)$/.test(data) && report(data));
 if (location.pathname + location.search === "/app?q=moss") report("location");
 fetch("${live}/data.txt").then((answer) => answer.text()).then(report);
 const request = new XMLHttpRequest();
@@ -37,7 +37,8 @@ document.cookie = "kind=moss";
 localStorage.setItem("kind", "moss");
 if (document.cookie.includes("kind=moss") && localStorage.getItem("kind") === "moss") report("storage");
 new Worker("/worker.js").onmessage = ({ data }) => report(data);
-</script><iframe src="${live}/frame"></iframe>`,
+</script><iframe src="${live}/frame"></iframe>
+<iframe srcdoc="<img src='https://other.example/leaf.svg' onload='parent.postMessage(&quot;inner&quot;, &quot;*&quot;)'><img src='${live}/lost.png'>"></iframe>`,
   [`${live}/style.css`]: "body { color: green }",
   [`${live}/data.txt`]: "fetch",
   [`${live}/request.txt`]: "request",
@@ -127,7 +128,7 @@ describe.skipIf(!hasFirefox())("in Firefox", { timeout: 3 * WAIT_MS }, () => {
       tags: mode === "SiteHosts" ? [] : "full",
     }, async () => {
       const tab = await open("/app?q=moss");
-      await expectText(tab, "done", "fetch frame image location module request storage style worker");
+      await expectText(tab, "done", "fetch frame image inner location module request storage style worker");
       expect(await tab.evaluate("location.href")).toMatch(HOSTS[mode]);
       await tab.click("a");
       await expectText(tab, "done", "next");

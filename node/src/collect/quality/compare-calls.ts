@@ -6,6 +6,9 @@ export interface ShownPage {
   /** Where the listener of the check shows it: `http://20240506070809---town-example.localhost/`. */
   readonly shownAt: string;
   readonly mode: ReplayMode;
+  readonly collection: string;
+  /** Of the original site. */
+  readonly origin: string;
   /** Also tries the controls that were tried on other pages of the site. */
   readonly isThorough: boolean;
 }

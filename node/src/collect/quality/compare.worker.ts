@@ -12,8 +12,8 @@ import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
 import { screenshotDifference, textDifference } from "./page-difference.ts";
 import { ReplayBrowser } from "./replayed-page.ts";
 
-/** Timeout for one page, including its resources. */
-const PAGE_MS = 90_000;
+/** Timeout for one page, including its resources and controls. */
+const PAGE_MS = 150_000;
 
 const { source, folder } = workerData as { readonly source: ReplaySource; readonly folder: string };
 

@@ -10,6 +10,8 @@ import { type PageRef, pageKey } from "./page-ref.ts";
 export interface CheckedPage extends PageRef {
   /** Name of the crawl that captured it. */
   readonly crawl?: string | undefined;
+  /** When its screenshot was taken, 14 digits. The routes of an application share a URL, so the nearest may be of another. */
+  readonly viewedAt?: string | undefined;
 }
 
 export interface WaitingPage extends CheckedPage {

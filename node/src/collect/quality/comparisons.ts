@@ -18,6 +18,7 @@ import type { FailedRequest, MissingResourceService } from "../../archive/servic
 import type { View } from "../../archive/services/view.ts";
 import { messageOf } from "../../contract/coded-error.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
+import { routeOf, withoutRoute } from "../../contract/page-route.ts";
 import type { ReplayMode } from "../../contract/replay-mode.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -26,7 +27,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import type { BrowserLimit, BrowserPermit } from "../browser/browser-limit.ts";
 import type { CompareCalls, ReplaySource } from "./compare-calls.ts";
-import { type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
+import { type CheckedPage, type Comparison, ComparisonStore, type WaitingPage } from "./comparison-store.ts";
 import { FailedRequests, type Lookup, MAX_FAILED_REQUESTS } from "./failed-requests.ts";
 import { type PageRef, pageKey } from "./page-ref.ts";
 
@@ -105,9 +106,15 @@ interface ComparingParts {
   readonly browser: () => BrowserPermit | undefined;
 }
 
+interface Recorded {
+  readonly body: Buffer;
+  /** The fragment that selected the view, or an empty string. */
+  readonly route: string;
+}
+
 interface Opening {
-  readonly page: PageRef;
-  readonly picture: Buffer | undefined;
+  readonly page: CheckedPage;
+  readonly picture: Recorded | undefined;
   readonly isThorough: boolean;
   readonly permit: BrowserPermit;
 }
@@ -185,7 +192,9 @@ export class Comparisons implements ComparisonService, Component {
   }
 
   async pictures(page: PageRef, signal: AbortSignal) {
-    const [recorded, replayed] = await Promise.all([this.#recorded(page, "view", signal), this.#store.preview(page)]);
+    const checked = (await this.#store.of(page)) ?? page;
+    const recorded = (await this.#recorded(checked, "view", signal))?.body;
+    const replayed = await this.#store.preview(page);
     return { ...(recorded && { recorded }), ...(replayed && { replayed }) };
   }
 
@@ -219,8 +228,8 @@ export class Comparisons implements ComparisonService, Component {
   async #queueFirst({ collection, url, timestamp }: PageRef, isThorough: boolean): Promise<void> {
     const page = { collection, url, timestamp };
     const waiting = this.#waiting.get(pageKey(page));
-    const crawl = (await this.#store.of(page))?.crawl ?? waiting?.crawl;
-    const first = { ...page, crawl, isThorough: isThorough || waiting?.isThorough === true };
+    const { crawl, viewedAt } = (await this.#store.of(page)) ?? waiting ?? {};
+    const first = { ...page, crawl, viewedAt, isThorough: isThorough || waiting?.isThorough === true };
     this.#waiting.delete(pageKey(page));
     this.#waiting = new Map([[pageKey(page), first], ...this.#waiting]);
     this.#workSoon(0);
@@ -330,10 +339,12 @@ export class Comparisons implements ComparisonService, Component {
     signal: AbortSignal,
   ): Promise<Opened> {
     const failed = new FailedRequests();
-    const { mode, shownAt } = replay.show(page, failed.observe);
-    const recorded = picture && { picture, text: (await this.#recorded(page, "text", signal))?.toString() ?? "" };
+    const { mode, shownAt } = replay.show({ ...page, url: page.url + (picture?.route ?? "") }, failed.observe);
+    const text = picture && (await this.#recorded(page, "text", signal))?.body.toString();
+    const recorded = picture && { picture: picture.body, text: text ?? "" };
+    const shown = { shownAt, mode, isThorough, collection: page.collection, origin: new URL(page.url).origin };
     try {
-      const compared = await thread.call("compare", { shownAt, mode, isThorough, recorded, pod: permit.pod }, signal);
+      const compared = await thread.call("compare", { ...shown, recorded, pod: permit.pod }, signal);
       return { ...compared, mode, requests: failed.all };
     } catch (error) {
       this.#lifetime.signal.throwIfAborted();
@@ -343,31 +354,33 @@ export class Comparisons implements ComparisonService, Component {
 
   /** What a crawl with a browser recorded of a page. */
   async #recorded(
-    { collection, url, timestamp }: PageRef,
+    { collection, url, timestamp, viewedAt = timestamp }: CheckedPage,
     what: "view" | "text",
     signal: AbortSignal,
-  ): Promise<Buffer | undefined> {
+  ): Promise<Recorded | undefined> {
     const { captures } = this.#parts.services;
-    const found = await captures.nearest(viewOf(collection), timestamp, `urn:${what}:${url}`, signal);
+    const found = await captures.nearest(viewOf(collection), viewedAt, `urn:${what}:${url}`, signal);
     if (found === undefined) return undefined;
     await using held = found;
     const isOther = Math.abs(epochSecondsOf(held.timestamp) - epochSecondsOf(timestamp)) > MAX_SCREENSHOT_DELAY_SECONDS;
-    return isOther || (held.length ?? 0) > MAX_SCREENSHOT_BYTES ? undefined : await buffer(held.body);
+    if (isOther || (held.length ?? 0) > MAX_SCREENSHOT_BYTES) return undefined;
+    return { body: await buffer(held.body), route: routeOf(held.url) };
   }
 }
 
-/** The pages among the captures of a crawl's file. */
+/** The pages among the captures of a crawl's file. One with a screenshot comes again with the time of that. */
 async function* pagesIn(
   captures: AsyncIterable<ListedCapture>,
-): AsyncGenerator<Pick<PageRef, "url" | "timestamp">, void> {
-  /** Capture times of revisits, by URL. Only a screenshot shows whether they are pages. */
-  const repeated = new Map<string, string>();
+): AsyncGenerator<Pick<CheckedPage, "url" | "timestamp" | "viewedAt">, void> {
+  /** By URL. Only a screenshot shows whether a revisit is a page. */
+  const capturedAt = new Map<string, string>();
   for await (const { url, timestamp, mime, status } of captures) {
-    if (mime === REVISIT) repeated.set(url, timestamp);
-    else if (/^https?:/.test(url) && status === 200 && /html/i.test(mime)) yield { url, timestamp };
-    const shown = url.startsWith(SCREENSHOT_PREFIX) ? url.slice(SCREENSHOT_PREFIX.length) : "";
-    const capturedAt = repeated.get(shown);
-    if (capturedAt !== undefined) yield { url: shown, timestamp: capturedAt };
+    const isPage = /^https?:/.test(url) && status === 200 && /html/i.test(mime);
+    if (isPage || mime === REVISIT) capturedAt.set(url, timestamp);
+    if (isPage) yield { url, timestamp };
+    const shown = url.startsWith(SCREENSHOT_PREFIX) ? withoutRoute(url.slice(SCREENSHOT_PREFIX.length)) : "";
+    const before = capturedAt.get(shown);
+    if (before !== undefined) yield { url: shown, timestamp: before, viewedAt: timestamp };
   }
 }
 

@@ -21,6 +21,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import type { Networks } from "../../platform/outgoing/web-client.ts";
+import { isActionUrl } from "../browser/site-actions.ts";
 import { CrawlError } from "../crawl/errors.ts";
 import { ingestCrawlFile } from "../crawl/lifecycle/crawl-files.ts";
 import { FreeSpace } from "../crawl/run/free-space.ts";
@@ -162,6 +163,11 @@ interface Task {
   readonly networks: Networks;
 }
 
+function refusalOf({ url, isRequested }: MissingResource, isExcluded: (url: string) => boolean): string | undefined {
+  if (isRequested === true && isActionUrl(url)) return "the request could change the site";
+  return isExcluded(url) ? "the crawl excludes it" : undefined;
+}
+
 /** One run for one page. */
 class Fetching {
   readonly #parts: MissingFetchesParts;
@@ -216,8 +222,9 @@ class Fetching {
     try {
       const { urlMatcher } = await import("../../platform/config/url-patterns.ts");
       const isExcluded = urlMatcher(await this.#parts.exclusionsOf(this.#task.page));
-      const shown = wanted.filter(({ url }) => {
-        const reason = isExcluded(url) ? "the crawl excludes it" : this.#hiddenBy(url);
+      const shown = wanted.filter((resource) => {
+        const { url } = resource;
+        const reason = refusalOf(resource, isExcluded) ?? this.#hiddenBy(url);
         if (reason !== undefined) this.#settle(url, { kind: "not-found", reason });
         return reason === undefined;
       });

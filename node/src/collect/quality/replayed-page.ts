@@ -1,8 +1,15 @@
-/** Opens an archived page in a browser as a reader sees it. The browser reaches nothing but the archive. */
+/** Opens an archived page in a browser as a reader sees it, and tries its controls. The browser reaches nothing but the archive. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright-core";
 import type { BrowserPod } from "../../platform/config/env.ts";
+import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { type OpenContext, openContext } from "../browser/browser-context.ts";
+import { TriedControls } from "../browser/control-choice.ts";
+import { OBSERVER } from "../browser/in-page-calls.ts";
+import { PageActivity } from "../browser/page-activity.ts";
 import { behaveLikeReader } from "../browser/page-behaviour.ts";
+import { PageExploration } from "../browser/page-exploration.ts";
+import { readPage } from "../browser/page-reading.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
 import type { ShownPage } from "./compare-calls.ts";
 
@@ -14,9 +21,23 @@ export interface ReplayedPage {
   readonly text: string;
 }
 
-const TIMES_MS = { start: 20_000, load: 15_000, quiet: 8_000, reading: 20_000, picture: 10_000 };
-const MAX_TEXT_CHARS = 1024 ** 2;
-const TEXT = `(document.body?.innerText ?? "").slice(0, ${MAX_TEXT_CHARS})`;
+const TIMES_MS = {
+  start: 20_000,
+  load: 15_000,
+  /** A page counts as complete after this long without a request. */
+  quiet: 500,
+  /** Time to render after a response. */
+  rendering: 200,
+  longestWait: 8_000,
+  reading: 20_000,
+  picture: 10_000,
+  controls: 40_000,
+  /** Ends the attempt on a page that a control has made hang. */
+  controlsLimit: 60_000,
+  poll: 50,
+};
+/** A page can request without end. */
+const MAX_URLS = 10_000;
 const PREVIEW_QUALITY = 55;
 /** It is not part of the page. */
 const TOOLBAR = "archive-toolbar";
@@ -25,10 +46,24 @@ export class ReplayBrowser {
   readonly #handler: ProxyHandler;
   #open: Promise<OpenContext> | undefined;
   #lifetime = new AbortController();
+  readonly #traffic = { begun: 0, running: 0, lastMs: 0 };
+  readonly #restless = new Set<string>();
+  /** The controls that were tried on the last site. On the replay host, their origin does not tell sites apart. */
+  #tried = { site: "", controls: new TriedControls() };
 
   /** @param handler - handles the browser's requests and refuses those that are not for an archived site */
   constructor(handler: ProxyHandler) {
-    this.#handler = handler;
+    const traffic = this.#traffic;
+    this.#handler = async (request, response) => {
+      traffic.begun += 1;
+      traffic.running += 1;
+      try {
+        await handler(request, response);
+      } finally {
+        traffic.running -= 1;
+        traffic.lastMs = performance.now();
+      }
+    };
   }
 
   /**
@@ -38,7 +73,13 @@ export class ReplayBrowser {
     // Archived sites are shown by service workers.
     const options = { serviceWorkers: "allow" } as const;
     const { signal } = this.#lifetime;
-    this.#open ??= openContext({ handler: this.#handler, nowMs: () => Date.now(), pod, options, signal });
+    this.#open ??= openContext({ handler: this.#handler, nowMs: () => Date.now(), pod, options, signal }).then(
+      async (open) => {
+        // A browser that has failed already is noticed with the first page.
+        await open.context.addInitScript(`void ${OBSERVER}`).catch(() => undefined);
+        return open;
+      },
+    );
     return (await this.#open).context;
   }
 
@@ -46,11 +87,52 @@ export class ReplayBrowser {
   async show(shown: ShownPage): Promise<ReplayedPage> {
     const context = await this.start();
     const page = await context.newPage();
+    const { signal } = this.#lifetime;
+    const { settle } = new PageActivity(page, {
+      waitForIdle: (quietMs, maxMs) => this.#waitForIdle(quietMs, maxMs, signal),
+      requests: () => this.#traffic.begun,
+      restless: this.#restless,
+      signal,
+    });
+    const urls: string[] = [];
+    page.on("request", (request) => urls.length < MAX_URLS && urls.push(request.url()));
     try {
-      return await read(page, shown);
+      const replayed = await read(page, shown, settle);
+      await this.#tryControls(page, shown, { settle, takeUrls: () => urls.splice(0) });
+      return replayed;
     } finally {
       await Promise.all(context.pages().map((open) => open.close()));
     }
+  }
+
+  /** The archive observes what they request. A page that a control breaks is still compared. */
+  async #tryControls(
+    page: Page,
+    { collection, origin, isThorough }: ShownPage,
+    activity: { readonly settle: PageActivity["settle"]; readonly takeUrls: () => readonly string[] },
+  ): Promise<void> {
+    const site = `${collection} ${origin}`;
+    if (isThorough || this.#tried.site !== site) this.#tried = { site, controls: new TriedControls() };
+    const signal = AbortSignal.any([this.#lifetime.signal, AbortSignal.timeout(TIMES_MS.controlsLimit)]);
+    const origins = [origin, URL.parse(page.url())?.origin];
+    const exploration = new PageExploration(page.mainFrame(), {
+      ...activity,
+      tried: this.#tried.controls,
+      // Nothing in replay can change a site.
+      onBegin: async () => {},
+      isLoggedIn: false,
+      mayFollow: (url) => origins.includes(URL.parse(url)?.origin),
+      maxMs: TIMES_MS.controls,
+      signal,
+    });
+    await unlessAborted(exploration.run(), signal).catch(() => undefined);
+  }
+
+  async #waitForIdle(quietMs: number, maxMs: number, signal: AbortSignal): Promise<void> {
+    const startMs = performance.now();
+    const isIdle = () =>
+      this.#traffic.running === 0 && performance.now() - Math.max(startMs, this.#traffic.lastMs) >= quietMs;
+    while (!isIdle() && performance.now() - startMs < maxMs) await delay(TIMES_MS.poll, undefined, { signal });
   }
 
   async close(): Promise<void> {
@@ -62,21 +144,23 @@ export class ReplayBrowser {
   }
 }
 
-async function read(page: Page, { shownAt, mode }: ShownPage): Promise<ReplayedPage> {
+async function read(page: Page, { shownAt, mode }: ShownPage, settle: PageActivity["settle"]): Promise<ReplayedPage> {
   // The first page of a host starts its service worker, and loads itself again.
   await page.goto(shownAt, { waitUntil: "commit", timeout: TIMES_MS.start });
   if (mode !== "Rewriting") await page.waitForSelector(TOOLBAR, { state: "attached", timeout: TIMES_MS.start });
-  const waitForState = (state: "load" | "networkidle", timeout: number) =>
-    page.waitForLoadState(state, { timeout }).catch(() => undefined);
-  await waitForState("load", TIMES_MS.load);
-  await waitForState("networkidle", TIMES_MS.quiet);
+  const { quiet, rendering, longestWait } = TIMES_MS;
+  await page.waitForLoadState("load", { timeout: TIMES_MS.load }).catch(() => undefined);
+  await settle(quiet, longestWait);
   // As the crawl did before it took its screenshot.
-  await behaveLikeReader(page, { maxMs: TIMES_MS.reading, idle: () => waitForState("networkidle", TIMES_MS.quiet) });
-  await waitForState("networkidle", TIMES_MS.quiet);
+  await behaveLikeReader(page, {
+    maxMs: TIMES_MS.reading,
+    idle: (maxMs) => settle(rendering, Math.min(maxMs, longestWait)),
+  });
+  await settle(quiet, longestWait);
   await page.evaluate(`document.querySelector("${TOOLBAR}")?.remove()`);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {
-    text: await page.evaluate<string>(TEXT),
+    text: (await readPage(page.mainFrame())).text,
     picture: await page.screenshot(taking),
     preview: await page.screenshot({ ...taking, type: "jpeg", quality: PREVIEW_QUALITY }),
   };

@@ -28,6 +28,12 @@ const frameSettings = { ...page, isBlank: true };
 // In Firefox, the service worker does not control the `srcdoc` of a frame that showed another page before.
 if (location.href === "about:srcdoc" && navigator.serviceWorker?.controller === null) document.write(policyMarkup);
 
+/**
+ * Nor does it control any `srcdoc` below a frame with a sandbox, such as that in the archive's page. The policy above
+ * would come too late there: Firefox requests images before it runs scripts.
+ */
+const lacksInnerWorker = isShared && outermost !== top && "mozInnerScreenX" in window;
+
 /** Link relations that browsers fetch or prefetch automatically. */
 const AUTO_FETCHED = /\b(?:icon|preconnect|dns-prefetch|prefetch|prerender|manifest)\b/i;
 const TAG = /<(link|iframe|frame|script|img|source|video|audio|input|embed|object)\b((?:[^>"']|"[^"]*"|'[^']*')*)>/gi;
@@ -39,7 +45,7 @@ const unquote = (quoted) => quoted.replace(/^["']|["']$/g, "");
  * The markup that is inserted before the `srcdoc` of a frame.
  * @param {string | null} sandbox
  */
-const innerStart = (sandbox) => (isSandboxed(sandbox) ? policyMarkup : "") + scriptMarkup(page);
+const innerStart = (sandbox) => (lacksInnerWorker || isSandboxed(sandbox) ? policyMarkup : "") + scriptMarkup(page);
 /** @param {string} attributes */
 const quotedStart = (attributes) => {
   const sandbox = SANDBOX.exec(attributes);
@@ -203,6 +209,28 @@ replaceValue(
     if (next !== undefined) setAttribute.call(this, name, next);
   },
 );
+
+/** @type {WeakMap<Element, string>} */
+const guardedSources = new WeakMap();
+/**
+ * Restarts a frame before it has parsed its `srcdoc`, with a policy and with addresses in the archive.
+ * @param {Element} frame
+ */
+const guardSource = (frame) => {
+  const text = /** @type {string} */ (getAttribute.call(frame, "srcdoc"));
+  if (guardedSources.get(frame) === text) return;
+  // The archive's own script comes first, and must stay as it is.
+  const start = text.indexOf(`</${"script"}>`, text.indexOf("data-page=")) + 1;
+  const next = policyMarkup + text.slice(0, start) + rewriteMarkup(text.slice(start), true);
+  guardedSources.set(frame, next);
+  setAttribute.call(frame, "srcdoc", next);
+};
+if (lacksInnerWorker) {
+  const frames = document.getElementsByTagName("iframe");
+  new MutationObserver(() => {
+    for (const frame of frames) if (frame.hasAttribute("srcdoc")) guardSource(frame);
+  }).observe(document, { subtree: true, childList: true, attributeFilter: ["srcdoc"] });
+}
 
 /**
  * Runs these scripts in a blank frame or window before the page can access it.
