@@ -52,6 +52,9 @@ const MAX_DEPTH = 2_000;
 const PARSE_CHUNK_CHARS = 32 * 1024;
 /** Each one is merged with all earlier ones. */
 const MAX_IMPORT_MAPS = 10;
+/** Limits the work for the scripts inside one page. Each costs `SCRIPT_COST`, and one more for each URL in it. */
+const SCRIPT_BUDGET = 2 * MAX_LINKS;
+const SCRIPT_COST = 10;
 const NONE: readonly string[] = [];
 
 const SVG_REFERRERS = [
@@ -151,6 +154,7 @@ class HtmlReader {
   #scriptType = "";
   #importMap: ImportMap | undefined;
   #importMaps = 0;
+  #scriptBudget = SCRIPT_BUDGET;
   #policy: ReferrerPolicy | undefined;
   #depth = 0;
   #refresh: string | undefined;
@@ -195,7 +199,7 @@ class HtmlReader {
       omissions: [
         ...this.#pages.omissions("page-links"),
         ...this.#embedded.omissions("page-links"),
-        ...unread("page-unread", this.#depth > MAX_DEPTH),
+        ...unread("page-unread", this.#depth > MAX_DEPTH || this.#scriptBudget <= 0),
       ],
       base: this.#base,
       importMap: this.#importMap,
@@ -267,8 +271,10 @@ class HtmlReader {
       this.#importMaps += 1;
       this.#importMap = readImportMap(code, base, this.#importMap);
       this.#embed(mappedModules(this.#importMap));
-    } else if (PROGRAM.test(this.#scriptType) && !this.#embedded.isFull) {
-      this.#embed(scriptUrls(code, { url: base, base, importMap: this.#importMap }));
+    } else if (PROGRAM.test(this.#scriptType) && this.#scriptBudget > 0) {
+      const urls = scriptUrls(code, { url: base, base, importMap: this.#importMap });
+      this.#scriptBudget -= SCRIPT_COST + urls.length;
+      this.#embed(urls);
     }
   }
 

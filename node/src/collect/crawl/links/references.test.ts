@@ -153,6 +153,10 @@ test("a manifest that describes endless segments is cut off, and that is reporte
   expect(omissions).toEqual([{ kind: "stream", links: 0 }]);
 });
 
+test("a regular expression with endless groups of one name is passed over", () => {
+  expect(named("script", `/${"(?<a>)|".repeat(300_000)}/; import("./a.js")`)).toBe("a.js");
+});
+
 test.each<[ResourceFormat, string, string]>([
   ["style", "url(", "\\"],
   ["style", "url(", " "],
@@ -162,6 +166,7 @@ test.each<[ResourceFormat, string, string]>([
   ["script", "import(", "`${"],
   ["script", "import(/", "("],
   ["script", "import", " "],
+  ["script", "import(", "(yield"],
   ["hls", "#EXT-X-KEY:", ',A="'],
   ["hls", "#EXT-X-", "\n"],
   ["dash", "<MPD>", "<Period>"],

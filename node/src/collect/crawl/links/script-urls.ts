@@ -4,7 +4,7 @@
  * It reads tokens, so comments and text in strings do not count. `es-module-lexer` is faster, but it reports imports
  * only, and decodes specifiers with `eval`, which must not see crawled code.
  */
-import { type Token, tokenizer, tokTypes } from "acorn";
+import { Parser, type Token, tokTypes } from "acorn";
 import { type ImportMap, moduleResolver } from "./import-map.ts";
 import { MAX_LINKS } from "./link-set.ts";
 
@@ -50,6 +50,8 @@ const MAY_REFER =
 const MAX_ERRORS = 20;
 /** Scripts write the elements for Flash movies only if the browser has the plug-in. */
 const MOVIE = /^[^\s"'<>?]{0,1000}[\w-]\.swf(?:\?[^\s"'<>]{0,1000})?$/;
+/** Folders, from which a script computes file names, and the names of sources that a bundler has left in it. */
+const NO_FILE = /(?:^|\/)\.{0,2}$|\.tsx?$/;
 const STYLE_SHEET = /^[\w./@~-]{1,300}\.css$/;
 
 /** @returns absolute URLs, at most `MAX_LINKS` */
@@ -58,8 +60,7 @@ export function scriptUrls(code: string, { url, base, importMap }: ScriptContext
   const { references, styleSheets, hasDynamicImport } = new ScriptReader().read(code);
   const resolvers = {
     module: moduleResolver(url, importMap),
-    // A script computes file names from a folder.
-    script: (link: string) => (/(?:^|\/)\.{0,2}$/.test(link) ? undefined : URL.parse(link, url)?.href),
+    script: (link: string) => (NO_FILE.test(link) ? undefined : URL.parse(link, url)?.href),
     page: (link: string) => (/[./]/.test(link) ? URL.parse(link, base)?.href : undefined),
   };
   return [
@@ -76,6 +77,15 @@ function styleSheetUrl(link: string, url: string): string | undefined {
   if (/^\.{0,2}\//.test(link)) return URL.parse(link, url)?.href;
   const at = link.includes("/") ? url.lastIndexOf(`/${link.slice(0, link.indexOf("/"))}/`) : -1;
   return at < url.indexOf("/", "https://".length) ? undefined : `${url.slice(0, at)}/${link}`;
+}
+
+/** Turns off two checks of acorn that take quadratic time on hostile input. Its plugins override methods in this way. */
+class Tokenizer extends Parser {
+  validateRegExpPattern(): void {}
+
+  inGeneratorContext(): boolean {
+    return false;
+  }
 }
 
 class ScriptReader {
@@ -98,7 +108,7 @@ class ScriptReader {
   /** @returns what follows the error */
   #readUntilError(code: string): string {
     try {
-      for (const token of tokenizer(code, { ecmaVersion: "latest" })) {
+      for (const token of Tokenizer.tokenizer(code, { ecmaVersion: "latest" })) {
         if (this.references.length >= MAX_LINKS) break;
         if (token.type !== tokTypes.backQuote) this.#add(token);
       }
