@@ -84,7 +84,8 @@ async function captured(site: string): Promise<readonly string[]> {
   const { text } = await client.call(`/default/cdx?url=${site}/&matchType=prefix&output=json&limit=1000`);
   const captures = text
     .split("\n")
-    .flatMap((line) => (line === "" ? [] : (JSON.parse(line) as Record<string, string>)));
+    .filter((line) => line !== "")
+    .map((line) => JSON.parse(line) as Record<string, string>);
   return captures.flatMap(({ url = "", status }) => (status === "200" ? new URL(url).pathname : []));
 }
 

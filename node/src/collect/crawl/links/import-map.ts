@@ -52,7 +52,9 @@ export const mappedModules = (map: ImportMap): readonly string[] =>
 
 /** @param base - URL of the importing module @returns a function that gives `undefined` where a browser would fail */
 export function moduleResolver(base: string, map: ImportMap = {}): (specifier: string) => string | undefined {
-  const scopes = [...prefixesOf(base), ""].flatMap((prefix) => ownValue(map, prefix) ?? []);
+  const scopes = [...prefixesOf(base), ""]
+    .map((prefix) => ownValue(map, prefix))
+    .filter((scope) => scope !== undefined);
   return (specifier) => {
     if (specifier.length > MAX_SPECIFIER_CHARS) return undefined;
     const url = asUrl(specifier, base);

@@ -44,7 +44,7 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
       },
       collections: () => ["default"],
       sessions: { stateOf: async () => undefined },
-      passwords: { of: async () => undefined },
+      passwords: { of: async () => undefined, credentialsOf: async () => undefined },
       browsers: new BrowserLimit(),
       nowMs,
     }),
