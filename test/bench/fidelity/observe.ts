@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import type { Browser, BrowserContext, Frame, Page, Request } from "playwright-core";
 import { messageOf } from "../../../node/src/contract/coded-error.ts";
-import { waitUntil } from "../../testkit/wait-until.ts";
+import { WaitTimeoutError, waitUntil } from "../../testkit/wait-until.ts";
 import { Activity, slowdown } from "./activity.ts";
 import type { Site } from "./sites/site.ts";
 
@@ -109,15 +109,18 @@ class Visit implements AsyncDisposable {
 
   /** The text, once nothing loads and it no longer changes. Pages that never rest are taken as they are. */
   async settledText(frame: Frame): Promise<string> {
+    const read = () => frame.evaluate<string>("document.body.innerText");
     let text: string | undefined;
     const isSettled = async () => {
       const before = text;
-      text = await frame.evaluate<string>("document.body.innerText");
+      text = await read();
       return text === before && !this.#activity.isLoading;
     };
-    const options = { deadlineMs: timeoutMs() / 3, everyMs: SETTLED_INTERVAL_MS };
-    await waitUntil("the page to settle", isSettled, options).catch(() => undefined);
-    return text ?? "";
+    const options = { deadlineMs: Math.round(timeoutMs() / 5), everyMs: SETTLED_INTERVAL_MS };
+    await waitUntil("the page to settle", isSettled, options).catch((error: unknown) => {
+      if (!(error instanceof WaitTimeoutError)) throw error;
+    });
+    return text ?? (await read());
   }
 
   async attempt(name: string, screenshot: string, work: () => Promise<void>): Promise<Attempt> {
