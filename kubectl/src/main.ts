@@ -29,6 +29,7 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
                                      --max-pages N; --browser; --session NAME; --schedule CRON;
                                      --name NAME; --dry-run: only prints the Crawl
   campaign ARCHIVE [COMMAND...]      lists its campaigns, or runs a command of archive-node campaign
+  check ARCHIVE URL [OPTION...]      replays a page, and prints the resources that it lacks
   coverage ARCHIVE FILE [OPTION...]  which archives hold the sites in a local file
   invite ARCHIVE                     prints an invitation for one other archive; --name: your name for
                                      that archive; --expires: how long it is valid, default: 7d;

@@ -5,6 +5,7 @@ import { passedCommand } from "./passed-commands.ts";
 test.each([
   ["copies library", "", "copies"],
   ["mirror library", "", "mirror list"],
+  ["check library https://example.org/ --fetch", "", "check https://example.org/ --fetch"],
   ["coverage library list.csv --json", "", "coverage - --json"],
   ["-n web copies library report news --format csv", "--namespace=web", "copies report news --format csv"],
   ["copies library --json --context=a news -nweb", "--context=a --namespace=web", "copies --json news"],

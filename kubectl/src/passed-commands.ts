@@ -1,8 +1,8 @@
-/** `kubectl archive copies`, `mirror`, `collection`, `campaign` and `coverage`: commands of the node, whose arguments are passed on unchanged. Pure. */
+/** `kubectl archive copies`, `mirror`, `collection`, `campaign`, `check` and `coverage`: commands of the node, whose arguments are passed on unchanged. Pure. */
 import { parseArgs } from "node:util";
 import { UserError } from "./cluster.ts";
 
-const PASSED = ["copies", "mirror", "collection", "campaign", "coverage"];
+const PASSED = ["copies", "mirror", "collection", "campaign", "check", "coverage"];
 const TEXT = { type: "string" } as const;
 export const CLUSTER_OPTIONS = { namespace: { ...TEXT, short: "n" }, context: TEXT, kubeconfig: TEXT } as const;
 
