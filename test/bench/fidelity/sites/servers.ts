@@ -65,9 +65,13 @@ async function respond(root: string, request: IncomingMessage, response: ServerR
   const { pathname, search } = new URL(request.url ?? "/", "https://host");
   const path = normalize(decodeURIComponent(pathname)).replace(/\/$/, "/index.html");
   const made = make?.(path);
-  if (made !== undefined) send(path, made, request, response);
-  else if ((await stat(join(root, path))).isFile()) send(path, await readFile(join(root, path)), request, response);
-  else response.writeHead(301, { location: `${pathname}/${search}` }).end();
+  if (made !== undefined) return send(path, made, request, response);
+  const file = await stat(join(root, path));
+  if (!file.isFile()) return void response.writeHead(301, { location: `${pathname}/${search}` }).end();
+  // The validators of nginx, Apache and GitHub Pages.
+  response.setHeader("last-modified", file.mtime.toUTCString());
+  response.setHeader("etag", `W/"${Math.floor(file.mtimeMs).toString(16)}-${file.size.toString(16)}"`);
+  send(path, await readFile(join(root, path)), request, response);
 }
 
 function send(path: string, content: Buffer, request: IncomingMessage, response: ServerResponse): void {
