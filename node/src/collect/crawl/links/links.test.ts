@@ -28,6 +28,7 @@ test.each([
   ["element of its own", '<amp-img src="/i/a.png" srcset="/i/b.png 2x"></amp-img>', ["a.png", "b.png"]],
   ["Flash", '<object><param name="Movie" value="/i/a.swf"><param name="quality" value="high"></object>', ["a.swf"]],
   ["Flash that a script writes", '<script>embedSWF("/i/a.swf?x=1", name + ".swf")</script>', ["a.swf?x=1"]],
+  ["Flash in written markup", `<script>document.write('<embed src="/i/a.swf" width=9>')</script>`, ["a.swf"]],
   ["lazy frame", '<iframe data-src="/i/frame"></iframe>', ["frame"]],
   ["deferred style", '<link rel="stylesheet" data-href="/i/a.css">', ["a.css"]],
   ["page inside of an attribute", '<iframe srcdoc="&lt;img src=/i/a.png>"></iframe>', ["a.png"]],

@@ -50,6 +50,8 @@ const MAY_REFER =
 const MAX_ERRORS = 20;
 /** Scripts write the elements for Flash movies only if the browser has the plug-in. */
 const MOVIE = /^[^\s"'<>?]{0,1000}[\w-]\.swf(?:\?[^\s"'<>]{0,1000})?$/;
+/** The same in markup that a script writes. */
+const MOVIE_ATTRIBUTE = /\b(?:src|data|value)=["']?([^\s"'<>=?]{1,1000}\.swf(?:\?[^\s"'<>]{0,1000})?)/i;
 /** Folders, from which a script computes file names, and the names of sources that a bundler has left in it. */
 const NO_FILE = /(?:^|\/)\.{0,2}$|\.tsx?$/;
 const STYLE_SHEET = /^[\w./@~-]{1,300}\.css$/;
@@ -133,6 +135,8 @@ class ScriptReader {
   }
 
   #addText(text: string): void {
+    const written = MOVIE_ATTRIBUTE.exec(text)?.[1];
+    if (written !== undefined) this.references.push({ kind: "page", link: written });
     this.#text = text;
     if (MOVIE.test(text)) this.references.push({ kind: "page", link: text });
     if (this.styleSheets.length < MAX_LINKS && STYLE_SHEET.test(text)) this.styleSheets.push(text);
