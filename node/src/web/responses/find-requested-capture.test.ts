@@ -30,6 +30,7 @@ const RECORDS = [
   record("list.html", "first page"),
   record("list.json", "first page"),
   record("static.html", "search form"),
+  record("static/guide/", "guide"),
   record("static", "front page"),
   record("", "home"),
   record("search", "empty form"),
@@ -125,6 +126,7 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
 
   test("a static page is shown for a query that was not captured", async () => {
     expect(await get("page", "static.html?q=ferns&area=default")).toContain("search form");
+    expect(await get("page", "static/guide/?h=ferns")).toContain("guide");
   });
 });
 

@@ -5,7 +5,8 @@
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 
-const HTML_FILE = /\.html?$/i;
+/** An HTML file, or the index of a folder. The front page is excluded: content management systems route `/?…` to any page. */
+const FILE_PATH = /(?:\.html?|[^/]\/)$/i;
 /** Programs read their query. */
 const PROGRAM = /\.(?:php\d?|aspx?|ashx|jspx?|cgi|pl|cfm|do|action)(?:\/|$)/i;
 /** A number selects content, as in `page=2` or `id=7`, unless a reader has typed it. */
@@ -23,5 +24,7 @@ export function isStaticPage({ url, status, headers }: Pick<RawCapture, "url" | 
   const has = (name: string): boolean => fieldOf(headers, name) !== undefined;
   const isPage = status === 200 && /^text\/html/i.test(fieldOf(headers, "content-type") ?? "");
   if (!isPage || has("set-cookie") || /php|asp/i.test(fieldOf(headers, "x-powered-by") ?? "")) return false;
-  return HTML_FILE.test(url) || (has("last-modified") && (has("etag") || has("accept-ranges")));
+  return (
+    FILE_PATH.test(URL.parse(url)?.pathname ?? "") || (has("last-modified") && (has("etag") || has("accept-ranges")))
+  );
 }
