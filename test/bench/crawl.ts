@@ -81,7 +81,7 @@ export async function byNode(site: Website, browser: boolean): Promise<Cost & { 
   await using configured = await configuredNode({ dataDir: folder.path, crawls: [crawl] });
   await using node = await startArchiveNode({ dataDir: folder.path, args: ["--config", configured.configFile] });
   const begunMs = performance.now();
-  const { pid = 0 } = node;
+  const { pid } = node;
   const beforeMs = await processorMs(pid);
   const cost = await watched(node, () => node.log().includes('"state":"finished"'));
   return { ...cost, nodeMs: (await processorMs(pid)) - beforeMs, wallMs: performance.now() - begunMs };
