@@ -74,6 +74,7 @@ export async function byNode(site: Website, browser: boolean): Promise<Cost & { 
     seeds: [`${site.url}/`],
     scope: "Host",
     browser,
+    interact: false,
     limits: DEFAULT_CRAWL_LIMITS,
     delayMs: 0,
     perHost: 4,

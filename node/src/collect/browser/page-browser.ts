@@ -16,6 +16,7 @@ import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
 import { PageVisit, type ShownPage } from "./page-visit.ts";
 import { ReadOnlyGate } from "./read-only-gate.ts";
+import { emptyTab, openTab } from "./tab.ts";
 
 /** What a reader sees of a page, and what it refers to. */
 export interface RenderedPage extends ShownPage {
@@ -38,6 +39,8 @@ const TIMES_MS = {
   hanging: 10_000,
   /** Wait for a browser that was already missing for the previous page. */
   missing: 5_000,
+  /** A page that no other has replaced by then is ended, so that it stops loading and computing. */
+  lingering: 2_000,
 };
 const HEARTBEAT_MS = 1_000;
 
@@ -62,6 +65,7 @@ export class PageBrowser {
   readonly #restlessWorkers = new Set<string>();
   #running: Promise<Running> | undefined;
   #isMissing = false;
+  #lingering: NodeJS.Timeout | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(parts: PageBrowserParts, hangingMs = TIMES_MS.hanging) {
@@ -82,6 +86,7 @@ export class PageBrowser {
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.#lingering);
     const running = this.#running;
     this.#running = undefined;
     const ending = await running?.catch(() => undefined);
@@ -96,6 +101,7 @@ export class PageBrowser {
 
   async #open(fetched: FetchedPage, options: OpenOptions, signal: AbortSignal): Promise<RenderedPage> {
     signal.throwIfAborted();
+    clearTimeout(this.#lingering);
     const running = await this.#ready(signal);
     const { recorder } = running;
     recorder.offer(fetched);
@@ -103,6 +109,7 @@ export class PageBrowser {
     try {
       const shown = await this.#visit(running, fetched.url, options, signal);
       recorder.check();
+      this.#lingering = setTimeout(() => this.#endPage(running), TIMES_MS.lingering).unref();
       return { ...shown, loaded: recorder.takeLoaded() };
     } catch (error) {
       // Closing the browser also clears any hang or crash. The next page gets a new one.
@@ -112,6 +119,12 @@ export class PageBrowser {
       const [reason = ""] = messageOf(error).split("\n");
       throw new CrawlError("BROWSER_FAILED", { reason }, { cause: error });
     }
+  }
+
+  #endPage({ context }: Running): void {
+    const ended = this.#last.then(() => Promise.all(context.pages().map(emptyTab)));
+    // The next page gets a new browser.
+    this.#last = ended.catch(() => context.browser()?.close()).catch(() => undefined);
   }
 
   /** The crawl's browser. One that exited between pages is replaced, so that the next page does not fail. */
@@ -162,7 +175,7 @@ export class PageBrowser {
   /** The previous page leaves its tab behind, because a new one needs a new process. */
   async #tab(context: BrowserContext, url: string): Promise<Page> {
     await this.#copyCookies(context, url);
-    return context.pages()[0] ?? (await context.newPage());
+    return context.pages()[0] ?? (await openTab(context));
   }
 
   /** The crawl may have received cookies before it reached this page. */
@@ -191,7 +204,8 @@ export class PageBrowser {
     const podWait = this.#isMissing ? { podWaitMs: TIMES_MS.missing } : {};
     const { cookies = [], origins = [] } = this.#parts.login ?? {};
     const options = { storageState: { cookies: [], origins } };
-    const open = await openContext({ handler, nowMs, pod, signal, options, ...podWait });
+    const open = await openContext({ handler, nowMs, pod, signal, options, hasCache: true, ...podWait });
+    open.context.on("response", (one) => recorder.noteSeen(one.url(), one.status(), one.headers()["content-type"]));
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));
     await open.context.addInitScript(`void ${OBSERVER}`);

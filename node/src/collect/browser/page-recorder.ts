@@ -95,6 +95,7 @@ export class PageRecorder {
   readonly #seen = new Map<string, LoadedResource>();
   #loaded: LoadedResource[] = [];
   #loadedChars = 0;
+  #pageUrl = "";
   #lastMs = 0;
   #failure: StorageError | undefined;
 
@@ -108,6 +109,7 @@ export class PageRecorder {
     // An earlier one that was not requested has lost its file.
     this.#fetched.clear();
     this.#fetched.set(page.url, page);
+    this.#pageUrl = page.url;
   }
 
   /** Notes a response that the browser got, perhaps from its cache. */
@@ -121,6 +123,7 @@ export class PageRecorder {
   /** What was loaded since the last call. */
   takeLoaded(): readonly LoadedResource[] {
     for (const { url } of this.#loaded) this.#seen.delete(url);
+    this.#seen.delete(this.#pageUrl);
     const loaded = [...this.#loaded, ...this.#seen.values()];
     this.#loaded = [];
     this.#seen.clear();

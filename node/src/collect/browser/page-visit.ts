@@ -10,6 +10,7 @@ import { joined, type PageReading, readPage } from "./page-reading.ts";
 import type { PageRecorder } from "./page-recorder.ts";
 import type { ReadOnlyGate } from "./read-only-gate.ts";
 import { isActionUrl } from "./site-actions.ts";
+import { emptyTab, screenshotOf } from "./tab.ts";
 
 export interface ShownPage extends Omit<PageReading, "opened"> {
   /** PNG of the viewport. */
@@ -58,6 +59,8 @@ export class PageVisit {
   async show(url: string, allSteps: NonNullable<CrawlConfig["steps"]>): Promise<ShownPage> {
     const page = this.#page;
     const { quiet, load, longestWait, scrolling, rendering } = TIMES_MS;
+    // Otherwise the browser would only move to the fragment.
+    if (page.url().split("#", 1)[0] === url.split("#", 1)[0]) await emptyTab(page);
     this.#parts.gate.takeUrls();
     await page.goto(url, { waitUntil: "load", timeout: load }).catch(unlessTimeout);
     await this.#settle(quiet, longestWait);
@@ -74,7 +77,7 @@ export class PageVisit {
     const isElsewhere = URL.parse(page.url())?.pathname !== new URL(url).pathname;
     this.#opened = isElsewhere ? [...opened, page.url()] : opened;
     const date = new Date(this.#parts.nowMs());
-    return { ...reading, date, screenshot: await page.screenshot({ animations: "disabled", timeout: longestWait }) };
+    return { ...reading, date, screenshot: await screenshotOf(page, longestWait) };
   }
 
   async explore(rules: Omit<ChoiceRules, "isForeign">): Promise<void> {
@@ -88,16 +91,19 @@ export class PageVisit {
     await this.#exploration.run();
   }
 
-  /** Also closes the windows that the page opened. If it fails, the gate stays closed. */
+  /**
+   * Closes the windows that the page opened. If no control was tried, the page stays until the next one replaces it,
+   * since an empty page in between costs a third of a page. If it fails, the gate stays closed.
+   */
   async leave(): Promise<void> {
     const page = this.#page;
     const context = page.context();
     const { recorder, gate, signal } = this.#parts;
     const origin = URL.parse(page.url())?.origin;
     for (const other of context.pages()) if (other !== page) await other.close();
-    await page.goto("about:blank", { waitUntil: "commit" });
-    if (this.#cookies === undefined) return;
-    await restoreCookies(context, this.#cookies);
+    if (!gate.isClosed) return;
+    await emptyTab(page);
+    if (this.#cookies !== undefined) await restoreCookies(context, this.#cookies);
     if (origin?.startsWith("http") === true) await clearDatabases(page, origin);
     // It has the page's `sessionStorage`.
     await page.close();

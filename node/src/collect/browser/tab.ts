@@ -14,6 +14,10 @@ export async function openTab(context: BrowserContext): Promise<Page> {
   return page;
 }
 
+export async function emptyTab(page: Page): Promise<void> {
+  await page.goto("about:blank", { waitUntil: "commit" });
+}
+
 const IS_STILL = `document.getAnimations().length === 0 && document.fonts.status === "loaded"`;
 
 /** A PNG of the viewport. Playwright waits for fonts and ends animations, but takes as long as loading the page. */
