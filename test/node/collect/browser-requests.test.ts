@@ -94,6 +94,25 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(new Set(passwords)).toEqual(new Set([undefined]));
   });
 
+  test("what pages share is requested once and listed for each, also after a site has sent status 407", async () => {
+    const page = `<script src="/shared.js"></script><script type="module">
+      await fetch("/proxy");
+      document.title = await (await fetch("/data")).text();
+    </script>`;
+    await using site = await startWebsite({
+      "/one": page,
+      "/two": page,
+      "/shared.js": (_request, response) => response.writeHead(200, { "cache-control": "max-age=600" }).end("0"),
+      "/proxy": (_request, response) => response.writeHead(407).end(),
+      "/data": "plants",
+    });
+    await open(`${site.url}/one`);
+    const { title, loaded } = await open(`${site.url}/two`);
+    expect(title).toBe("plants");
+    expect(loaded.map(({ url }) => url)).toContain(`${site.url}/shared.js`);
+    expect(site.asked.filter((path) => path === "/shared.js")).toHaveLength(1);
+  });
+
   test("the settings and the cookies of the crawl apply to what a page loads", async () => {
     const asked: IncomingHttpHeaders[] = [];
     await using site = await startWebsite({

@@ -73,7 +73,7 @@ export async function openContext({
   };
   try {
     // When Playwright has the password, it turns the cache off.
-    const login = hasCache ? {} : { username: proxy.username, password: proxy.password };
+    const login: Partial<ProxyCredentials> = hasCache ? {} : { username: proxy.username, password: proxy.password };
     started = await startBrowser({ login, port, certificate: certificate.certificate, pod, podWaitMs }, signal);
     const { browser, contextOptions } = started;
     if (hasCache) await logInAtProxy(browser, proxy);

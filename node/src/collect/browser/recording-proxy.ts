@@ -27,7 +27,10 @@ export interface ProxiedRequest {
 /** Handles a browser request. If it throws, the connection is closed. */
 export type ProxyHandler = (request: ProxiedRequest, response: ServerResponse) => Promise<void>;
 
-export type ProxyCredentials = Pick<RecordingProxy, "username" | "password">;
+export interface ProxyCredentials {
+  readonly username: string;
+  readonly password: string;
+}
 
 export class RecordingProxy {
   readonly username = USER;

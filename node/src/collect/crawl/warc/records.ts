@@ -1,6 +1,7 @@
 /** Describes what was fetched as the records of a WARC file. Pure. */
 
 import { renderedTextPage } from "../../../archive/ingest/page-texts.ts";
+import { fieldOf } from "../../../contract/header-field.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { RenderedPage } from "../../browser/page-browser.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
@@ -9,6 +10,9 @@ import { blockOf, type NewRecord, newRecordId, sha1Field } from "./warc-writer.t
 
 /** Maximum number of hosts listed in the first record. */
 const MAX_HOSTS = 50;
+const COMPRESSED = /^(?:image\/(?:png|webp|avif)|font\/woff)/i;
+/** Below this, compressing the headers saves a noticeable share. */
+const MIN_COMPRESSED_BYTES = 16 * 1024;
 const SAME_PAYLOAD = "http://netpreserve.org/warc/1.1/revisit/identical-payload-digest";
 
 /** @param original - the capture with the same payload, perhaps of another URL; it is not stored again */
@@ -29,13 +33,18 @@ export function recordsOf(page: FetchedPage, original: Original | undefined): re
         ...common,
         type: "response",
         fields: { ...payload, "WARC-Truncated": page.isCut ? (page.earlyEnd ?? "unspecified") : undefined },
-        block: { head: page.head, body: page.body, sha1: page.blockSha1 },
+        block: { head: page.head, body: page.body, sha1: page.blockSha1, isCompressed: isCompressed(page) },
       };
   const requestRecord = { url, date, contentType: "application/http; msgtype=request", block: blockOf(request) };
   // Requests are sent as HTTP/1.1, whichever version of HTTP/1 the server responds with.
   const sentWith = transport?.protocols.map((name) => (name.startsWith("http/") ? "http/1.1" : name));
   const requestFields = { ...fields, "WARC-Protocol": sentWith, "WARC-Concurrent-To": id };
   return [response, { ...requestRecord, type: "request", fields: requestFields }];
+}
+
+function isCompressed({ headers, body }: FetchedPage): boolean {
+  const isCoded = /gzip|br|zstd|deflate/i.test(fieldOf(headers, "content-encoding") ?? "");
+  return body.size >= MIN_COMPRESSED_BYTES && (isCoded || COMPRESSED.test(fieldOf(headers, "content-type") ?? ""));
 }
 
 function referring({ url, date }: Original): NonNullable<NewRecord["fields"]> {

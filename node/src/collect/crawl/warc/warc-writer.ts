@@ -26,6 +26,8 @@ export interface Block {
   readonly body?: { readonly path: string; readonly size: number };
   /** SHA-1 of the whole block. */
   readonly sha1: Buffer;
+  /** Nearly all of it is compressed already, so compressing it again would only take time. */
+  readonly isCompressed?: boolean;
 }
 
 export interface NewRecord {
@@ -111,7 +113,7 @@ export class WarcWriter {
     const path = this.#pathOf({ name });
     // Overwrites whatever a failed write left after the last complete record.
     const file = createWriteStream(path, { flags: size === 0 ? "w" : "r+", start: size });
-    await pipeline(Readable.from(recordBytes(record)), createGzip(), file);
+    await pipeline(Readable.from(recordBytes(record)), createGzip(gzipOptions(record)), file);
     this.#open = { name, size: size + file.bytesWritten };
   }
 
@@ -121,7 +123,7 @@ export class WarcWriter {
     for (const record of records) {
       const { head, body } = record.block;
       const content = body === undefined ? [] : [await readFile(body.path)];
-      members.push(gzipSync(Buffer.concat([headerOf(record), head, ...content, END_OF_RECORD])));
+      members.push(gzipSync(Buffer.concat([headerOf(record), head, ...content, END_OF_RECORD]), gzipOptions(record)));
     }
     const bytes = Buffer.concat(members);
     const { name, size } = this.#open ?? { name: "", size: 0 };
@@ -210,6 +212,7 @@ export async function recoverOpenFiles(folder: string, noted: OpenFile | undefin
   return isWhole;
 }
 
+const gzipOptions = ({ block }: NewRecord) => (block.isCompressed === true ? { level: 0 } : {});
 const sizeOf = ({ head, body }: Block): number => head.length + (body?.size ?? 0);
 const isSmall = ({ block }: NewRecord): boolean => sizeOf(block) <= SMALL_BYTES;
 
