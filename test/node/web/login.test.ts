@@ -95,7 +95,8 @@ describe.skipIf(!hasBrowser())("in Chromium", () => {
     // The page's resources load without the cookie.
     const widthOf = (image: { readonly naturalWidth: number }) => image.naturalWidth;
     await expect.poll(() => frame.locator("img").evaluate(widthOf)).toBe(7);
-    expect(await frame.locator("body").evaluate("origin")).toBe("null");
+    // Scripts are shown the original `origin`, so this checks its effect.
+    await expect(frame.locator("body").evaluate("top.document.title")).rejects.toThrow(/SecurityError/);
     await page.goto(address("/manage"));
     await page.getByText("You are logged in as Ada").waitFor();
     await page.getByRole("button", { name: "Log out" }).click();
