@@ -134,6 +134,22 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(site.asked).not.toContain("/plants/1");
   });
 
+  test("routes in the fragment are pages, also as a seed that redirects", async () => {
+    const show = `document.querySelector("h1").textContent = await (await fetch("/view" + location.hash.slice(1))).text()`;
+    await using site = await startWebsite({
+      "/app": (_request, response) => response.writeHead(301, { location: "/app/" }).end(),
+      "/app/": `<h1></h1><a href="#/mosses">more</a><script type="module">${show}</script>`,
+      "/view/ferns": "Hartstongue",
+      "/view/mosses": "Sphagnum",
+    });
+    await crawled(`${site.url}/app#/ferns`, "--scope", "host", "--delay", "0", "--skip-controls");
+    expect(site.asked.filter((path) => path.startsWith("/view"))).toEqual(["/view/ferns", "/view/mosses"]);
+    for (const [word, route] of Object.entries({ hartstongue: "/app/#/ferns", sphagnum: "/app/#/mosses" })) {
+      const found = async () => (await fetch(`${node.webUrl}/api/v1/search?q=${word}`)).text();
+      await waitUntil(`a hit for ${word}`, async () => (await found()).includes(route));
+    }
+  });
+
   test("a link that a script adds and that is too long is reported", async () => {
     const script = `document.links[0].href = "/" + "x".repeat(3000)`;
     await using site = await startWebsite({ "/": `<h1>Ferns</h1><a href="/">more</a><script>${script}</script>` });

@@ -26,7 +26,11 @@ const CONTROLS = `<!doctype html><title>ferns</title>${HEADER}${REVIEWS}<h1>Sple
   <span style="cursor: pointer" onmouseenter="fetch('/got/hover')">Glossary</span>
   <button onclick="this.insertAdjacentHTML('afterend', dialog.innerHTML)">Gallery</button>
   <template id="dialog"><p>Revealed <a href="/revealed">more</a><button onclick="fetch('/got/nested')">Large</button></template>
-  <a href="#" title="Zoom in" onclick="fetch('/got/zoom-' + ++level); return false">+</a>
+  <div style="height: 300px" onmousemove="event.buttons && fetch('/got/dragged')">
+    <a href="#" title="Zoom in" onclick="fetch('/got/zoom-' + ++level); return false">+</a>
+    <a href="#" title="Zoom out" onclick="fetch('/got/zoom-' + --level); return false">-</a>
+    <label><input type="checkbox" onchange="fetch('/got/layer-at-' + level)">Depths</label>
+  </div>
   <button aria-label="Next slide" onclick="fetch('/got/slide-' + ++slide); this.disabled = slide === 3"></button>
   <button onclick="window.open('/window')">Window</button><button onclick="location.href = '/assigned'">Elsewhere</button>
   <button onclick="localStorage.theme = sessionStorage.theme = 'dark'; document.cookie = 'theme=dark'">Theme</button>
@@ -145,7 +149,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   test("controls are tried, shared ones once, and leave no trace in any page", { timeout: TEST_MS }, async () => {
     const first = await open("/controls");
     const loaded = ["menu", "reviews-ferns", "index", "details", "hover", "nested", "zoom-2", "slide-3", "framed"];
-    expect(got()).toEqual(expect.arrayContaining([...loaded, "data/routed"]));
+    expect(got()).toEqual(expect.arrayContaining([...loaded, "zoom--2", "dragged", "layer-at-0", "data/routed"]));
     expect(got()).not.toContain("data/outside");
     expect(paths(first.links)).toEqual(expect.arrayContaining(["/revealed", "/window", "/assigned"]));
     expect(paths(first.links).filter((path) => path.startsWith("/results?q="))).toHaveLength(1);

@@ -8,7 +8,7 @@ export interface Control {
   readonly key: string;
   /** The same for controls that differ only in their labels, such as those of the rows of a list. */
   readonly kind: string;
-  readonly role: "field" | "select" | "submit" | "link" | "disclosure" | "button";
+  readonly role: "field" | "option" | "submit" | "link" | "disclosure" | "button";
   readonly label: string;
   /** Its identifier, classes and the like. */
   readonly names: string;
@@ -42,6 +42,7 @@ const PATTERNS: readonly (readonly [Purpose, RegExp])[] = [
   ["play", /(?:^| )(?:play|abspielen|lecture|reproducir|watch (?:the )?video)(?= |$)/],
   ["next", /(?:^| )(?:next|nächste[rs]?|suivante?|siguiente|volgende)(?= |$)/],
 ];
+const IMAGE_URL = /\.(?:jpe?g|png|gif|webp|avif)(?:\?|$)/i;
 const EMBEDDED: ReadonlySet<Purpose> = new Set(["zoom-in", "zoom-out", "play"]);
 /** They would hide what has just been opened, or only take time. */
 const USELESS = /^(?:close|dismiss|hide|schließen|fermer|cerrar|copy|print|share|skip|back)(?= |$)|full ?screen/;
@@ -57,10 +58,16 @@ export function purposeOf(control: Control, { isLoggedIn, isForeign, mayFollow }
   return isLoggedIn && purpose === "other" ? undefined : purpose;
 }
 
-function purposeOfLink({ label }: Control, url: string, mayFollow: ChoiceRules["mayFollow"]): Purpose | undefined {
+function purposeOfLink(
+  { label, role }: Control,
+  url: string,
+  mayFollow: ChoiceRules["mayFollow"],
+): Purpose | undefined {
   if (isActionUrl(url) || !URL.canParse(url)) return undefined;
   // Scripts turn such a link into a search dialog.
   if (label.length < 30 && SEARCH.test(wordsOf(label).split(" ", 1)[0] ?? "")) return "search";
+  // It opens a dialog or a larger image, and leads somewhere only for browsers without scripts.
+  if ((role === "disclosure" && !isActionLabel(label)) || IMAGE_URL.test(url)) return "open";
   return mayFollow(url) ? "link" : undefined;
 }
 
@@ -83,12 +90,13 @@ function purposeOfButton(role: Control["role"], label: string, words: string): P
 const namesSearchField = (words: string): boolean => SEARCH.test(words) || SEARCH_FIELD.test(words);
 
 function purposeOfOpener(role: Control["role"], isSearch: boolean): Purpose {
-  if (isSearch && role !== "select") return "search";
+  if (isSearch && role !== "option") return "search";
   return role === "disclosure" ? "open" : "other";
 }
 
 /** After this many controls of a kind in a row have loaded nothing, the others are skipped. */
-const MAX_IN_VAIN = { link: 3, control: 8 };
+const MAX_IN_VAIN = { link: 3, control: 8, shape: 24 };
+const DONE = Number.POSITIVE_INFINITY;
 const MAX_REMEMBERED = 200_000;
 
 /** A set of texts of any length, which forgets the oldest when it is full. */
@@ -110,23 +118,35 @@ export interface Trial {
   readonly isUseful: boolean;
   /** It may load something else on another page. */
   readonly isRepeated: boolean;
+  /** On how many pages at most. */
+  readonly maxTrials?: number;
 }
+
+/** The second group is for sites that give each control an identifier of its own, and so a kind of its own. */
+const groupsOf = (origin: string, { kind, role }: Control): readonly (readonly [string, number])[] => [
+  [`${origin} ${role} ${kind}`, MAX_IN_VAIN[role === "link" ? "link" : "control"]],
+  [`${origin} ${role} shape ${kind.split("#", 1)[0]}`, MAX_IN_VAIN.shape],
+];
 
 /** What one crawl has tried. */
 export class TriedControls {
-  readonly #done = new Remembered<true>();
+  /** How often each control was tried, or `DONE`. */
+  readonly #trials = new Remembered<number>();
   readonly #inVain = new Remembered<number>();
   readonly #seen = new Remembered<true>();
 
-  isDue(origin: string, { key, kind, role }: Control): boolean {
-    const inVain = this.#inVain.get(`${origin} ${role} ${kind}`) ?? 0;
-    return inVain < MAX_IN_VAIN[role === "link" ? "link" : "control"] && this.#done.get(`${origin} ${key}`) !== true;
+  isDue(origin: string, control: Control): boolean {
+    const isPromising = groupsOf(origin, control).every(([group, most]) => (this.#inVain.get(group) ?? 0) < most);
+    return isPromising && this.#trials.get(`${origin} ${control.key}`) !== DONE;
   }
 
-  record(origin: string, { key, kind, role }: Control, { isUseful, isRepeated }: Trial): void {
-    if (!isRepeated) this.#done.set(`${origin} ${key}`, true);
-    const ofKind = `${origin} ${role} ${kind}`;
-    this.#inVain.set(ofKind, isUseful ? 0 : (this.#inVain.get(ofKind) ?? 0) + 1);
+  record(origin: string, control: Control, { isUseful, isRepeated, maxTrials = DONE }: Trial): void {
+    const key = `${origin} ${control.key}`;
+    const trials = (this.#trials.get(key) ?? 0) + 1;
+    this.#trials.set(key, isRepeated && trials < maxTrials ? trials : DONE);
+    for (const [group] of groupsOf(origin, control)) {
+      this.#inVain.set(group, isUseful ? 0 : (this.#inVain.get(group) ?? 0) + 1);
+    }
   }
 
   /** @returns those of the URLs or words that no earlier call had */

@@ -17,7 +17,12 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     "summary, [aria-expanded], [aria-haspopup]:not([aria-haspopup=false]), [aria-controls], [role=tab], [popovertarget], [commandfor], [data-toggle], [data-bs-toggle]";
   const BUTTONS =
     "a, button, label[for], input[type=button], [role=button], [role=link], [role=menuitem], [role=treeitem], [onclick], [onmouseover], [onmouseenter], [tabindex='0']";
-  const CONTROLS = `${FIELDS}, select, ${DISCLOSURES}, ${BUTTONS}`;
+  const OPTIONS = "select, input:is([type=radio], [type=checkbox])";
+  /** Such as the files of a folder, which open on a double click. */
+  const ITEMS = "li[title], [ondblclick], [role=row][tabindex], [role=option], [draggable=true]:not(a, img)";
+  const CONTROLS = `${FIELDS}, ${OPTIONS}, ${DISCLOSURES}, ${BUTTONS}, ${ITEMS}, div[title]`;
+  const ICONS = "[aria-label], [title], [alt], i, svg, use";
+  const MIN_MAP_PX = 200;
   const SEARCH_AREAS = "search, [role=search], form[action*=search i], form[id*=search i], form[class*=search i]";
   const SITE_AREAS =
     "nav, [role=navigation], [role=banner], [role=contentinfo], :is(header, footer):not(main *, article *)";
@@ -50,10 +55,10 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   /** @param {HTMLElement} element */
   const roleOf = (element) => {
     if (element.matches(FIELDS)) return "field";
-    if (element.matches("select")) return "select";
+    if (element.matches(OPTIONS)) return "option";
     if (element.matches("form button:not([type=button])")) return "submit";
-    if (urlOf(element) !== undefined) return "link";
-    return element.matches(DISCLOSURES) ? "disclosure" : "button";
+    if (element.matches(DISCLOSURES)) return "disclosure";
+    return urlOf(element) === undefined ? "button" : "link";
   };
 
   /** Without numbers and states, which differ between the pages of a site. @param {Element | null} element */
@@ -63,14 +68,21 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       : `${element.localName}.${element.classList[0] ?? ""}`.replace(/\d+/g, "").slice(0, MAX_CHARS);
 
   /** @param {HTMLElement} element */
-  const describe = (element) => {
-    const text = element.matches("select") ? "" : element.textContent.slice(0, 5 * MAX_CHARS).trim();
-    const inner = element.querySelector("[aria-label], [title], [alt], i, svg, use");
+  const labelOf = (element) => {
+    const labelling = element.matches(OPTIONS) ? /** @type {HTMLInputElement} */ (element).labels?.[0] : element;
+    const text = labelling?.textContent.slice(0, 5 * MAX_CHARS).trim() ?? "";
+    const inner = element.querySelector(ICONS);
     const labels = [element, ...(inner ? [inner] : [])].flatMap((one) =>
       attributes(one, ["aria-label", "title", "alt", "placeholder"]),
     );
     const value = element.matches("input[type=button]") ? attributes(element, ["value"]) : [];
-    const label = [...labels, ...value, text].join(" ").replace(/\s+/g, " ").trim().slice(0, MAX_CHARS);
+    return [...labels, ...value, text].join(" ").replace(/\s+/g, " ").trim().slice(0, MAX_CHARS);
+  };
+
+  /** @param {HTMLElement} element */
+  const describe = (element) => {
+    const label = labelOf(element);
+    const inner = element.querySelector(ICONS);
     const role = roleOf(element);
     const addresses = [...element.attributes].flatMap(({ name, value: address }) =>
       /^(?:data-|hx-|href$|onclick$)/.test(name) && /[/?]/.test(address) ? address.slice(0, MAX_CHARS) : [],
@@ -79,7 +91,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     const kind = `${shapeOf(element.parentElement)}>${shapeOf(element)}#${id.slice(0, MAX_CHARS)}`;
     const url = urlOf(element);
     return {
-      key: url ?? `${kind} ${label} ${addresses.slice(0, 3)}`,
+      key: role === "link" ? String(url) : `${kind} ${label} ${addresses.slice(0, 3)}`,
       kind,
       role,
       label,
@@ -102,15 +114,24 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
 
   /** Routers also handle links in closed menus. @param {HTMLElement} element */
   const isUsable = (element) => {
-    if (element.matches(":disabled, [aria-disabled=true], [download], a[href] *")) return false;
+    // At its lowest level, a map disables the control with which it is zoomed back.
+    if (element.matches(":is(:disabled, [aria-disabled=true]):not([class*=zoom i])")) return false;
+    if (element.matches("[download], a[href] *, :checked[type=radio]")) return false;
+    if (element.matches(`form[method=post i] :is(${OPTIONS}, label)`)) return false;
     if (urlOf(element) !== undefined) return !element.matches("[target=_blank]");
-    // Routes are visited as pages. Other schemes would start other programs.
-    if (element.matches("a[href]:not([href^='javascript:'], [href='#!'], [href='#/'])")) {
-      const { protocol, hash } = /** @type {HTMLAnchorElement} */ (element);
-      if (!protocol?.startsWith("http") || /^#[!/]/.test(hash)) return false;
-    }
-    return element.checkVisibility({ visibilityProperty: true });
+    return !isPlainLink(element) && element.checkVisibility({ visibilityProperty: true });
   };
+
+  /** Routes are visited as pages, and other schemes would start other programs. @param {HTMLElement} element */
+  const isPlainLink = (element) => {
+    if (!element.matches("a[href]:not([href^='javascript:'], [href='#!'], [href='#/'])")) return false;
+    const { protocol, hash } = /** @type {HTMLAnchorElement} */ (element);
+    return !protocol?.startsWith("http") || /^#[!/]/.test(hash) || isJump(element, hash);
+  };
+
+  /** A link to a place that the page shows already. @param {HTMLElement} link @param {string} hash */
+  const isJump = (link, hash) =>
+    !link.matches(DISCLOSURES) && document.getElementById(hash.slice(1))?.checkVisibility() === true;
 
   /** @param {string} key @param {HTMLElement} element @returns whether the key is new */
   const register = (key, element) => {
@@ -147,13 +168,39 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   /** @param {HTMLElement} element @param {string[]} types */
   const send = (element, types) => {
     const { x, y, width, height } = element.getBoundingClientRect();
-    const pointer = { clientX: x + width / 2, clientY: y + height / 2, pointerType: "mouse", isPrimary: true };
+    const pointer = {
+      clientX: x + width / 2,
+      clientY: y + height / 2,
+      pointerId: 1,
+      pointerType: "mouse",
+      isPrimary: true,
+    };
     for (const type of types) {
       const bubbles = !type.endsWith("enter");
       const init = { ...pointer, bubbles, composed: true, cancelable: true, view: window, detail: 1 };
       const buttons = type.endsWith("down") ? 1 : 0;
-      element.dispatchEvent(new (type.startsWith("mouse") ? MouseEvent : PointerEvent)(type, { ...init, buttons }));
+      element.dispatchEvent(new (/^(?:mouse|dbl)/.test(type) ? MouseEvent : PointerEvent)(type, { ...init, buttons }));
     }
+  };
+
+  /** Restores the option that was chosen before. */
+  let undo = () => {};
+
+  /** @param {HTMLSelectElement} element @param {number} index */
+  const select = (element, index) => {
+    element.selectedIndex = index;
+    for (const type of ["input", "change"]) element.dispatchEvent(new Event(type, { bubbles: true }));
+  };
+
+  /** @param {HTMLElement} radio */
+  const checkedLike = (radio) =>
+    all("[type=radio]:checked").find((one) => one.getAttribute("name") === radio.getAttribute("name"));
+
+  /** The nearest large element around a control that zooms. @param {HTMLElement | null | undefined} control */
+  const mapOf = (control) => {
+    let map = control;
+    while (map && Math.min(map.clientWidth, map.clientHeight) < MIN_MAP_PX) map = map.parentElement;
+    return map ?? undefined;
   };
 
   /** @param {HTMLElement} element */
@@ -161,9 +208,15 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
     send(element, HOVER);
     element.focus?.({ preventScroll: true });
     if (element instanceof HTMLSelectElement) {
-      element.selectedIndex = (element.selectedIndex + 1) % element.length;
-      for (const type of ["input", "change"]) element.dispatchEvent(new Event(type, { bubbles: true }));
-    } else if (!element.matches("details[open] > summary")) send(element, PRESS);
+      const before = element.selectedIndex;
+      select(element, (before + 1) % element.length);
+      undo = () => select(element, before);
+      return;
+    }
+    const checked = element.matches("[type=radio]") ? checkedLike(element) : element;
+    undo = () => checked?.click();
+    if (!element.matches("details[open] > summary"))
+      send(element, element.matches(ITEMS) ? [...PRESS, "dblclick"] : PRESS);
   };
 
   /** The page stays, whatever a control does. The observer has noted the address. */
@@ -233,6 +286,29 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       operate(element);
       return hasLeft ? "left" : "pressed";
     },
+    undo: () => {
+      undo();
+      return true;
+    },
+    /**
+     * From where to where the mouse drags a map by half of its size. `undefined`: something else is under the pointer.
+     * @param {string} key
+     * @param {number} right
+     * @param {number} down
+     */
+    dragPath: (key, right, down) => {
+      const map = mapOf(elements.get(key));
+      if (map === undefined) return undefined;
+      map.scrollIntoView({ block: "center", behavior: "instant" });
+      const box = map.getBoundingClientRect();
+      const [left, top] = [Math.max(0, box.left), Math.max(0, box.top)];
+      const [width, height] = [Math.min(innerWidth, box.right) - left, Math.min(innerHeight, box.bottom) - top];
+      /** @param {number} sign @returns {[number, number]} */
+      const point = (sign) => [left + width * (0.5 + (sign * right) / 4), top + height * (0.5 + (sign * down) / 4)];
+      const under = document.elementFromPoint(...point(-1));
+      const isFree = map.contains(under) && !under?.closest("a, button, input, [role=button], [draggable=true]");
+      return isFree ? [...point(-1), ...point(1)] : undefined;
+    },
     /** Selects the text of the search field that has the focus or has just appeared. @returns whether there is one */
     selectField: () => {
       const isSearch = (/** @type {HTMLElement} */ one) => one.matches(`[type=search], :is(${SEARCH_AREAS}) *`);
@@ -252,7 +328,10 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       // biome-ignore lint/performance/useDomNodeTextContent: only visible text is wanted
       const texts = [...headings.map((one) => one.textContent), document.title, document.body?.innerText ?? ""];
       const words = texts.flatMap((text) => text.slice(0, 10 * MAX_CHARS).match(/\p{L}[\p{L}_]{2,23}/gu) ?? []);
-      return [...new Set(words.map((word) => word.toLowerCase()))].slice(0, MAX_WORDS);
+      const distinct = [...new Set(words.map((word) => word.toLowerCase()))].slice(0, MAX_WORDS);
+      // Words with different initials show soonest whether an index is divided.
+      const firsts = distinct.filter((word, at) => distinct.findIndex((one) => one[0] === word[0]) === at);
+      return [...new Set([...firsts, ...distinct])];
     },
     /** @returns whether the page had gone to another route */
     goBack: () => {

@@ -4,11 +4,12 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame } from "playwright-core";
+import { routeOf, withoutRoute } from "../../contract/page-route.ts";
 import type { Trial, TriedControls } from "./control-choice.ts";
 import { type ChoiceRules, type Control, PURPOSES, type Purpose, purposeOf } from "./control-choice.ts";
+import { REACTION_MS, SLIDES, SLOW_REACTION_MS, TRIALS } from "./control-trials.ts";
 import { callInPage } from "./in-page-calls.ts";
 import { framesOf, isOwnFrame, joined, type References } from "./page-reading.ts";
-import { isActionLabel } from "./site-actions.ts";
 
 export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
   /** The URLs that the page has requested since the last call. */
@@ -31,34 +32,11 @@ interface Candidate {
 }
 
 /** Each page has one budget for each of these groups, so that none of them starves the others. */
-const BUDGETS_MS = { search: 15_000, link: 20_000, control: 25_000 };
+const BUDGETS_MS = { search: 35_000, link: 20_000, control: 35_000 };
 export const MAX_EXPLORATION_MS = BUDGETS_MS.search + BUDGETS_MS.link + BUDGETS_MS.control;
-const TIMES_MS = {
-  /** From an event to its first request. */
-  reaction: 100,
-  /** The same after an animation, or a search that waits for the end of the typing. */
-  slowReaction: 500,
-  quiet: 200,
-  longestWait: 5_000,
-  lastWait: 10_000,
-};
-/** How often a control is pressed, and after how many presses without a new request that ends. */
-const PRESSES: Partial<Record<Purpose, { readonly most: number; readonly inVain: number }>> = {
-  "zoom-in": { most: 2, inVain: 2 },
-  // Back, and two levels further.
-  "zoom-out": { most: 4, inVain: 4 },
-  next: { most: 50, inVain: 10 },
-};
-const SLOW: ReadonlySet<Purpose> = new Set(["zoom-in", "zoom-out", "play"]);
+const TIMES_MS = { quiet: 200, longestWait: 5_000, lastWait: 10_000 };
 const MAX_FRAMES = 8;
 const MAX_CANDIDATES = 5_000;
-/** Words in a row that load no further part of an index, before a search is left. */
-const MAX_WORDS_IN_VAIN = 2;
-/** Stands for the key that turns slides. */
-const SLIDES: Control = {
-  ...{ key: "slides", kind: "slides", role: "button", label: "next", names: "" },
-  ...{ addresses: [], isInSearch: false, isOfSite: false },
-};
 
 export class PageExploration {
   /** What the controls revealed or opened. */
@@ -67,6 +45,7 @@ export class PageExploration {
   readonly #parts: ExplorationParts;
   readonly #leftMs = { ...BUDGETS_MS };
   readonly #begun = new Set<Frame>();
+  readonly #opposites = new Map<Control, Control>();
   #queue: Candidate[] = [];
   /** When the budget of the current control ends. */
   #endMs = 0;
@@ -92,8 +71,8 @@ export class PageExploration {
       this.#leftMs[group] = this.#endMs - performance.now();
     }
     if (this.#begun.size === 0) return;
-    await delay(TIMES_MS.slowReaction);
-    await this.#parts.settle(TIMES_MS.slowReaction, TIMES_MS.lastWait);
+    await delay(SLOW_REACTION_MS);
+    await this.#parts.settle(SLOW_REACTION_MS, TIMES_MS.lastWait);
     for (const frame of this.#begun) {
       await this.#collect(frame, "takeOpened");
       // Frames of one origin share their storage, and a later one would have saved a changed state.
@@ -109,6 +88,8 @@ export class PageExploration {
     for (const frame of framesOf(this.#page)) {
       this.#begun.add(frame);
       await this.#call(frame, "begin");
+      // So that no control is credited with them.
+      await this.#collect(frame, "references");
     }
   }
 
@@ -124,11 +105,20 @@ export class PageExploration {
       const purpose = this.#parts.tried.isDue(origin, control) ? purposeOf(control, rules) : undefined;
       return purpose === undefined ? [] : { frame, origin, control, purpose };
     });
+    this.#pairZooms(added);
     const isRevealed = this.#begun.size > 0;
     const rank = ({ purpose }: Candidate) => PURPOSES.indexOf(purpose);
     const sorted = (candidates: readonly Candidate[]) => candidates.toSorted((a, b) => rank(a) - rank(b));
     const queue = isRevealed ? [...sorted(added), ...this.#queue] : sorted([...this.#queue, ...added]);
     this.#queue = queue.slice(0, MAX_CANDIDATES);
+  }
+
+  #pairZooms(candidates: readonly Candidate[]): void {
+    const { "zoom-in": zoomsIn = [], "zoom-out": zoomsOut = [] } = Object.groupBy(candidates, (one) => one.purpose);
+    for (const [at, { control }] of zoomsIn.entries()) {
+      const opposite = zoomsOut[at]?.control;
+      if (opposite !== undefined) this.#opposites.set(control, opposite).set(opposite, control);
+    }
   }
 
   #take(): Candidate | undefined {
@@ -139,86 +129,26 @@ export class PageExploration {
     return at === -1 ? undefined : this.#queue.splice(0, at + 1).at(-1);
   }
 
-  /** @returns `undefined` if the control has disappeared */
+  /** @returns `undefined` if nothing was learnt */
   async #try(candidate: Candidate): Promise<Trial | undefined> {
-    const { frame, purpose } = candidate;
-    const trying = { search: this.#search, link: this.#follow, control: this.#press }[groupOf(purpose)];
-    const trial = await trying(candidate);
-    await this.#collect(frame, "takeOpened");
-    if (await this.#call<boolean>(frame, "goBack")) await this.#loadedAfter(TIMES_MS.reaction);
-    return trial;
-  }
-
-  /** A router prefetches when the pointer rests on a link, and loads the route's scripts and data on a click. */
-  readonly #follow = async ({ frame, control }: Candidate): Promise<Trial | undefined> => {
-    if (!(await this.#call<boolean>(frame, "hover", control.key))) return undefined;
-    const prefetched = await this.#loadedAfter(TIMES_MS.reaction);
-    const isRouted = (await this.#call<string>(frame, "press", control.key)) === "pressed";
-    if (isRouted) await this.#loadedAfter(2 * TIMES_MS.reaction);
-    return { isUseful: isRouted || prefetched.length > 0, isRepeated: false };
-  };
-
-  readonly #press = async ({ frame, control, purpose }: Candidate): Promise<Trial | undefined> => {
-    const { most = 1, inVain = 1 } = PRESSES[purpose] ?? {};
-    let presses = 0;
-    let lastUseful = 0;
-    while (presses < most && presses - lastUseful < inVain && this.#hasTime()) {
-      if (!(await this.#pressOnce(frame, control))) break;
-      presses += 1;
-      const loaded = await this.#loadedAfter(SLOW.has(purpose) ? TIMES_MS.slowReaction : TIMES_MS.reaction);
-      if (loaded.length > 0) lastUseful = presses;
-    }
-    if (presses === 0) return undefined;
-    const hasRevealed = await this.#collect(frame, "references");
-    await this.#scan(frame);
-    const hasLoaded = lastUseful > 0;
-    return { isUseful: hasLoaded || hasRevealed, isRepeated: hasLoaded && !control.isOfSite };
-  };
-
-  /** @returns false if the control has disappeared */
-  async #pressOnce(frame: Frame, control: Control): Promise<boolean> {
-    if (control !== SLIDES) return ((await this.#call<string>(frame, "press", control.key)) ?? "gone") !== "gone";
-    await frame.page().keyboard.press("PageDown");
-    return true;
-  }
-
-  readonly #search = async ({ frame, control }: Candidate): Promise<Trial | undefined> => {
-    const result = (await this.#call<string>(frame, "press", control.key)) ?? "gone";
-    if (result === "gone") return undefined;
-    if (result === "used") return { isUseful: true, isRepeated: false };
-    await this.#loadedAfter(TIMES_MS.slowReaction);
-    const isDivided = await this.#typeWords(frame);
-    if (await this.#call<boolean>(frame, "selectField")) {
-      await this.#page.page().keyboard.press("Enter");
-      await this.#loadedAfter(TIMES_MS.slowReaction);
-    }
-    await this.#page.page().keyboard.press("Escape");
-    return { isUseful: true, isRepeated: isDivided };
-  };
-
-  /**
-   * Large indexes are divided into files, and each word needs others. A request that contains the word goes to a search
-   * on the server, of which there is no end.
-   *
-   * @returns whether the index is divided
-   */
-  async #typeWords(frame: Frame): Promise<boolean> {
-    const words = (await this.#call<string[]>(frame, "words")) ?? [];
-    const origin = URL.parse(frame.url())?.origin;
-    let typed = 0;
-    let lastUseful = 1;
-    for (const word of words.filter((one) => !isActionLabel(one))) {
-      if (typed - lastUseful >= MAX_WORDS_IN_VAIN || !this.#hasTime()) break;
-      // Without the focus in a field, the letters would be shortcuts.
-      if (!(await this.#call<boolean>(frame, "selectField"))) break;
-      if (this.#parts.tried.takeNew([`${origin} ${word}`]).length === 0 && typed > 0) continue;
-      await this.#page.page().keyboard.insertText(word.slice(0, -1));
-      await this.#page.page().keyboard.type(word.slice(-1));
-      typed += 1;
-      const loaded = await this.#loadedAfter(TIMES_MS.slowReaction);
-      if (loaded.some((url) => isIndexPart(url, word))) lastUseful = typed;
-    }
-    return lastUseful > 1;
+    const { frame, origin, control, purpose } = candidate;
+    const trial = await TRIALS[purpose](control, {
+      page: frame.page(),
+      isMainFrame: frame.parentFrame() === null,
+      call: (method, ...args) => this.#call(frame, method, ...args),
+      loadedAfter: (reactionMs) => this.#loadedAfter(reactionMs),
+      hasTime: () => performance.now() < this.#endMs,
+      isNewWord: (word) => this.#parts.tried.takeNew([`${origin} ${word}`]).length > 0,
+      opposite: this.#opposites.get(control),
+    });
+    // Routers replace their links all the time. Other controls that keep disappearing are given up.
+    if (trial === undefined) return purpose === "link" ? undefined : { isUseful: false, isRepeated: true };
+    // What a search or a route shows are other pages.
+    const isOfPage = groupOf(purpose) === "control";
+    const hasRevealed = await this.#collect(frame, isOfPage ? "references" : "takeOpened");
+    if (isOfPage) await this.#scan(frame);
+    if (await this.#call<boolean>(frame, "goBack")) await this.#loadedAfter(REACTION_MS);
+    return { ...trial, isUseful: trial.isUseful || (isOfPage && hasRevealed) };
   }
 
   /** @returns the URLs that were requested meanwhile, and never before */
@@ -232,17 +162,12 @@ export class PageExploration {
     return tried.takeNew([...first, ...takeUrls()]);
   }
 
-  /** @returns whether anything was new */
+  /** @returns whether anything was new to the crawl */
   async #collect(frame: Frame, method: "references" | "takeOpened"): Promise<boolean> {
     const { links = [], opened = [], resources = [] } = (await this.#call<Partial<References>>(frame, method)) ?? {};
-    const count = ({ opened: some, resources: others }: References) => some.length + others.length;
-    const before = count(this.found);
     this.found = joined(this.found, { opened: [...opened, ...links], resources });
-    return count(this.found) > before;
-  }
-
-  #hasTime(): boolean {
-    return performance.now() < this.#endMs;
+    const places = [...opened, ...links, ...resources].map((url) => `link ${withoutRoute(url)}${routeOf(url)}`);
+    return this.#parts.tried.takeNew(places).length > 0;
   }
 
   #call<T>(frame: Frame, method: string, ...args: readonly unknown[]): Promise<T | undefined> {
@@ -252,14 +177,3 @@ export class PageExploration {
 
 const groupOf = (purpose: Purpose): keyof typeof BUDGETS_MS =>
   purpose === "search" || purpose === "link" ? purpose : "control";
-
-function isIndexPart(url: string, word: string): boolean {
-  const { pathname, searchParams } = new URL(url);
-  const start = word.slice(0, -1);
-  const isQuery = [...searchParams.values()].some((value) => value.includes(start));
-  return (
-    !isQuery &&
-    !pathname.includes(`/${encodeURIComponent(start)}`) &&
-    !/\.(?:html?|png|jpe?g|webp|gif)$|\/$/.test(pathname)
-  );
-}
