@@ -22,6 +22,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const ITEMS = "li[title], [ondblclick], [role=row][tabindex], [role=option], [draggable=true]:not(a, img)";
   const CONTROLS = `${FIELDS}, ${OPTIONS}, ${DISCLOSURES}, ${BUTTONS}, ${ITEMS}, div[title]`;
   const ICONS = "[aria-label], [title], [alt], i, svg, use";
+  const HOVER_MS = 20;
   const MIN_MAP_PX = 200;
   const SEARCH_AREAS = "search, [role=search], form[action*=search i], form[id*=search i], form[class*=search i]";
   const SITE_AREAS =
@@ -205,7 +206,6 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
 
   /** @param {HTMLElement} element */
   const operate = (element) => {
-    send(element, HOVER);
     element.focus?.({ preventScroll: true });
     if (element instanceof HTMLSelectElement) {
       const before = element.selectedIndex;
@@ -277,11 +277,14 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
       if (element !== undefined) send(element, HOVER);
       return element !== undefined;
     },
-    /** @param {string} key @returns {"gone" | "used" | "left" | "pressed"} */
-    press: (key) => {
+    /** @param {string} key @returns {Promise<"gone" | "used" | "left" | "pressed">} */
+    press: async (key) => {
       const element = elementOf(key);
       if (element === undefined) return "gone";
       if (typedInto.has(element)) return "used";
+      send(element, HOVER);
+      // Menus that open under the pointer ignore a click at the same moment, which they take for a touch.
+      await new Promise((resolve) => setTimeout(resolve, HOVER_MS));
       hasLeft = false;
       operate(element);
       return hasLeft ? "left" : "pressed";
