@@ -146,7 +146,7 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(site.asked.filter((path) => path.startsWith("/view"))).toEqual(["/view/ferns", "/view/mosses"]);
     for (const [word, route] of Object.entries({ hartstongue: "/app/#/ferns", sphagnum: "/app/#/mosses" })) {
       const found = async () => (await fetch(`${node.webUrl}/api/v1/search?q=${word}`)).text();
-      await waitUntil(`a hit for ${word}`, async () => (await found()).includes(route));
+      await waitUntil(`a hit for ${word}`, async () => (await found()).includes(route), { deadlineMs: WAIT_MS });
     }
   });
 
