@@ -183,12 +183,12 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   test.for([
     ["with a login, only controls of a known purpose", { login: { cookies: [], origins: [] } }, ["menu"]],
     ["without `interact`, no controls", { interact: false }, []],
-  ] as const)("%s are tried", { timeout: TEST_MS }, async ([_name, settings, expected]) => {
+  ] as const)("%s are tried", { timeout: TEST_MS, tags: ["full"] }, async ([_name, settings, expected]) => {
     await openOnce("/member", browserWith(settings as Partial<PageBrowserParts>));
     expect(got()).toEqual(expected);
   });
 
-  test("a control that blocks its page does not cost the page", { timeout: TEST_MS }, async () => {
+  test("a control that blocks its page does not cost the page", { timeout: TEST_MS, tags: ["full"] }, async () => {
     expect((await openOnce("/blocking", browserWith({}, 4_000))).text).toContain("Shown");
   });
 });
