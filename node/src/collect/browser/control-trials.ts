@@ -34,7 +34,7 @@ const NEXT = { most: 50, inVain: 10 };
 const MAX_WORDS_IN_VAIN = { whole: 2, divided: 6 };
 /** Each takes up to the whole budget for searches. */
 const MAX_SEARCHED_PAGES = 12;
-const LETTERS = [..."abcdefghijklmnopqrstuvwxyz"];
+const LETTERS = "abcdefghijklmnopqrstuvwxyz".split("");
 
 /** Stands for the key that turns slides. */
 export const SLIDES: Control = {
