@@ -28,6 +28,34 @@ export interface PageAddresses {
   rebase(address: string): string | undefined;
 }
 
+/** Characters of URLs that may be resolved for one text. Real pages stay far below. */
+const MAX_RESOLVED = { ofShortest: 8 * 1024 ** 2, perCharacter: 64 } as const;
+
+/**
+ * Stops rewriting when too much has been resolved. Every short URL is resolved against the base, which a page can make
+ * very long, and one attribute or import map can list thousands of them.
+ *
+ * @param text - its URL and its length
+ */
+export function boundedAddresses(
+  addresses: PageAddresses,
+  text: { readonly url: string; readonly length: number },
+): PageAddresses {
+  let left = MAX_RESOLVED.ofShortest + MAX_RESOLVED.perCharacter * text.length;
+  let baseLength = text.url.length;
+  const mayResolve = (address: string): boolean => {
+    left -= baseLength + address.length;
+    return left >= 0;
+  };
+  return {
+    of: (address, purpose, element) => (mayResolve(address) ? addresses.of(address, purpose, element) : undefined),
+    rebase: (address) => {
+      baseLength = Math.max(baseLength, text.url.length + address.length);
+      return mayResolve(address) ? addresses.rebase(address) : undefined;
+    },
+  };
+}
+
 export class ArchivedAddresses implements PageAddresses {
   readonly #place: PageLocation;
   readonly #encode: ((text: string) => Uint8Array) | undefined;

@@ -158,6 +158,29 @@ test.each(["(", "`${", "/[", "'\\", "/*", "a.location", "import(a)", "top.", "{l
   },
 );
 
+test.each([
+  ["an import map", `<script type=importmap>{"imports":[${'"./",'.repeat(6_000)}""]}</script>`],
+  ["a list of images", `<img srcset="${"a, ".repeat(10_000)}">`],
+])("%s below a long base grows by a bounded amount", (_name, markup) => {
+  const page = `<base href="/${"a".repeat(30_000)}/">${markup}`;
+  expect(rewritten(page).text.length).toBeLessThan(16 * 2 ** 20);
+});
+
+test("on the replay host, only the first base element counts", () => {
+  const domain = "replay.archive.example";
+  const space = {
+    scheme: "https:",
+    domain,
+    archive: "https://archive.example",
+    pathPrefix: "",
+    isShared: true,
+  } as const;
+  const site = { space, timestamp: PLACE.timestamp, origin: "http://example.org" };
+  const bytes = Buffer.from("<base href=one/><base href=two/><iframe src=inner></iframe>");
+  const body = rewriteBody({ kind: "page", bytes, contentType: "text/html", place: PLACE, purpose: "mp", site });
+  expect(Buffer.from(body.bytes).toString()).toContain('/http://example.org/a/one/inner"');
+});
+
 test("a page keeps the text of rewritten attributes, and selectors compare with it", () => {
   expect(rewritten("<a href=/x>").text).toBe(`<a href="${PREFIX}mp_/http://example.org/x" data-archived-href="/x">`);
   expect(css('a[href^="/"] {}')).toBe(

@@ -10,7 +10,7 @@ import { flashMarkup } from "../flash/flash-markup.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
-import { ArchivedAddresses, type PageLocation } from "./archived-addresses.ts";
+import { ArchivedAddresses, boundedAddresses, type PageAddresses, type PageLocation } from "./archived-addresses.ts";
 import { firstMarkup } from "./first-markup.ts";
 import { type MarkupRules, rewriteMarkup } from "./markup.ts";
 import { rewriteImportMap, rewriteScript, withRequestedCallback } from "./script.ts";
@@ -56,10 +56,8 @@ export function rewriteBody(body: BodyToRewrite): RewrittenBody {
   const charset = isRecoded ? "utf-8" : found;
   const text = latin1(isRecoded ? Buffer.from(decodeAs(bytes, found)) : bytes);
   const hasOwnQueries = !UTF_8.test(charset) && iconv.encodingExists(charset);
-  const addresses = new ArchivedAddresses(
-    place,
-    hasOwnQueries ? (nonAscii) => iconv.encode(nonAscii, charset) : undefined,
-  );
+  const encode = hasOwnQueries ? (nonAscii: string) => iconv.encode(nonAscii, charset) : undefined;
+  const addresses = bounded(new ArchivedAddresses(place, encode), body);
   const decode = (part: string): string => (isAscii(part) ? part : decodeAs(Buffer.from(part, "latin1"), charset));
   const rewritten =
     kind === "style"
@@ -75,7 +73,10 @@ export function rewriteBody(body: BodyToRewrite): RewrittenBody {
 
 type Decode = MarkupRules["decode"];
 
-function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode: Decode): MarkupRules {
+const bounded = (addresses: PageAddresses, { place, bytes }: BodyToRewrite): PageAddresses =>
+  boundedAddresses(addresses, { url: place.url, length: bytes.length });
+
+function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: Decode): MarkupRules {
   return {
     addresses,
     decode,
@@ -90,9 +91,10 @@ function archivedRules(body: BodyToRewrite, addresses: ArchivedAddresses, decode
 /** URLs of scripts, styles and images stay unchanged, because the service worker intercepts requests to any host. */
 function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupRules {
   const { place, cookies = [] } = body;
-  const addresses = site.space.isShared
+  const ofSite = site.space.isShared
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
+  const addresses = bounded(ofSite, body);
   const first = siteMarkup(place, site, cookies);
   return {
     addresses,

@@ -65,6 +65,7 @@ export class SharedHostAddresses implements PageAddresses {
   readonly #space: SiteSpace;
   readonly #site: ArchivedSite;
   #base: string;
+  #hasOwnBase = false;
 
   constructor(space: SiteSpace, site: ArchivedSite, pageUrl: string) {
     this.#space = space;
@@ -88,7 +89,8 @@ export class SharedHostAddresses implements PageAddresses {
   rebase(address: string): string | undefined {
     const base = URL.parse(address, this.#base);
     const shown = base?.origin === this.#site.origin ? this.of(address, "mp") : undefined;
-    this.#base = base?.href ?? this.#base;
+    if (!this.#hasOwnBase) this.#base = base?.href ?? this.#base;
+    this.#hasOwnBase = true;
     return shown;
   }
 }
