@@ -23,9 +23,11 @@ function tag(code: number, ...parts: readonly Buffer[]): Buffer {
   return Buffer.concat([u16((code << 6) | 0x3f), length, data]);
 }
 
+/** `getURL(url, target)`. */
+export const getUrl = (url: string, target = ""): Buffer => action(0x83, Buffer.concat([text(url), text(target)]));
+
 /** `loadMovieNum(url, level)`. */
-export const loadMovie = (url: string, level: number): Buffer =>
-  action(0x83, Buffer.concat([text(url), text(`_level${level}`)]));
+export const loadMovie = (url: string, level: number): Buffer => getUrl(url, `_level${level}`);
 
 /** `flash.external.ExternalInterface.call("report", message)`, which calls that function of the page. */
 export const tellPage = (message: string): Buffer =>

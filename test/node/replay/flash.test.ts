@@ -3,6 +3,7 @@ import { PNG } from "pngjs";
 import { describe, expect, test } from "vitest";
 import type { ReplayMode } from "../../../node/src/contract/replay-mode.ts";
 import { hasBrowser, openBrowser } from "../../testkit/browser.ts";
+import { flashMovie, getUrl } from "../../testkit/flash-movie.ts";
 import { flashSite, PLAYED } from "../../testkit/flash-pages.ts";
 import { startNodeInMode } from "../../testkit/replay-modes.ts";
 import { startWebsite } from "../../testkit/website.ts";
@@ -13,7 +14,12 @@ async function play(mode: ReplayMode): Promise<void> {
   await using live = await startWebsite({});
   await using archive = await startNodeInMode(mode);
   const plain = `<p id="plugin"></p><script>plugin.textContent = "found: " + /flash/i.test([...navigator.plugins].map((one) => one.name))</script>`;
-  await archive.store({ ...flashSite(live.url), [`${live.url}/plain`]: plain });
+  await archive.store({
+    ...flashSite(live.url),
+    [`${live.url}/plain`]: plain,
+    [`${live.url}/intro`]: '<embed src="intro.swf" width="200" height="200">',
+    [`${live.url}/intro.swf`]: flashMovie(getUrl(`${live.url}/plain`)),
+  });
   await using browser = await openBrowser();
   const page = await browser.newPage();
   page.setDefaultTimeout(WAIT_MS);
@@ -30,6 +36,9 @@ async function play(mode: ReplayMode): Promise<void> {
   const { data, width } = PNG.sync.read(await shown.locator("ruffle-embed").screenshot());
   const centre = 4 * (100 * width + 100);
   expect([...data.subarray(centre, centre + 3)]).toEqual([0, 255, 0]);
+
+  await page.goto(archive.pageUrl(`${live.url}/intro`), { waitUntil: "commit" });
+  await shown.getByText("found: false").waitFor();
   expect(live.asked).toEqual([]);
 }
 

@@ -135,6 +135,6 @@ const archived = (address, purpose, base) => {
   const url = originalUrl(address, base);
   if (url?.protocol !== "http:" && url?.protocol !== "https:") return address;
   const ofPlayer = FLASH_PLAYER.exec(url.pathname);
-  if (ofPlayer !== null) return archiveOrigin + page.pathPrefix + ofPlayer[0];
+  if (ofPlayer !== null) return playerAddress(archiveOrigin + page.pathPrefix + ofPlayer[0]);
   return `${archiveOrigin}${ownPath}${page.timestamp}${purpose}_/${url.href}`;
 };

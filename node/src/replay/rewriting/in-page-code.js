@@ -23,6 +23,18 @@ const archivedCode = (code, base = "") => {
   return rewrittenScript(code, { members: page.members, modules: { base, addressOf } });
 };
 
+/**
+ * The core of the Flash player follows the links of movies with `location`, so it is rewritten like the page's scripts.
+ * @param {string} address - of one of the player's files
+ * @returns {string}
+ */
+const playerAddress = (address) => {
+  const code = /\/core\.[\w.]+\.js$/.test(address) ? readNow(address) : undefined;
+  return code === undefined
+    ? address
+    : URL.createObjectURL(new Blob([archivedCode(code)], { type: "text/javascript" }));
+};
+
 /** @type {WeakSet<ImportMeta>} */
 const changedMetas = new WeakSet();
 /**
