@@ -96,6 +96,8 @@ const CAPTURES: Readonly<Record<string, string>> = {
   "https://frames.example/menu": page(`<a href="text" target="main">text</a> <a href="text" target="_top">alone</a>
     <form method="post" action="https://one.example/find" target="main"><button name="q" value="one">find</button></form>
     <button onclick="window.open('https://one.example/next', 'main')">open</button>`),
+  "https://docs.example/search.html": page("<h1>search</h1>"),
+  "https://docs.example/": page(`<a href="search.html?q=ferns">ferns</a>`),
   "https://frames.example/text": page("<h1>a text</h1>"),
   "https://www.paper.example/": page(`<script>
     (async () => {
@@ -279,6 +281,13 @@ describe.skipIf(!hasBrowser())("in a browser", { timeout: 90_000 }, () => {
       await tab.evaluate("history.back()");
       await shows(tab, "one");
     }
+  });
+
+  test("a static page keeps its query in the cited address, and the toolbar says that it was captured without", async () => {
+    await using tab = await visit(cited("https://docs.example/"));
+    await inner(tab).getByText("ferns").click();
+    await tab.waitForURL(cited("https://docs.example/search.html?q=ferns"));
+    await tab.getByText("Captured without the query").waitFor();
   });
 
   test("a frame's links keep their site in other frames", async () => {

@@ -70,9 +70,11 @@ const takeOriginalPath = () => {
 const reportToArchive = () => {
   const archivePage = parent;
   const firstPath = location.pathname + location.search;
+  // The capture may have been made without the query.
+  const firstUrl = page.url.replace(/[?#].*/s, "") + location.search;
   const report = () => {
     const isFirst = location.pathname + location.search === firstPath;
-    const url = isFirst ? page.url.replace(/#.*/s, "") + location.hash : originalAddress(location.href);
+    const url = isFirst ? firstUrl + location.hash : originalAddress(location.href);
     archivePage.postMessage({ archivestream: "page", url, timestamp: page.capturedAt }, page.space.archive);
   };
   report();
