@@ -11,7 +11,7 @@ import type { Lookup } from "../collect/quality/failed-requests.ts";
 import type { PageRef } from "../collect/quality/page-ref.ts";
 import { FLASH_PLAYER_PATH } from "../contract/flash-player.ts";
 import type { ReplayMode } from "../contract/replay-mode.ts";
-import { archivedPath } from "../contract/replay-path.ts";
+import { archivedPath, MEMORY_DATABASE_PATH } from "../contract/replay-path.ts";
 import { siteRoot } from "../contract/site-host.ts";
 import { captureOptions, createReplayApp, type PublicAppOptions } from "./public-app.ts";
 import { SiteHosts } from "./requests/site-request.ts";
@@ -89,7 +89,7 @@ function placeOf({ collection, timestamp, url }: PageRef, mode: ReplayMode): Ret
 
 /** Whether the rewritten pages of a collection may request a path. */
 function isOf(collection: string, path: string): boolean {
-  return path.startsWith(`/${collection}/`) || path.startsWith(FLASH_PLAYER_PATH);
+  return path.startsWith(`/${collection}/`) || path.startsWith(FLASH_PLAYER_PATH) || path === MEMORY_DATABASE_PATH;
 }
 
 function isSecret(offered: string | string[] | undefined, secret: string): boolean {

@@ -9,7 +9,7 @@ import { type SiteHandler, startWebsite } from "../../testkit/website.ts";
 const PAGE = `<!doctype html><title>Moss</title><h1>Moss</h1>
 <button aria-haspopup="menu" aria-expanded="false" onclick="fetch('/menu.txt')">Menu</button><script>
 fetch("/held.txt");
-fetch("/fetched.txt");
+indexedDB.open("notes").onsuccess = () => fetch("/fetched.txt");
 fetch("/private/secret.txt");
 fetch("/account/logout");
 fetch("/orders", { method: "POST" });
