@@ -13,6 +13,7 @@ import type { PageService } from "../../../archive/services/page-service.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../../contract/site-host.ts";
+import { ThreadError } from "../../../platform/threads/errors.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { PRIVATE } from "../../login/private-responses.ts";
 import { PUBLIC } from "../../requests/declarations.ts";
@@ -175,9 +176,21 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     const { parent } = request.query;
     if (parent !== undefined) refuseForeignParent(requested, parent, options);
     const kind = { isPage: request.query.for === "page", isScript: request.query.for === "script" };
-    return sendPart(request, reply, { ...requested, url, ...kind }, options);
+    const wanted = { ...requested, url, ...kind };
+    try {
+      return await sendPart(request, reply, wanted, options);
+    } catch (error) {
+      // Rewriting needs memory and a thread. Most scripts work without it, and no page works without its scripts.
+      if (!wanted.isScript || !isOverload(error)) throw error;
+      return sendPart(request, reply, { ...wanted, isScript: false }, options);
+    }
   });
 };
+
+function isOverload(error: unknown): boolean {
+  if (error instanceof ThreadError) return error.code === "OVERLOADED";
+  return error instanceof HttpProblem && error.code === "overloaded";
+}
 
 function sendStartPage(reply: FastifyReply, page: string): FastifyReply {
   return reply
