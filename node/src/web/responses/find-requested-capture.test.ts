@@ -4,6 +4,7 @@ import { configOf, localWebApp, startedArchive, storeFile } from "../../../../te
 import { type NodeClient, nodeClient } from "../../../../test/testkit/node-client.ts";
 import { type TempDir, tempDir } from "../../../../test/testkit/temp-dir.ts";
 import { gzipEach, httpResponse, warcRecord } from "../../../../test/testkit/warc-builder.ts";
+import { UntrustedSlots } from "../limits/untrusted-slots.ts";
 
 const SITE = "https://town.example/";
 const TIME = "20240506070809";
@@ -12,6 +13,7 @@ const EARLIER = "2024-05-06T07:03:00Z";
 const LATER = "2024-05-06T07:13:00Z";
 const YEARS_LATER = "2026-01-01T00:00:00Z";
 const PAGE = '<img src="/retried.png"><img src="/broken.png"><img src="/unchanged.png"><img src="/orphan.png">';
+const LARGE_SCRIPT = `location.hostname;${" ".repeat(2 ** 20)}`;
 
 function record(path: string, body: string, status = 200, date = AT) {
   const type = /^(?:checked|static)/.test(path) ? "text/html" : "text/plain";
@@ -32,9 +34,16 @@ const RECORDS = [
   record("static.html", "search form"),
   record("static/guide/", "guide"),
   record("static", "front page"),
+  record("static.html?q=moss", "search form"),
+  record("static.html?q=old", "an earlier design", 200, YEARS_LATER),
+  record("static-story.html", "list of stories"),
+  record("static-story.html?name=ferns", "a story"),
+  record("static/search/", "no results"),
+  record("static/search/?q=moss", "results"),
   record("", "home"),
   record("search", "empty form"),
   record("app.js", "script"),
+  record("large.js", LARGE_SCRIPT),
   record("data?id=7&_=1714979289000", "data"),
   record("watch?v=aB", "video aB"),
   record("watch?v=Ab", "video Ab"),
@@ -63,6 +72,7 @@ const RECORDS = [
   record("checked.html", "a frame"),
 ];
 
+const longPages = new UntrustedSlots({ perGroup: 1, total: 1 }, () => 0);
 let dir: TempDir;
 let archive: Awaited<ReturnType<typeof startedArchive>>;
 let app: Awaited<ReturnType<typeof localWebApp>>;
@@ -72,7 +82,7 @@ beforeAll(async () => {
   dir = await tempDir("requested-capture");
   const config = configOf(dir.path, [{ name: "default", access: "Public", embargoSeconds: 0, exclude: [] }]);
   archive = await startedArchive(config);
-  app = await localWebApp(archive, config);
+  app = await localWebApp(archive, config, undefined, ({ untrusted }) => ({ untrusted: { ...untrusted, longPages } }));
   client = nodeClient(await app.listen({ host: "127.0.0.1", port: 0 }));
   await storeFile(archive, "default", gzipEach(RECORDS));
 });
@@ -106,6 +116,9 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
     ["page", "list.html?page=2", undefined],
     ["page", "static.html?page=2", undefined],
     ["page", "static?s=ferns", undefined],
+    ["page", "static/guide/?category=moss", undefined],
+    ["page", "static-story.html?name=moss", undefined],
+    ["page", "static/search/?q=ferns", undefined],
     ["page", "list.html?v=2", undefined],
     ["part", "list.json?page=2", undefined],
     ["page", "?s=covid-19-vaccination", undefined],
@@ -144,6 +157,14 @@ test.each(["page", "part"])("a form that was not recorded gets no other response
   const sent = { method: "POST", headers: { "content-type": headers["content-type"] }, body: "q=ferns" };
   expect((await client.call(path, sent)).status).toBe(404);
 });
+
+test("a site gets a large script as recorded while no memory is free to rewrite it", async () => {
+  const get = async () => (await client.call(atSite("script", "large.js"), { headers: { host } })).text.trim();
+  const release = longPages.tryTake("127.0.0.1", { bytesWritten: 0, destroy: () => {} });
+  expect(await get()).toBe("location.hostname;");
+  release?.();
+  expect(await get()).toContain("archivedOwner");
+}, 30_000);
 
 test("resources that bypass the service worker are chosen in the same way", async () => {
   const answer = await client.call("/retried.png", { headers: { host, "sec-fetch-dest": "image" } });

@@ -1,6 +1,7 @@
 /**
  * Finds the capture for a request of a browser, in every replay mode. A page is shown only for its own URL and request
- * body, and a static file also for other queries (`static-pages.ts`). A resource may also get the response to an equivalent request (`web/responses/equivalent-urls.ts`).
+ * body, and a static file also for other queries (`static-pages.ts`). A resource may also get the response to an
+ * equivalent request (`equivalent-urls.ts`).
  */
 import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
@@ -10,8 +11,8 @@ import type { RawCapture, RawCaptureService } from "../../archive/services/raw-c
 import type { View } from "../../archive/services/view.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
 import { isEquivalent, mayBeVolatile, plainUrl } from "./equivalent-urls.ts";
-import { capturesOf } from "./listed-captures.ts";
-import { isStaticPage, staticPageUrl } from "./static-pages.ts";
+import { allCaptures, type CaptureQuery, capturesOf } from "./listed-captures.ts";
+import { isStaticPage, type ListedResponse, staticPageUrl, timesOfSameFile, variesWithQuery } from "./static-pages.ts";
 
 interface Wanted {
   /** With the request body, as the index appends it. */
@@ -25,6 +26,14 @@ export interface CaptureLookupServices {
   readonly cdx: CdxService;
 }
 
+interface Finder<T> {
+  readonly cdx: CdxService;
+  /** Looks up one URL. */
+  readonly find: (url: string) => Promise<T | undefined>;
+}
+
+/** A server that reads the query shows that in a few captures. */
+const MAX_SAMPLES = "20";
 /** Maximum number of captures of one path that are compared. */
 const MAX_CANDIDATES = "1000";
 /**
@@ -40,7 +49,8 @@ export function findRequestedCapture(
 ): Promise<RawCapture | undefined> {
   const view: View = requested.holders === undefined ? requested : { ...requested, holders: "of-all" };
   const find = (url: string) => captures.nearest(view, wanted.timestamp, url, signal, wanted.use);
-  return wanted.use === "page" ? findPage(find, wanted.url) : findResource({ cdx, find }, view, wanted, signal);
+  if (wanted.use === "page") return findPage({ cdx, find }, view, wanted.url, signal);
+  return findResource({ cdx, find }, view, wanted, signal);
 }
 
 /** The same for a request with any method, whose body is part of what identifies the response. */
@@ -65,21 +75,42 @@ export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
 
 /** Looks up the URL of a page, and then the static file at its path. */
 export async function findPage<T extends RawCapture>(
-  find: (url: string) => Promise<T | undefined>,
+  { cdx, find }: Finder<T>,
+  view: View,
   url: string,
+  signal: AbortSignal,
 ): Promise<T | undefined> {
   const exact = await find(url);
   const path = exact === undefined ? staticPageUrl(url) : undefined;
   if (path === undefined) return exact;
   const file = await find(path);
-  if (file === undefined || isStaticPage(file)) return file;
-  await file[Symbol.asyncDispose]();
-  return undefined;
+  if (file === undefined) return undefined;
+  let isShown = false;
+  try {
+    isShown = isStaticPage(file, url) && !(await readsQuery(cdx, view, file, signal));
+    return isShown ? file : undefined;
+  } finally {
+    if (!isShown) await file[Symbol.asyncDispose]();
+  }
+}
+
+/** Compares a page with the captures of its path that have a query. */
+async function readsQuery(cdx: CdxService, view: View, page: Wanted, signal: AbortSignal): Promise<boolean> {
+  const { url, timestamp } = page;
+  const list = async (query: Omit<CaptureQuery, "fields">) => {
+    const fields = { fields: "urlkey,digest", limit: MAX_SAMPLES };
+    return (await allCaptures(cdx, view, { ...query, ...fields }, signal)) as unknown as readonly ListedResponse[];
+  };
+  const [plain, others] = await Promise.all([
+    list({ url, matchType: "exact", from: timestamp, to: timestamp }),
+    list({ url: `${url}?*`, ...timesOfSameFile(timestamp) }),
+  ]);
+  return variesWithQuery(plain, others);
 }
 
 /** Looks up the URL of a resource, and then its equivalents. */
 export async function findResource<T>(
-  { cdx, find }: { readonly cdx: CdxService; readonly find: (url: string) => Promise<T | undefined> },
+  { cdx, find }: Finder<T>,
   view: View,
   wanted: Wanted,
   signal: AbortSignal,

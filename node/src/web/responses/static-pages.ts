@@ -4,13 +4,17 @@
  */
 import type { RawCapture } from "../../archive/services/raw-capture-service.ts";
 import { fieldOf } from "../../contract/header-field.ts";
+import { epochSecondsOf, timestampOf } from "../../contract/timestamp.ts";
 
-/** An HTML file, or the index of a folder. The front page is excluded: content management systems route `/?…` to any page. */
-const FILE_PATH = /(?:\.html?|[^/]\/)$/i;
+const HTML_FILE = /\.html?$/i;
+/** The front page is excluded: content management systems route `/?…` to any page. */
+const FOLDER = /[^/]\/$/;
+/** What a reader has searched for. Results link to pages with such a term to highlight. */
+const SEARCH_TERM = /[?&](?:q|query|search|h|highlight)=/i;
 /** Programs read their query. */
 const PROGRAM = /\.(?:php\d?|aspx?|ashx|jspx?|cgi|pl|cfm|do|action)(?:\/|$)/i;
 /** A number selects content, as in `page=2` or `id=7`, unless a reader has typed it. */
-const NUMBERED = /(?:^|&)(?!(?:q|query|search|highlight)=)(?:[^&=]*=)?\d+(?=&|$)/i;
+const NUMBERED = /(?:^|&)(?!(?:q|query|search|h|highlight)=)(?:[^&=]*=)?\d+(?=&|$)/i;
 
 /** @returns the URL without its query; `undefined` if the query probably selects another page */
 export function staticPageUrl(url: string): string | undefined {
@@ -19,12 +23,50 @@ export function staticPageUrl(url: string): string | undefined {
   return PROGRAM.test(URL.parse(path)?.pathname ?? "") ? undefined : path;
 }
 
-/** Whether the response looks like that of a file server. */
-export function isStaticPage({ url, status, headers }: Pick<RawCapture, "url" | "status" | "headers">): boolean {
+/**
+ * Whether the response looks like that of a file server. Many applications have paths that end in a slash too, so a
+ * folder needs a second sign.
+ *
+ * @param requested - the URL with the query
+ */
+export function isStaticPage(
+  { url, status, headers }: Pick<RawCapture, "url" | "status" | "headers">,
+  requested: string,
+): boolean {
   const has = (name: string): boolean => fieldOf(headers, name) !== undefined;
   const isPage = status === 200 && /^text\/html/i.test(fieldOf(headers, "content-type") ?? "");
   if (!isPage || has("set-cookie") || /php|asp/i.test(fieldOf(headers, "x-powered-by") ?? "")) return false;
-  return (
-    FILE_PATH.test(URL.parse(url)?.pathname ?? "") || (has("last-modified") && (has("etag") || has("accept-ranges")))
+  const path = URL.parse(url)?.pathname ?? "";
+  if (FOLDER.test(path)) return has("last-modified") || SEARCH_TERM.test(requested);
+  return HTML_FILE.test(path) || (has("last-modified") && (has("etag") || has("accept-ranges")));
+}
+
+export interface ListedResponse {
+  readonly urlkey: string;
+  readonly digest: string;
+}
+
+/** A file may be replaced between captures that are further apart. */
+const SAME_FILE_SECONDS = 24 * 60 * 60;
+
+/** The period in which other captures are expected to have the same content as the one at this time. */
+export function timesOfSameFile(timestamp: string): { readonly from: string; readonly to: string } {
+  const after = (seconds: number): string => timestampOf(new Date((epochSecondsOf(timestamp) + seconds) * 1000));
+  return { from: after(-SAME_FILE_SECONDS), to: after(SAME_FILE_SECONDS) };
+}
+
+/**
+ * Whether the archive has proof that the server reads the query.
+ *
+ * @param plain - the captures without a query, all of one second
+ * @param others - captures of the same path with a query
+ */
+export function variesWithQuery(plain: readonly ListedResponse[], others: readonly ListedResponse[]): boolean {
+  const [file] = plain;
+  if (file === undefined) return false;
+  const digests = new Set(plain.map(({ digest }) => digest));
+  return others.some(
+    ({ urlkey, digest }) =>
+      urlkey.startsWith(`${file.urlkey}?`) && !urlkey.includes("__wb_method=") && !digests.has(digest),
   );
 }

@@ -25,7 +25,8 @@ export async function sendFramed(
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const capture = await findPage((wanted) => options.mementos.nearest(view, asked, wanted, signal), url);
+  const find = (wanted: string) => options.mementos.nearest(view, asked, wanted, signal);
+  const capture = await findPage({ cdx: options.services.cdx, find }, view, url, signal);
   if (capture === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   await capture[Symbol.asyncDispose]();
   const { timestamp, heldBy } = capture;
