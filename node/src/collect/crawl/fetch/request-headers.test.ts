@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { crawlHeaders, robotNameOf } from "./request-headers.ts";
+import { crawlHeaders, crawlHeadersWithCredentials, robotNameOf } from "./request-headers.ts";
 
 test("the contact is part of the user agent", () => {
   const agents = [
@@ -46,3 +46,17 @@ test.each([
 ])("user agent %s has the robots.txt name %s", (userAgent, name) => {
   expect(robotNameOf(userAgent === undefined ? {} : { userAgent })).toBe(name);
 });
+
+test.each([
+  ["https://static.example.org/a.js", true],
+  ["https://www.example.org:8443/", true],
+  ["http://www.example.org/", true],
+  ["https://example.com/", false],
+])(
+  "%s does not get the credentials of another origin; its cookies are withheld from the archive: %s",
+  (url, isHidden) => {
+    const headersFor = crawlHeadersWithCredentials(crawlHeaders({}, []), { "https://www.example.org": "ada:fern" });
+    const { sent, stored, isLoggedIn = false } = headersFor(url, { cookie: "ticket=7" });
+    expect([sent, stored, isLoggedIn]).toEqual([{ cookie: "ticket=7" }, isHidden ? {} : sent, isHidden]);
+  },
+);

@@ -74,20 +74,18 @@ export function crawlHeadersWithCredentials(baseHeaders: HeadersFor, credentials
     ]),
   );
   if (byOrigin.size === 0) return baseHeaders;
+  const domains = new Set([...byOrigin.keys()].map((origin) => origin?.startsWith("http") && siteOf(origin)));
   return (url, browserHeaders) => {
     const headers = baseHeaders(url, browserHeaders);
-    const authorization = byOrigin.get(new URL(url).origin);
-    if (authorization === undefined) return headers;
-    // Cookies that the site sets in return are credentials too.
+    // Cookies that the site sets in return are credentials too, and they go to other hosts and ports of its domain.
+    if (!domains.has(siteOf(url))) return headers;
     const open = Object.entries(headers.stored).filter(
       ([name]) => browserHeaders === undefined || ANONYMOUS.test(name),
     );
-    return {
-      sent: { authorization, ...headers.sent },
-      stored: Object.fromEntries(open),
-      isSecret: true,
-      isLoggedIn: true,
-    };
+    const anonymous = { ...headers, stored: Object.fromEntries(open), isLoggedIn: true };
+    const authorization = byOrigin.get(new URL(url).origin);
+    if (authorization === undefined) return anonymous;
+    return { ...anonymous, sent: { authorization, ...headers.sent }, isSecret: true };
   };
 }
 
