@@ -80,9 +80,10 @@ export const MIGRATIONS: readonly Migration[] = [
    CREATE TABLE past_seeds (
      begun_ms INTEGER NOT NULL, id INTEGER NOT NULL, result TEXT NOT NULL, PRIMARY KEY (begun_ms, id)
    ) WITHOUT ROWID`,
-  // `sources`: the documents that named URLs, as JSON.
+  // `sources`: the documents that named URLs, as JSON. Many have the same import map.
   `ALTER TABLE urls ADD COLUMN source INTEGER;
-   CREATE TABLE sources (id INTEGER PRIMARY KEY, json TEXT NOT NULL)`,
+   CREATE TABLE sources (id INTEGER PRIMARY KEY, json TEXT NOT NULL, import_map TEXT);
+   CREATE TABLE import_maps (digest TEXT PRIMARY KEY, json TEXT NOT NULL)`,
 ];
 
 /** `user_version` from which on a database has the columns of URL lists. Those of ended crawls are not migrated. */

@@ -1,3 +1,4 @@
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
@@ -258,4 +259,19 @@ test("the source of a link is kept across a restart", async () => {
   const after = new Frontier(file);
   expect([after.take("example.org"), after.take("example.org")]).toMatchObject(links);
   after.close();
+});
+
+test("an import map that many documents share is stored once", async () => {
+  await using folder = await tempDir("frontier");
+  const file = join(folder.path, "frontier.db");
+  const frontier = new Frontier(file);
+  frontier.begin("{}", 0, [page("https://example.org/")]);
+  const links = Array.from({ length: 100 }, (_, at) => {
+    const importMap = { "": { a: `https://a.example/${"a".repeat(100_000)}` } };
+    return page(`https://example.org/${at}`, { source: { referrer: `https://example.org/${at}.js`, importMap } });
+  });
+  frontier.settle(settled(frontier.take("example.org")!, { links }));
+  expect(frontier.take("example.org")?.source).toEqual(links[0]?.source);
+  frontier.close();
+  expect((await stat(file)).size).toBeLessThan(2_000_000);
 });

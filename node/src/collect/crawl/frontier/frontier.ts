@@ -122,7 +122,7 @@ export class Frontier {
     const state: CrawlState = seeds.length === 0 ? "waiting" : "running";
     inTransaction(this.#database, () => {
       this.#database.exec(
-        "DELETE FROM urls; DELETE FROM sources; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run",
+        "DELETE FROM urls; DELETE FROM sources; DELETE FROM import_maps; DELETE FROM seeds; DELETE FROM hosts; DELETE FROM run",
       );
       this.#findings.clear();
       this.sites.clear();

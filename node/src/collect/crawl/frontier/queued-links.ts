@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
+import type { ImportMap } from "../links/import-map.ts";
 import { omitted } from "../report/omissions.ts";
 import type { Findings } from "./findings.ts";
 import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Target } from "./targets.ts";
@@ -12,6 +13,12 @@ import { type LinkSource, MAX_REPEATS, type Redirected, type Settled, type Targe
  * volume.
  */
 const MAX_URL_CHARS = 1024 ** 3;
+
+/** What one call has stored so far. */
+interface StoredSources {
+  readonly ids: Map<LinkSource, number>;
+  readonly digests: Map<ImportMap, string>;
+}
 
 export class QueuedLinks {
   readonly #database: DatabaseSync;
@@ -61,13 +68,13 @@ export class QueuedLinks {
        WHERE state = 'held' AND level > 0`,
     );
     let chars = 0;
-    const sourceIds = new Map<LinkSource, number>();
+    const stored: StoredSources = { ids: new Map(), digests: new Map() };
     for (const target of targets.filter((one) => this.#isWanted(one, chain))) {
       const { url, depth, level, hops } = target;
       const key = withoutSession(url);
       const { host } = new URL(url);
       const { changes } = add.run({ key, host, depth, level, hops, chain, ...optionalColumns(target, from ?? target) });
-      if (changes > 0) chars += key.length + this.#keepSource(key, target, sourceIds);
+      if (changes > 0) chars += key.length + this.#keepSource(key, target, stored);
       if (key !== url) this.#findings.recordTrap("session-ids", host, url, changes === 0 ? 1 : 0);
     }
     if (chars > 0) prepared(this.#database, "UPDATE run SET url_chars = url_chars + ?").run(chars);
@@ -76,19 +83,41 @@ export class QueuedLinks {
   /** @param id - the column `source` of a URL */
   sourceOf(id: unknown): LinkSource | undefined {
     if (id === null) return undefined;
-    const row = prepared(this.#database, "SELECT json FROM sources WHERE id = ?").get(Number(id));
-    return row === undefined ? undefined : (JSON.parse(String(row["json"])) as LinkSource);
+    const row = prepared(
+      this.#database,
+      `SELECT sources.json, import_maps.json AS map FROM sources LEFT JOIN import_maps ON digest = import_map
+       WHERE id = ?`,
+    ).get(Number(id));
+    if (row === undefined) return undefined;
+    const source = JSON.parse(String(row["json"])) as LinkSource;
+    return row["map"] === null ? source : { ...source, importMap: JSON.parse(String(row["map"])) as ImportMap };
   }
 
   /** A source is stored with the first new URL that has it. @returns the number of characters that were stored */
-  #keepSource(key: string, { source }: Target, ids: Map<LinkSource, number>): number {
+  #keepSource(key: string, { source }: Target, stored: StoredSources): number {
     if (source === undefined) return 0;
-    const json = ids.has(source) ? "" : JSON.stringify(source);
-    const insert = prepared(this.#database, "INSERT INTO sources (json) VALUES (?)");
-    const id = ids.get(source) ?? Number(insert.run(json).lastInsertRowid);
-    ids.set(source, id);
+    let chars = 0;
+    if (!stored.ids.has(source)) {
+      const { importMap, ...others } = source;
+      const json = JSON.stringify(others);
+      chars = json.length + (importMap === undefined ? 0 : this.#keepImportMap(importMap, stored));
+      const digest = importMap === undefined ? null : (stored.digests.get(importMap) ?? null);
+      const insert = prepared(this.#database, "INSERT INTO sources (json, import_map) VALUES (:json, :digest)");
+      stored.ids.set(source, Number(insert.run({ json, digest }).lastInsertRowid));
+    }
+    const id = stored.ids.get(source) ?? null;
     prepared(this.#database, "UPDATE urls SET source = :id WHERE key = :key").run({ id, key });
-    return json.length;
+    return chars;
+  }
+
+  /** All pages and scripts of a site may have the same large one. @returns the number of characters that were stored */
+  #keepImportMap(map: ImportMap, { digests }: StoredSources): number {
+    if (digests.has(map)) return 0;
+    const json = JSON.stringify(map);
+    const digest = hash("sha256", json, "base64");
+    digests.set(map, digest);
+    const insert = prepared(this.#database, "INSERT OR IGNORE INTO import_maps VALUES (:digest, :json)");
+    return insert.run({ digest, json }).changes > 0 ? json.length : 0;
   }
 
   /** Each site needs its own start page. Another site that has the same URL keeps its result under another key. */
