@@ -84,7 +84,9 @@ function purposeOfButton(role: Control["role"], label: string, words: string): P
     return role !== "disclosure" && isActionLabel(label) ? undefined : purposeOfOpener(role, false);
   }
   const known = PATTERNS.find(([, pattern]) => pattern.test(words))?.[0];
-  return known !== "play" && isActionLabel(label) ? undefined : (known ?? purposeOfOpener(role, SEARCH.test(words)));
+  // Before a video, "watch" is not a subscription.
+  const command = known === "play" ? label.replace(/^watch(?= |$)/, "") : label;
+  return isActionLabel(command) ? undefined : (known ?? purposeOfOpener(role, SEARCH.test(words)));
 }
 
 const namesSearchField = (words: string): boolean => SEARCH.test(words) || SEARCH_FIELD.test(words);

@@ -59,12 +59,16 @@ export function isActionUrl(url: string): boolean {
   if (isCommand || STATIC_FILE.test(pathname)) return isCommand;
   // Unlike `decodeURIComponent`, it accepts malformed escapes.
   const path = new URLSearchParams(`path=${`${pathname}${hash}`.replaceAll("&", " ")}`).get("path") ?? "";
-  return namesAction(path) || LAST_VERB.test(path) || [...searchParams.values()].some(isActionValue);
+  const isEdit = parsed.search !== "" && EDITING_VERB.test(pathname);
+  return isEdit || namesAction(path) || LAST_VERB.test(path) || [...searchParams.values()].some(isActionValue);
 }
 
 /** Such as `/posts/7/like`. */
 const LAST_VERB =
   /\/(?:like|follow|star|watch|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$/i;
+
+/** Such as `/cart/add?id=7`. Without a query, it is the page with the form. */
+const EDITING_VERB = /\/(?:add|create|save|update|rename|submit|send|buy)(?:\.(?:php|aspx?|jsp|cgi|do))?\/?$/i;
 
 /** Such as `?route=account/logout`. Longer values are data, such as lists of modules. */
 const isActionValue = (value: string): boolean => value.length <= 60 && namesAction(value);

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { purposeOf } from "./control-choice.ts";
+import { isActionUrl } from "./site-actions.ts";
+
+test.each([
+  ["Watch the video", "", "play"],
+  ["Watch", "play-button", "play"],
+  ["Buy and play", "", undefined],
+  ["Add to list", "play-list", undefined],
+])("a button %j with the class %j is tried as %s", (label, names, expected) => {
+  const place = { key: "", kind: "", addresses: [], isInSearch: false, isOfSite: false };
+  const rules = { isLoggedIn: true, isForeign: false, mayFollow: () => true };
+  expect(purposeOf({ ...place, role: "button", label, names }, rules)).toBe(expected);
+});
+
+test("a path that ends in an editing verb is an action only with a query", () => {
+  const urls = ["/cart/add?id=7", "/save.php?note=a", "/docs/create", "/post?id=7"];
+  expect(urls.map(isActionUrl)).toEqual([true, true, false, false]);
+});
