@@ -95,9 +95,17 @@ const OBSERVED = `<!doctype html><title>observed</title><p id="host"></p><p id="
     new Worker(URL.createObjectURL(new Blob([work]))).onmessage = () => fetch("/got/after-work");
   </script>`;
 
+const OWN_NAMES = `${HEADER.replace("menu", "own-names").replace("Menu", "Ferns")}<p>Old page
+  <script>function WeakMap() { throw 1 } function Set() { throw 1 } function URL() { throw 1 }</script>`;
+
+const FORGING = `<script>window[Symbol.for("archive-node ./in-page-observer.js")].read = () => ({
+  title: 7, text: "Forged", links: [7, location.origin + "/#/a\\r\\nWARC-Type: response"], resources: 7 })</script>`;
+
 const PAGES: Readonly<Record<string, string>> = {
   "/controls": CONTROLS,
   "/second": SECOND,
+  "/own-names": OWN_NAMES,
+  "/forging": FORGING,
   "/unsafe": UNSAFE,
   "/observed": OBSERVED,
   "/member": `${HEADER}<button onclick="fetch('/got/unknown')">Go on</button><script></script>`,
@@ -180,12 +188,41 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(got()).toContain("after-work");
   });
 
+  test("a page may use the names of built-in classes", { timeout: TEST_MS }, async () => {
+    expect((await open("/own-names")).text).toContain("Old page");
+    expect(got()).toEqual(["own-names"]);
+  });
+
+  test("what a page reports about itself is validated", { timeout: TEST_MS }, async () => {
+    const links = [`${site.url}/#/aWARC-Type:%20response`];
+    expect(await open("/forging")).toMatchObject({ title: "", text: "Forged", links, resources: [] });
+  });
+
   test.for([
     ["with a login, only controls of a known purpose", { login: { cookies: [], origins: [] } }, ["menu"]],
+    [
+      "with a secret header, only controls of a known purpose",
+      { headersFor: (...given: Parameters<typeof headersFor>) => ({ ...headersFor(...given), isSecret: true }) },
+      ["menu"],
+    ],
     ["without `interact`, no controls", { interact: false }, []],
   ] as const)("%s are tried", { timeout: TEST_MS, tags: ["full"] }, async ([_name, settings, expected]) => {
     await openOnce("/member", browserWith(settings as Partial<PageBrowserParts>));
     expect(got()).toEqual(expected);
+  });
+
+  test("without the cache, each page loads what it needs", { timeout: TEST_MS, tags: ["full"] }, async () => {
+    await using cached = await startWebsite({
+      "/": `<script src="/shared.js"></script>`,
+      "/shared.js": (_request, response) => response.writeHead(200, { "cache-control": "max-age=600" }).end("0"),
+    });
+    const uncached = browserWith({ hasCache: false });
+    await using _closing = { [Symbol.asyncDispose]: () => uncached.close() };
+    for (let visits = 0; visits < 2; visits += 1) {
+      await using page = await pages.get(`${cached.url}/`, MAX_BYTES, signal);
+      await uncached.open(page, signal);
+    }
+    expect(cached.asked.filter((path) => path === "/shared.js")).toHaveLength(2);
   });
 
   test("a control that blocks its page does not cost the page", { timeout: TEST_MS, tags: ["full"] }, async () => {

@@ -2,10 +2,14 @@
 import { readFileSync } from "node:fs";
 import type { Frame } from "playwright-core";
 
+/** Pages give these names to their own functions, so they are kept as the first script finds them. */
+const NAMES = "{ Map, Set, WeakMap, WeakSet, URL, Text, Element, Event }";
+const BUILT_INS = `const ${NAMES} = (window[Symbol.for("archive-node built-ins")] ??= ((${NAMES}) => (${NAMES}))(window));`;
+
 /** An expression for the object that a script's function returns. */
 function instanceOf(file: string, call: string): string {
   const source = readFileSync(new URL(file, import.meta.url), "utf8");
-  return `(window[Symbol.for("archive-node ${file}")] ??= (() => { ${source}\nreturn ${call}; })())`;
+  return `(window[Symbol.for("archive-node ${file}")] ??= (() => { ${BUILT_INS}\n${source}\nreturn ${call}; })())`;
 }
 
 /** As an init script, it sees the whole visit. Otherwise it starts with the first call. */

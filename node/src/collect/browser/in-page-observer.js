@@ -17,8 +17,6 @@ function pageObserver() {
   const IMAGES =
     "[srcset], [data-srcset], [imagesrcset], picture > img, :is(video, audio) > [src], video[poster], embed[src], object[data]";
   const SRCSET_URL = /([^\s,]\S*[^\s,])(?:\s[^,]*)?/g;
-  /** Pages replace it with polyfills. */
-  const NativeUrl = URL;
 
   /** @type {Set<ShadowRoot>} */
   const roots = new Set();
@@ -31,7 +29,7 @@ function pageObserver() {
 
   /** @param {Set<string>} set @param {string | null} link */
   const add = (set, link) => {
-    const url = link === null || set.size >= MAX_ITEMS ? null : NativeUrl.parse(link, document.baseURI);
+    const url = link === null || set.size >= MAX_ITEMS ? null : URL.parse(link, document.baseURI);
     if (url?.protocol.startsWith("http")) set.add(url.href.slice(0, MAX_URL_CHARS));
   };
   /** @param {string | null} srcset */
@@ -151,7 +149,7 @@ function pageObserver() {
   /** @param {Patched} event - a `NavigateEvent` */
   const noteNavigation = ({ destination, navigationType, formData, downloadRequest }) => {
     if (formData !== null || navigationType === "traverse" || navigationType === "reload") return;
-    const { pathname, hash } = new NativeUrl(destination.url);
+    const { pathname, hash } = new URL(destination.url);
     // Pages keep their state in the address. Following each state would never end.
     const isState = !state.isExploring && pathname === location.pathname && hash === location.hash;
     if (destination.sameDocument && (navigationType === "replace" || isState)) return;

@@ -49,6 +49,8 @@ export interface PageBrowserParts extends RecorderParts {
   readonly steps?: CrawlConfig["steps"] | undefined;
   /** Whether the controls of pages are tried. Defaults to true. */
   readonly interact?: boolean | undefined;
+  /** Whether pages share what the browser has cached. Defaults to true. */
+  readonly hasCache?: boolean | undefined;
   readonly login?: SessionState | undefined;
   readonly pod?: BrowserPod | undefined;
 }
@@ -146,7 +148,8 @@ export class PageBrowser {
   async #visit(running: Running, url: string, options: OpenOptions, signal: AbortSignal): Promise<ShownPage> {
     const { route = "", mayFollow = () => false } = options;
     const { context, recorder, gate } = running;
-    const { steps = [], interact = true, login, nowMs } = this.#parts;
+    const { steps = [], interact = true, login, headersFor, nowMs } = this.#parts;
+    const isLoggedIn = login !== undefined || headersFor(url).isSecret;
     const ended = new AbortController();
     const during = AbortSignal.any([signal, ended.signal]);
     const within = <T>(work: Promise<T>, ms: number) =>
@@ -158,7 +161,7 @@ export class PageBrowser {
       const visit = new PageVisit(page, { recorder, gate, ...memory, nowMs, signal: during });
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading);
       const finish = async () => {
-        if (interact) await visit.explore({ isLoggedIn: login !== undefined, mayFollow });
+        if (interact) await visit.explore({ isLoggedIn, mayFollow });
         await visit.leave();
       };
       await within(Promise.race([finish(), hung]), TIMES_MS.exploring).catch(async () => {
@@ -199,12 +202,12 @@ export class PageBrowser {
     const recorder = new PageRecorder(this.#parts);
     const gate = new ReadOnlyGate(recorder.handler);
     const { handler } = gate;
-    const { nowMs, pod } = this.#parts;
+    const { nowMs, pod, hasCache = true } = this.#parts;
     // Later pages wait less for a browser pod that did not appear.
     const podWait = this.#isMissing ? { podWaitMs: TIMES_MS.missing } : {};
     const { cookies = [], origins = [] } = this.#parts.login ?? {};
     const options = { storageState: { cookies: [], origins } };
-    const open = await openContext({ handler, nowMs, pod, signal, options, hasCache: true, ...podWait });
+    const open = await openContext({ handler, nowMs, pod, signal, options, hasCache, ...podWait });
     open.context.on("response", (one) => recorder.noteSeen(one.url(), one.status(), one.headers()["content-type"]));
     // One rejected cookie must not affect the others.
     await Promise.allSettled(cookies.map((cookie) => open.context.addCookies([cookie])));

@@ -9,7 +9,7 @@ import type { Trial, TriedControls } from "./control-choice.ts";
 import { type ChoiceRules, type Control, PURPOSES, type Purpose, purposeOf } from "./control-choice.ts";
 import { REACTION_MS, SLIDES, SLOW_REACTION_MS, TRIALS } from "./control-trials.ts";
 import { callInPage } from "./in-page-calls.ts";
-import { framesOf, isOwnFrame, joined, type References } from "./page-reading.ts";
+import { framesOf, isOwnFrame, joined, type References, type Reported, referencesIn } from "./page-reading.ts";
 
 export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
   /** The URLs that the page has requested since the last call. */
@@ -164,7 +164,7 @@ export class PageExploration {
 
   /** @returns whether anything was new to the crawl */
   async #collect(frame: Frame, method: "references" | "takeOpened"): Promise<boolean> {
-    const { links = [], opened = [], resources = [] } = (await this.#call<Partial<References>>(frame, method)) ?? {};
+    const { links, opened, resources } = referencesIn(await this.#call<Reported>(frame, method));
     this.found = joined(this.found, { opened: [...opened, ...links], resources });
     const places = [...opened, ...links, ...resources].map((url) => `link ${withoutRoute(url)}${routeOf(url)}`);
     return this.#parts.tried.takeNew(places).length > 0;

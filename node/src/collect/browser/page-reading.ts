@@ -21,7 +21,10 @@ export interface PageReading extends References {
 /** Pages full of advertisements have more. */
 const MAX_FRAMES = 50;
 const MAX_TEXT_CHARS = 4 * 1024 ** 2;
+const MAX_TITLE_CHARS = 10_000;
 const MAX_REFERENCES = 10_000;
+/** Crawls do not follow longer links. One more character is kept, so that they can report them. */
+const MAX_URL_CHARS = 2_049;
 
 /** The frame of a page and those in it. One that has not begun to load has no URL, and calls would wait for it. */
 export function framesOf(page: Frame): readonly Frame[] {
@@ -44,11 +47,10 @@ export function isOwnFrame(frame: Frame, page: Frame): boolean {
 
 /** @throws if the page keeps navigating or has crashed */
 export async function readPage(page: Frame): Promise<PageReading> {
-  const read = (frame: Frame) => callInPage<PageReading>(frame, "observer", "read");
   const main = (await read(page)) ?? (await read(page));
   if (main === undefined) throw new Error("the page could not be read");
   let { text } = main;
-  let references = joined(main);
+  let references: References = main;
   for (const frame of framesOf(page).slice(1)) {
     const found = await read(frame);
     if (found === undefined) continue;
@@ -56,6 +58,31 @@ export async function readPage(page: Frame): Promise<PageReading> {
     if (found.text !== "" && isOwnFrame(frame, page)) text = `${text}\n${found.text}`.slice(0, MAX_TEXT_CHARS);
   }
   return { ...main, ...references, text };
+}
+
+async function read(frame: Frame): Promise<PageReading | undefined> {
+  const found = await callInPage<Reported>(frame, "observer", "read");
+  if (found === undefined) return undefined;
+  return {
+    ...referencesIn(found),
+    title: textIn(found?.title, MAX_TITLE_CHARS),
+    text: textIn(found?.text, MAX_TEXT_CHARS),
+    hasPasswordField: found?.hasPasswordField === true,
+  };
+}
+
+/** The scripts of a page can replace the functions that read it, so what those return may be anything. */
+export type Reported = Partial<Record<keyof PageReading, unknown>> | null;
+
+const textIn = (value: unknown, maxChars: number): string =>
+  typeof value === "string" ? value.slice(0, maxChars) : "";
+
+export function referencesIn(reported: Reported | undefined): References {
+  const urls = (list: unknown) =>
+    (Array.isArray(list) ? list.slice(0, MAX_REFERENCES) : []).flatMap(
+      (link: unknown) => URL.parse(textIn(link, MAX_URL_CHARS))?.href.slice(0, MAX_URL_CHARS) ?? [],
+    );
+  return { links: urls(reported?.links), opened: urls(reported?.opened), resources: urls(reported?.resources) };
 }
 
 export function joined(...parts: readonly Partial<References>[]): References {

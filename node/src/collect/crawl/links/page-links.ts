@@ -120,7 +120,8 @@ export function withRenderedLinks(
   const links = new LinkSet(Number.POSITIVE_INFINITY);
   const routes = new Set<string>();
   for (const link of rendered) {
-    const route = routeOf(link);
+    // The page controls the text of the link, and the route becomes part of a record's header.
+    const route = routeOf(URL.parse(link, target.url)?.hash ?? "");
     const url = route === "" ? undefined : links.resolve(link, target.url);
     if (route === "") links.add(link, target.url);
     else if (url !== undefined) routes.add(`${url}${route}`);

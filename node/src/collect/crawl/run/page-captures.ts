@@ -99,6 +99,8 @@ export class PageCaptures {
       pauseHost,
       steps,
       interact,
+      // Each site of a campaign reports the files that it needs, and the cache would hide some of them.
+      hasCache: config.campaign === undefined,
       login,
       pod,
     });

@@ -227,7 +227,10 @@ function headerOf({ type, url, date, id, contentType, fields = {}, block }: NewR
     "Content-Type": contentType,
     "Content-Length": String(sizeOf(block)),
   };
-  const lines = Object.entries(all).flatMap(([name, value = []]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
+  // A line break in a value would begin another field, or another record.
+  const lines = Object.entries(all).flatMap(([name, value = []]) =>
+    [value].flat().map((one) => `${name}: ${one.replace(/[\r\n]/g, encodeURIComponent)}\r\n`),
+  );
   return Buffer.from(`WARC/1.1\r\n${lines.join("")}\r\n`);
 }
 
