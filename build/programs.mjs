@@ -3,15 +3,16 @@
  * sources are as they were the last time are left alone.
  */
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildOnce, ROOT } from "./build-once.mjs";
 import { bundle } from "./bundle.mjs";
 
+/** A dependency of the node, not of the build. */
+const RUFFLE = dirname(createRequire(join(ROOT, "node/package.json")).resolve("@ruffle-rs/ruffle/package.json"));
 /** Their names contain digests. Source maps are left out. */
-const RUFFLE_FILES = readdirSync(new URL(".", import.meta.resolve("@ruffle-rs/ruffle"))).filter(
-  (name) => !name.endsWith(".map"),
-);
+const RUFFLE_FILES = readdirSync(RUFFLE).filter((name) => !name.endsWith(".map"));
 
 const PROGRAMS = {
   node: {

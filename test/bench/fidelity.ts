@@ -7,9 +7,9 @@ import { CACHE } from "../cluster/cache-folder.mjs";
 import { PYTHON_PINS, pythonEnv } from "../interop/python-env.ts";
 import { shown } from "../run/command.mjs";
 import { networkNamespace } from "../testkit/network-namespace.ts";
-import { type Job, type SiteJob, STEPS, type Step, stepsFor } from "./fidelity/job.ts";
+import { type Job, MODES, type SiteJob, STEPS, type Step } from "./fidelity/job.ts";
 import { report } from "./fidelity/report.ts";
-import { SiteResults } from "./fidelity/results.ts";
+import { type Outcome, SiteResults } from "./fidelity/results.ts";
 import { SITES } from "./fidelity/sites/all-sites.ts";
 import type { Site } from "./fidelity/sites/site.ts";
 
@@ -66,4 +66,15 @@ async function prepare(site: Site, asked: readonly Step[]): Promise<readonly Sit
     process.exitCode = 1;
     return [];
   }
+}
+
+/** The steps that were asked for, and those whose results they need and that no earlier run has left. */
+function stepsFor(site: Site, asked: readonly Step[], { live, crawl }: Outcome): readonly Step[] {
+  const needed = new Set(asked);
+  if (MODES.some((mode) => needed.has(mode))) {
+    const worked = live?.actions.filter(({ failure }) => failure === undefined).map(({ name }) => name);
+    if (worked?.join() !== site.actions.map(({ name }) => name).join()) needed.add("live");
+    if (crawl === undefined) needed.add("crawl");
+  }
+  return STEPS.filter((step) => needed.has(step));
 }

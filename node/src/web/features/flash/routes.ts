@@ -1,8 +1,8 @@
 /** Serves the files of Ruffle, which archived pages load when they have a Flash movie. */
 import { hash } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { dirname, extname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { createGunzip, gzip } from "node:zlib";
 import type { FastifyPluginAsync } from "fastify";
@@ -26,7 +26,7 @@ interface PlayerFile {
 const files = new Map<string, Promise<PlayerFile>>();
 
 async function playerFile(name: string): Promise<PlayerFile | undefined> {
-  const folder = dirname(createRequire(import.meta.url).resolve("@ruffle-rs/ruffle/package.json"));
+  const folder = dirname(fileURLToPath(import.meta.resolve("@ruffle-rs/ruffle/package.json")));
   if (!files.has(name) && !(await readdir(folder)).includes(name)) return undefined;
   const file = files.get(name) ?? compress(join(folder, name));
   files.set(name, file);
