@@ -1,4 +1,5 @@
 /** What the web pages know of running sources. */
+import type { InPlaceStatus } from "../../contract/in-place-status.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 
 export interface SourceStatus {
@@ -10,6 +11,8 @@ export interface SourceStatus {
   /** `undefined` until the first check has begun. */
   readonly importedFiles: number | undefined;
   readonly problems: readonly string[];
+  /** Only of a source with `inPlace`. It is current during a check too. */
+  readonly inPlace?: InPlaceStatus | undefined;
 }
 
 export interface SourceService {

@@ -15,6 +15,13 @@ export const SourceConfigSchema = Type.Object({
       "x-absent": "every five minutes",
     }),
   ),
+  inPlace: Type.Optional(
+    Type.Boolean({
+      description:
+        "Index the files and serve them from where they are, without a copy. The location is only read. Not for `wasapi`.",
+      "x-absent": "the files are copied into the archive",
+    }),
+  ),
   from: Type.Union(
     [
       Type.Object({
@@ -80,7 +87,9 @@ export const SOURCES: EntryKind<SourceConfig> = {
   problemOf: locationProblem,
 };
 
-function locationProblem({ from }: SourceConfig): FieldProblem | undefined {
+function locationProblem({ from, inPlace }: SourceConfig): FieldProblem | undefined {
+  if (inPlace === true && "wasapi" in from)
+    return { path: "/inPlace", problem: "files of a WASAPI service cannot stay in place: remove inPlace" };
   if ("urls" in from) return urlListProblem("/from/urls", from.urls);
   if ("s3" in from) return urlProblem("/from/s3/0", from.s3);
   if ("azure" in from) return urlProblem("/from/azure", from.azure);

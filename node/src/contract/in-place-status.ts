@@ -1,0 +1,22 @@
+/** What a source whose files stay in place reports about them. */
+import Type, { type Static } from "typebox";
+
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+
+export const InPlaceStatusSchema = Type.Object(
+  {
+    files: count("Files that are indexed and served from the location"),
+    bytes: count("Their size"),
+    pendingFiles: count("Files that were found and are not indexed yet"),
+    pendingBytes: count("Their size"),
+    remainingSeconds: Type.Optional(count("Estimated time until they are indexed; absent while it is unknown")),
+    growingFiles: count("Files that are still being written. They are indexed when they stop changing"),
+    changedFiles: count("Indexed files whose content was replaced. Their captures are not served"),
+    missingFiles: count("Indexed files that the location no longer has. Their captures are not served"),
+    unreachable: Type.Optional(
+      Type.String({ description: "Why the location cannot be read now. No file counts as lost because of that" }),
+    ),
+  },
+  { description: "The files of a source with `inPlace`" },
+);
+export type InPlaceStatus = Readonly<Static<typeof InPlaceStatusSchema>>;
