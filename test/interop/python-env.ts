@@ -13,6 +13,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { CACHE } from "../cluster/cache-folder.mjs";
+import { locked } from "../run/lock.mjs";
 import { needNetwork } from "../testkit/closed-network.ts";
 
 const run = promisify(execFile);
@@ -65,10 +66,14 @@ async function madeOnce(name: string, make: (home: string) => Promise<void>): Pr
   const home = join(CACHE, "python", name);
   const done: PythonEnv = { python: join(home, "bin", "python"), bin: join(home, "bin") };
   if (await exists(join(home, "ready"))) return done;
-  await rm(home, { recursive: true, force: true });
-  await mkdir(dirname(home), { recursive: true });
-  await make(home);
-  await markReady(home);
+  // An environment cannot be moved, so other processes must wait while it is made in its place.
+  await locked(`python ${name}`, async () => {
+    if (await exists(join(home, "ready"))) return;
+    await rm(home, { recursive: true, force: true });
+    await mkdir(dirname(home), { recursive: true });
+    await make(home);
+    await markReady(home);
+  });
   return done;
 }
 
