@@ -60,6 +60,8 @@ export async function observe(
   let text = "";
   const start = await first.attempt("start page", join(folder, START_SCREENSHOT), async () => {
     text = await first.settledText(await first.open(site, entrance));
+    // Two texts without words would count as equal.
+    if (!/[\p{L}\p{N}]/u.test(text)) throw new Error("the page has no text to compare");
   });
   if (start.failure !== undefined) return { start, text, actions: [] };
   const actions: Attempt[] = [];
