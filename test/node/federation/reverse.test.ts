@@ -19,7 +19,7 @@ import { scriptedPeer } from "../../testkit/scripted-peer.ts";
 import { controlMessages, scriptedStream } from "../../testkit/scripted-stream.ts";
 import { type SyncNode, startSyncNode, stopNodes, upload } from "../../testkit/sync-nodes.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
-import { type SampleFile, sampleFile } from "../../testkit/uploads.ts";
+import { NodeArchive, type SampleFile, sampleFile } from "../../testkit/uploads.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 
 const MEET = { deadlineMs: 90_000 };
@@ -36,8 +36,12 @@ const uses = (from: { readonly dataDir: string }, { node }: Pick<SyncNode, "node
 const measures = (at: SyncNode, series: string, value: number) =>
   waitUntil(`${series} ${value}`, async () => (await at.metric(series)) === value, MEET);
 
-const has = (at: SyncNode, { sha256, bytes }: SampleFile) =>
-  waitUntil("the copy", async () => (await at.storedFile(sha256).catch(() => undefined))?.equals(bytes), MEET);
+/** The bytes are in place before the catalog lists the file. */
+async function has(at: SyncNode, { sha256, bytes }: SampleFile): Promise<void> {
+  await using archive = new NodeArchive(at.node);
+  await waitUntil("the copy", async () => (await archive.hashes()).includes(sha256), MEET);
+  expect((await at.storedFile(sha256)).equals(bytes)).toBe(true);
+}
 
 /** Waits for a hit from that peer itself, because others may have a copy. */
 function finds({ node }: SyncNode, at: SyncNode, word: string): Promise<unknown> {
