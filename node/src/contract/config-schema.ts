@@ -15,6 +15,7 @@ import { CrawlConfigSchema } from "./settings/crawls.ts";
 import { PATH, SCHEDULE } from "./settings/fields.ts";
 import { MirrorSettingSchema } from "./settings/mirrors.ts";
 import { ConfiguredDestinationSchema } from "./settings/notifications.ts";
+import { MAX_OTHER_ARCHIVES, OtherArchiveSchema } from "./settings/other-archives.ts";
 import { ParticipationSchema } from "./settings/participations.ts";
 import { PeerSettingSchema } from "./settings/peers.ts";
 import { PolicySettingSchema } from "./settings/policies.ts";
@@ -157,6 +158,14 @@ export const NodeConfigSchema = Type.Object({
     Type.Array(PeerSettingSchema, {
       maxItems: 4000,
       description: "Archives that this one trusts or blocks.",
+      "x-absent": "none",
+    }),
+  ),
+  otherArchives: Type.Optional(
+    Type.Array(OtherArchiveSchema, {
+      maxItems: MAX_OTHER_ARCHIVES,
+      description:
+        "[Archives that speak Memento or CDX](../guides/other-archives.md). The addresses that readers look up are sent to them.",
       "x-absent": "none",
     }),
   ),

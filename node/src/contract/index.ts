@@ -46,6 +46,7 @@ export * from "./settings/crawl-patterns.ts";
 export * from "./settings/crawls.ts";
 export * from "./settings/kinds.ts";
 export * from "./settings/mirrors.ts";
+export * from "./settings/other-archives.ts";
 export * from "./settings/participations.ts";
 export { copyCountsOf } from "./settings/policies.ts";
 export * from "./settings/relay.ts";

@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { fromStoredRules, isDeletedCollection, storedRules, tightened } from "../../contract/collection-rules.ts";
+import { OTHER_ARCHIVES } from "../../contract/settings/other-archives.ts";
 import { ROLES } from "../../contract/settings/roles.ts";
 import type { Edit } from "../catalog/journal.ts";
 import { editKey } from "../catalog/journal-state.ts";
@@ -24,6 +25,11 @@ const MERGES: ReadonlyMap<string, Merge> = new Map<string, Merge>([
   ["token", (preferred, other) => (other === null ? null : preferred)],
   // Removed or lowered.
   [ROLES.editKind, (preferred, other) => (other === null ? null : preferred)],
+  // Removed or suspended: readers' addresses are no longer sent there.
+  [
+    OTHER_ARCHIVES.editKind,
+    (preferred, other) => (other === null ? null : keepFlag("suspend", true, preferred, other)),
+  ],
   // Withdrawn permanently.
   [FREED_COPY, (preferred, other) => (other === false ? false : preferred)],
 ]);

@@ -5,6 +5,7 @@ import { CRAWLS } from "./crawls.ts";
 import type { EntryKind } from "./entry-kind.ts";
 import { MIRRORS } from "./mirrors.ts";
 import { NOTIFICATIONS } from "./notifications.ts";
+import { OTHER_ARCHIVES } from "./other-archives.ts";
 import { PARTICIPATIONS } from "./participations.ts";
 import { PEERS } from "./peers.ts";
 import { POLICIES } from "./policies.ts";
@@ -17,6 +18,7 @@ const KINDS = {
   crawls: CRAWLS,
   sources: SOURCES,
   peers: PEERS,
+  otherArchives: OTHER_ARCHIVES,
   policies: POLICIES,
   mirrors: MIRRORS,
   participations: PARTICIPATIONS,
