@@ -130,6 +130,11 @@ export const collections = mapList(
         custodians,
         holders,
         copies,
+        fullText: boolean({
+          description:
+            "`false`: the text of its pages is not indexed or searched. Captures are still found by URL. If it is switched on later, the missing text is indexed then.",
+          absent: "`true`.",
+        }),
       },
     },
   ),
@@ -157,6 +162,12 @@ export const ingest = mapList(
             "an item of ingest with azure can have no other source: move s3, volume, wasapi or http to another item",
           reason: "FieldValueInvalid",
         }),
+        cel({
+          id: "ingest-in-place-location",
+          rule: "!has(self.inPlace) || !self.inPlace || !has(self.wasapi)",
+          message: "an item of ingest with wasapi cannot have inPlace: remove inPlace, so that the files are copied",
+          reason: "FieldValueInvalid",
+        }),
       ],
     },
     {
@@ -166,6 +177,11 @@ export const ingest = mapList(
         schedule: cron(cronRule("ingest-schedule", "ingest[].schedule"), {
           description: "When to poll for new files, in UTC.",
           absent: "Every five minutes.",
+        }),
+        inPlace: boolean({
+          description:
+            "Index the files and serve them from the source, without copying them. The archive never writes or deletes there. URLs must support ranges. Pods of releases without this feature do not get the source.",
+          absent: "The files are copied into the archive's storage.",
         }),
         s3: object({ description: "A bucket." }, bucketFields("the files")),
         azure: azureContainer,

@@ -184,6 +184,13 @@ export const ARCHIVE_NODE_CASES: Readonly<Record<string, RuleCases>> = {
       },
     ],
   ),
+  "ingest-in-place-location": node(
+    [
+      { why: "a volume", spec: ingestOf({ inPlace: true, volume: { claimName: "warcs" } }) },
+      { why: "WASAPI with copies", spec: ingestOf({ inPlace: false, wasapi: { url: "https://a.example/webdata" } }) },
+    ],
+    [{ why: "WASAPI", spec: ingestOf({ inPlace: true, wasapi: { url: "https://a.example/webdata" } }) }],
+  ),
   "crawl-one-step": node(
     [
       { why: "a click", spec: crawlStep({ click: "#more" }) },

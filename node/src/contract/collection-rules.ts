@@ -2,6 +2,7 @@
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import { type Custody, custodyOf, isAsNarrow, narrowerCustody, readableCustody } from "./custody.ts";
+import { type IndexingSetting, indexingOf } from "./indexing.ts";
 import { EVERY_ADDRESS, parseRule, RULE_LIMITS, restrictionIn, rulesProblem, wordsOf } from "./visibility-rule.ts";
 
 export const MAX_NETWORKS = 64;
@@ -49,6 +50,8 @@ export const CollectionRulesSchema = Type.Object({
   ),
 });
 export type CollectionRules = Static<typeof CollectionRulesSchema>;
+
+type StoredCollection = CollectionRules & Custody & IndexingSetting;
 
 /** Shows no capture to anyone, in every release. */
 export const CLOSED_RULES: CollectionRules = { access: "Private", embargoSeconds: 365_000 * 86_400, exclude: [] };
@@ -103,12 +106,13 @@ export function stricterRules(one: CollectionRules, other: CollectionRules): Col
 
 /** `stricterRules`, and only the custodians and holders of both. @returns `undefined` if `own` is strict enough */
 export function tightened(
-  own: CollectionRules & Custody,
+  own: StoredCollection,
   required: CollectionRules & Custody,
-): (CollectionRules & Custody) | undefined {
+): StoredCollection | undefined {
   const isStrict = areAsStrict(own, required);
   if (isStrict && isAsNarrow(own, required)) return undefined;
-  return { ...(isStrict ? rulesOf(own) : stricterRules(own, required)), ...narrowerCustody(own, required) };
+  const rules = isStrict ? rulesOf(own) : stricterRules(own, required);
+  return { ...rules, ...narrowerCustody(own, required), ...indexingOf(own) };
 }
 
 /** Whether access level `ours` admits readers that `theirs` does not. */
@@ -146,18 +150,19 @@ export function releasedRules<C extends CollectionRules>(collection: C): Omit<C,
 
 /** For journals and backups. Released nodes read only the outer members, which are at least as strict. */
 export function storedRules(
-  rules: CollectionRules & Custody,
-): CollectionRules & Custody & { readonly exactRules?: CollectionRules } {
+  rules: StoredCollection,
+): StoredCollection & { readonly exactRules?: CollectionRules } {
   const exactRules = rulesOf(rules);
   const stored = exactRules.visibilityRules === undefined ? exactRules : { ...releasedRules(exactRules), exactRules };
-  return { ...stored, ...custodyOf(rules) };
+  return { ...stored, ...custodyOf(rules), ...indexingOf(rules) };
 }
 
 /** Reads what `storedRules` returned. If this version cannot read the exact rules, the outer members apply. */
-export function fromStoredRules(stored: unknown): (CollectionRules & Custody) | undefined {
+export function fromStoredRules(stored: unknown): StoredCollection | undefined {
   if (!Value.Check(CollectionRulesSchema, stored)) return undefined;
   const exact = "exactRules" in stored ? stored.exactRules : undefined;
-  return { ...rulesOf(fitsLimits(exact) ? exact : stored), ...readableCustody(stored as Custody) };
+  const others = stored as Custody & IndexingSetting;
+  return { ...rulesOf(fitsLimits(exact) ? exact : stored), ...readableCustody(others), ...indexingOf(others) };
 }
 
 function fitsLimits(rules: unknown): rules is CollectionRules {

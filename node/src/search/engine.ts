@@ -14,6 +14,8 @@ export interface Indexing {
   readonly searchableUpTo: () => number;
   /** Why a file that was already processed is not searchable; `undefined` if it is searchable. */
   readonly setAside: (sequence: number) => string | undefined;
+  /** Whether a file was passed while the full text of its collection was switched off, and may not be indexed yet. */
+  readonly isSkipped: (file: { readonly collection: string; readonly sequence: number }) => boolean;
   /** Resolves once files up to this sequence number can be found. */
   readonly searchable: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Call when the volume is writable again: resumes immediately if indexing had stopped. */

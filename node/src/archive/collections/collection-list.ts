@@ -9,6 +9,7 @@ import {
   NO_DESCRIPTION,
 } from "../../contract/collection-settings.ts";
 import { type Custody, custodyOf } from "../../contract/custody.ts";
+import { type IndexingSetting, indexingOf } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
@@ -107,7 +108,8 @@ export class CollectionList {
     if (declared === undefined || overridden === undefined) return undefined;
     const rules = tightened(overridden, declared);
     // Rules that exceed the limits together become a closed collection, which is stored once.
-    return isDeepStrictEqual(rules, { ...rulesOf(overridden), ...custodyOf(overridden) }) ? undefined : rules;
+    const stored = { ...rulesOf(overridden), ...custodyOf(overridden), ...indexingOf(overridden) };
+    return isDeepStrictEqual(rules, stored) ? undefined : rules;
   }
 
   /** With the image. @throws {StorageError} */
@@ -135,12 +137,14 @@ export class CollectionList {
   /**
    * Creates a collection, or changes one that users own.
    *
+   * @param rules - without `fullText`, that setting stays as it is
    * @param custody - by default, it stays as it is
    * @throws {SettingsError}
    * @throws {StorageError}
    */
-  async save(name: string, rules: CollectionRules, author: string, custody?: Custody): Promise<void> {
-    const kept = custodyOf(custody ?? this.#settings.get("collections", name)?.value ?? {});
+  async save(name: string, rules: CollectionRules & IndexingSetting, author: string, custody?: Custody): Promise<void> {
+    const current = this.#settings.get("collections", name)?.value ?? {};
+    const kept = { ...custodyOf(custody ?? current), ...indexingOf({ ...current, ...rules }) };
     await this.#settings.save("collections", { name, ...rulesOf(rules), ...kept }, author);
   }
 

@@ -117,6 +117,8 @@ export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
   readonly collapse?: "similar" | "none";
   /** Collections that the user named. Peers search their collections of the same names. */
   readonly named: readonly string[] | undefined;
+  /** Those of `collections` whose full text is switched off. */
+  readonly withoutFullText?: readonly string[];
 }
 
 /** The outcome of querying one archive. */
@@ -168,6 +170,8 @@ export interface FederatedResponse extends Omit<SearchResult, "hits" | "leftOut"
   readonly peers: readonly ArchiveReport[];
   /** Human-readable reason why the result is incomplete. */
   readonly notice?: string;
+  /** Collections of this archive that were not searched, because their full text is switched off. */
+  readonly withoutFullText?: string[];
   /** Named collections that, as all peers have answered, none of them has for this user. */
   readonly unknownToPeers?: readonly string[];
 }

@@ -11,6 +11,7 @@ import {
 } from "../collection-rules.ts";
 import { type Custody, CustodySchema, custodyOf, narrowerCustody, readableCustody } from "../custody.ts";
 import { exclusionProblem } from "../exclusions.ts";
+import { IndexingSchema, indexingOf } from "../indexing.ts";
 import { restrictionIn, rulesProblem } from "../visibility-rule.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
@@ -34,6 +35,7 @@ export const CollectionConfigSchema = Type.Object({
   name: Type.String({ ...NAME, description: "Name of the collection, as it appears in paths." }),
   ...CollectionRulesSchema.properties,
   ...CustodySchema.properties,
+  ...IndexingSchema.properties,
 });
 
 /** What the owner of a mirrored collection has decided, as far as it is in force here. */
@@ -73,6 +75,7 @@ export const COLLECTIONS: EntryKind<CollectionConfig> = {
   overriding: ({ name, mirror, ...rules }, declared) => ({
     name,
     ...stricterRules(rules, { ...declared, networks: [] }),
+    ...indexingOf(declared),
     ...(mirror && { mirror }),
   }),
   peerField: "mirror",
@@ -104,7 +107,8 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
   const { custodians: _custodians, holders: _holders, ...rules } = restricted;
   const { copies: _copies, ...lists } = readableCustody(written);
   const mirror = written["mirror"] as MirrorOrigin | undefined;
-  return { ...rules, ...narrowerCustody(custodyOf(valid ?? {}), lists), ...(mirror && { mirror }) };
+  const custody = narrowerCustody(custodyOf(valid ?? {}), lists);
+  return { ...rules, ...custody, ...indexingOf(valid ?? written), ...(mirror && { mirror }) };
 }
 
 const isReserved = (name: string): boolean => (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);

@@ -46,6 +46,10 @@ export async function removeWithdrawn(
   }
 }
 
+export function reportSkipped({ writer, post }: Omit<CommitDeps, "source">): void {
+  post({ kind: "skipped", firsts: writer.skipped.firsts() });
+}
+
 /** Reports all blobs that are set aside. */
 export function reportSetAside({ writer, post }: Omit<CommitDeps, "source">): void {
   post({ kind: "set-aside", blobs: writer.setAside(MAX_REPORTED) });

@@ -6,7 +6,7 @@
 
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import { BLOBS_PER_LISTING, CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
+import { BLOBS_PER_LISTING, CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
 import { type BlobDeps, indexBlob, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";
@@ -30,6 +30,8 @@ export interface FollowDeps extends BlobDeps {
   readonly program: string;
   /** Why the previous thread exited, unless it was stopped on purpose. */
   readonly lastEnd: string | undefined;
+  /** Whether the full text of a collection is switched off. Absent: of none. */
+  readonly isOff?: (collection: string) => boolean;
 }
 
 /** Indexes until no blob is left. Returns early when aborted; what was read until then is committed. */
@@ -39,7 +41,7 @@ export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promis
     const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
     if (blobs.length === 0) return;
     // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
-    await import("./index-batch.ts");
+    if (!blobs.every(({ collection }) => deps.isOff?.(collection))) await import("./index-batch.ts");
     await indexAll(deps, { blobs, pace }, signal);
     commit(deps);
   }
@@ -53,6 +55,10 @@ interface WaitingBlobs {
 async function indexAll(deps: FollowDeps, { blobs, pace }: WaitingBlobs, signal: AbortSignal): Promise<void> {
   let commitsEachBlob = false;
   for (const blob of blobs) {
+    if (deps.isOff?.(blob.collection)) {
+      skip(deps, blob);
+      continue;
+    }
     const attempts = await indexNext(deps, { blob, pace }, signal);
     // A thread died in the batch that began here. Committing after each blob lets the next crash identify the blob.
     commitsEachBlob ||= attempts > 1;
@@ -61,6 +67,53 @@ async function indexAll(deps: FollowDeps, { blobs, pace }: WaitingBlobs, signal:
     if (signal.aborted || (await removeWithdrawn(deps, signal)).size > 0) return;
   }
 }
+
+function skip(deps: FollowDeps, blob: SourceBlob): void {
+  const isFirst = !deps.writer.skipped.firsts().has(blob.collection);
+  deps.writer.skip(blob);
+  // Before the commit reports the new position, so that the blob never counts as searchable.
+  if (isFirst) reportSkipped(deps);
+}
+
+/**
+ * Indexes the skipped blobs of collections whose full text was switched on again. New blobs take priority. Call it when
+ * none are waiting.
+ */
+export async function indexSkipped(deps: FollowDeps, signal: AbortSignal): Promise<void> {
+  const next = () => [...deps.writer.skipped.firsts()].find(([collection]) => !deps.isOff?.(collection))?.[1];
+  for (let sequence = next(); sequence !== undefined && !signal.aborted; sequence = next()) {
+    const [blob] = await deps.source.blobsAfter(sequence - 1, 1);
+    if (blob?.sequence === sequence) await indexSkippedBlob(deps, blob, signal);
+    else deps.writer.skipped.remove(sequence);
+    reportSkipped(deps);
+    await removeWithdrawn(deps, signal);
+    await followBlobs(deps, signal);
+  }
+}
+
+async function indexSkippedBlob(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
+  const { writer } = deps;
+  const { cursor, skipped } = writer;
+  try {
+    const crashes = skipped.countAttempt(blob.sequence, 1) - 1;
+    if (crashes >= maxAttempts(deps)) throw new Error(crashReason(deps, crashes));
+    const cursors = { skip: 0, inside: () => cursor, behind: cursor };
+    await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
+    commit(deps);
+    skipped.remove(blob.sequence);
+  } catch (error) {
+    if (isDatabaseError(error)) throw error;
+    commit(deps);
+    if (signal.aborted) return void skipped.countAttempt(blob.sequence, -1);
+    writer.failSkipped(blob, messageOf(error), retryMarker(deps, error));
+    reportSetAside(deps);
+    await pauseAfter(error, deps);
+  }
+}
+
+const maxAttempts = ({ lastEnd }: FollowDeps): number => (lastEnd === undefined ? ATTEMPTS_ACROSS_RESTARTS : ATTEMPTS);
+const crashReason = ({ lastEnd }: FollowDeps, crashes: number): string =>
+  `indexing it crashed the thread ${crashes} times: ${lastEnd ?? "the node exited"}`;
 
 /**
  * Retries blobs that another version set aside and, periodically, those that could not be read from the bucket. Call it
@@ -90,6 +143,12 @@ function isBucketError(error: unknown): error is StorageError {
 
 async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
   const { cursor } = deps.writer;
+  if (deps.isOff?.(blob.collection)) {
+    deps.writer.skipped.add(blob);
+    deps.writer.recovered(blob.sequence);
+    reportSkipped(deps);
+    return reportSetAside(deps);
+  }
   try {
     const cursors = { skip: 0, inside: () => cursor, behind: cursor };
     await indexBlob(deps, { blob, pace: new CommitSchedule(deps.nowMs) }, cursors, signal);
@@ -108,10 +167,8 @@ async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): P
 /** @returns how many attempts began at this position */
 async function indexNext(deps: FollowDeps, work: Work, signal: AbortSignal): Promise<number> {
   const attempts = deps.writer.begin();
-  if (attempts > (deps.lastEnd === undefined ? ATTEMPTS_ACROSS_RESTARTS : ATTEMPTS)) {
-    const reason = `indexing it crashed the thread ${attempts - 1} times: ${deps.lastEnd ?? "the node exited"}`;
-    setAside(deps, work.blob, reason);
-  } else await indexWithRetries(deps, work, signal);
+  if (attempts > maxAttempts(deps)) setAside(deps, work.blob, crashReason(deps, attempts - 1));
+  else await indexWithRetries(deps, work, signal);
   if (signal.aborted) deps.writer.discountAttempt();
   return attempts;
 }

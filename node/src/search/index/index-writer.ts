@@ -11,6 +11,7 @@ import { DocumentRenewal } from "./document-renewal.ts";
 import { DocumentWriter, embeddedTexts, type TextStore } from "./document-writer.ts";
 import { RENDERED_TEXT } from "./schema.ts";
 import { SegmentWriter } from "./segments.ts";
+import { SkippedBlobs } from "./skipped-blobs.ts";
 import type { SourceBlob, WithdrawnBlob } from "./source.ts";
 
 /** A blob whose text is in the index. */
@@ -119,6 +120,7 @@ export interface SetAside {
 
 export class IndexWriter {
   readonly texts: KnownTexts;
+  readonly skipped: SkippedBlobs;
   readonly #database: DatabaseSync;
   readonly #sql: ReturnType<typeof statements>;
   readonly #documents: DocumentWriter;
@@ -136,6 +138,7 @@ export class IndexWriter {
   /** @param store - for words and texts; by default they stay in the database */
   constructor(database: DatabaseSync, store?: TextStore) {
     this.texts = new KnownTexts(database);
+    this.skipped = new SkippedBlobs(database);
     this.#database = database;
     this.#sql = statements(database);
     this.#segments = new SegmentWriter(database);
@@ -173,6 +176,7 @@ export class IndexWriter {
     this.#transaction(() => {
       this.#sql.leaveBlob.run({ blob });
       isDone = this.#removal.step(blob);
+      this.skipped.remove(blob);
       if (isDone) this.#sql.moveWithdrawn.run(sequence);
     });
     this.#mayWait = this.#sql.anyWaiting.get() !== undefined;
@@ -239,6 +243,23 @@ export class IndexWriter {
   finish(blob: SourceBlob, captures: number, cursor: IndexCursor): void {
     this.add(blob, [], cursor);
     this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures });
+  }
+
+  /** Moves the cursor past a blob that is not to be read now. */
+  skip(blob: SourceBlob): void {
+    this.#inBatch(() => {
+      this.skipped.add(blob);
+      this.#sql.moveCursor.run({ sequence: blob.sequence, ordinal: 0 });
+    });
+    this.#finished.push({ sequence: blob.sequence, hash: blob.hash, captures: 0 });
+  }
+
+  /** Sets aside a skipped blob that could not be indexed. See {@link fail}. */
+  failSkipped({ sequence, hash }: SourceBlob, reason: string, program: string): void {
+    this.#transaction(() => {
+      this.#sql.fail.run({ sequence, hash, reason, program });
+      this.skipped.remove(sequence);
+    });
   }
 
   /**

@@ -28,6 +28,8 @@ export interface IndexerOptions {
   readonly stallMs: number;
   /** Heap limit of the thread, MiB. A thread that exceeds it exits; the node keeps running. */
   readonly heapMb: number;
+  /** Collections whose full text is switched off, at first. */
+  readonly withoutText?: readonly string[];
   /** Sends the texts to OpenSearch. The database then only records which pages and captures are there. */
   readonly exportTo?: ExportOptions;
 }
@@ -82,6 +84,8 @@ export type IndexerEvent =
   | { readonly kind: "withdrawn"; readonly sequence: number; readonly blob: number }
   /** All blobs that are set aside, newest first. */
   | { readonly kind: "set-aside"; readonly blobs: readonly SetAside[] }
+  /** By collection, the first blob that was passed while its full text was switched off and is not indexed yet. */
+  | { readonly kind: "skipped"; readonly firsts: ReadonlyMap<string, number> }
   | { readonly kind: "export"; readonly state: ExportState };
 
 export interface IndexerObserver {
@@ -94,6 +98,7 @@ export interface IndexerObserver {
  */
 export type IndexerCommand =
   | { readonly kind: "wake" }
+  | { readonly kind: "without-text"; readonly collections: readonly string[] }
   | { readonly kind: "stop" }
   | { readonly kind: "rebuild"; readonly inode: number };
 
@@ -105,7 +110,7 @@ function reasonOf(error: Error): string {
 }
 
 export class Indexer {
-  readonly #options: IndexerOptions;
+  #options: IndexerOptions;
   readonly #observer: IndexerObserver;
   #worker: Worker | undefined;
   #restart: NodeJS.Timeout | undefined;
@@ -128,6 +133,12 @@ export class Indexer {
   /** Signals that a blob was committed. */
   wake(): void {
     this.#send({ kind: "wake" });
+  }
+
+  /** Replaces the list of collections whose full text is switched off. */
+  switchOff(collections: readonly string[]): void {
+    this.#options = { ...this.#options, withoutText: collections };
+    this.#send({ kind: "without-text", collections });
   }
 
   /** Starts the next thread without its pause, because the cause of the last failure may be gone. */

@@ -5,9 +5,9 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { releaseMemoryWhenIdle } from "../../platform/lifecycle/idle-memory.ts";
 import { createDocumentReader } from "../documents/document-reader.ts";
-import { CommitSchedule, commit, removeWithdrawn, reportSetAside } from "./commits.ts";
+import { CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
 import { FullTextError } from "./errors.ts";
-import { type FollowDeps, followBlobs, retryFailed } from "./follow-blobs.ts";
+import { type FollowDeps, followBlobs, indexSkipped, retryFailed } from "./follow-blobs.ts";
 import { resolveDueRevisits } from "./index-blob.ts";
 import { openEmbeddedTarget } from "./index-target.ts";
 import { heartbeatMs, type IndexerCommand, type IndexerEvent, type IndexerThreadData } from "./indexer.ts";
@@ -29,6 +29,7 @@ const stop = new AbortController();
 let wake = (): void => {};
 let awake = true;
 let rebuild = false;
+let withoutText = new Set(options.withoutText);
 
 port.on("message", (command: IndexerCommand) => {
   if (command.kind === "rebuild") {
@@ -36,7 +37,8 @@ port.on("message", (command: IndexerCommand) => {
     if (inodeOf(options.file) !== command.inode) return;
     rebuild = true;
   }
-  if (command.kind !== "wake") stop.abort();
+  if (command.kind === "without-text") withoutText = new Set(command.collections);
+  else if (command.kind !== "wake") stop.abort();
   awake = true;
   wake();
 });
@@ -82,10 +84,12 @@ try {
     pause: sleep,
     program,
     lastEnd,
+    isOff: (collection) => withoutText.has(collection),
   };
   // Readers must not see withdrawn text, and a power cut may have undone the last removals.
   await removeWithdrawn(deps, stop.signal);
   reportSetAside(deps);
+  if (writer.skipped.firsts().size > 0) reportSkipped(deps);
   target.post({ kind: "ready", sequence: writer.cursor.sequence, withdrawn: writer.withdrawn });
   while (!stop.signal.aborted) {
     await removeWithdrawn(deps, stop.signal);
@@ -93,6 +97,7 @@ try {
     // After a withdrawal, another file may hold their originals.
     await resolveDueRevisits(deps, new CommitSchedule(nowMs), stop.signal);
     commit(deps);
+    await indexSkipped(deps, stop.signal);
     await retryFailed(deps, stop.signal);
     if (!stop.signal.aborted) await renewDocuments(deps, stop.signal);
     // The document thread uses about 100 MB.

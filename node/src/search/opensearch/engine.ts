@@ -79,6 +79,7 @@ export class OpenSearchEngine {
       // A read replica without its own index does not know the primary's progress.
       searchableUpTo: () => this.#serving?.searchableUpTo() ?? this.#lastSequence.sequence,
       setAside: (sequence) => this.#serving?.setAside(sequence),
+      isSkipped: (file) => this.#serving?.isSkipped(file) === true,
       searchable: async (sequence, signal) => this.#serving?.searchable(sequence, signal),
       resume: () => {
         for (const indexing of this.#indexers) indexing.resume();

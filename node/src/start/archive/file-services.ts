@@ -56,14 +56,17 @@ export function storedFiles({ index, blobs, ingest, integrity, volume }: FileEng
 }
 
 export function infoOf({ fullText, integrity }: FileEngines, blob: CatalogBlob): BlobInfo {
-  const { sequence, collection: _collection, ...info } = blob;
+  const { sequence, collection, ...info } = blob;
   const damage = integrity.damaged.find(blob.hash);
   if (damage !== undefined) return { ...info, state: "failed", fault: damage.fault, reason: damage.reason };
   if (blob.reason !== undefined) return { ...info, state: "failed" };
+  if (fullText.isOff(collection))
+    return { ...info, state: "captured", reason: "full text is switched off for this collection" };
   const setAside = fullText.setAside(sequence);
   if (setAside !== undefined)
     return { ...info, state: "captured", reason: `not all pages are searchable: ${setAside}` };
-  return { ...info, state: sequence <= fullText.searchableUpTo() ? "searchable" : "captured" };
+  const isSearchable = sequence <= fullText.searchableUpTo() && !fullText.isSkipped(blob);
+  return { ...info, state: isSearchable ? "searchable" : "captured" };
 }
 
 const HASHES_PER_CALL = 1_000;

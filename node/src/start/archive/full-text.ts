@@ -32,6 +32,8 @@ export interface FullTextParts extends IndexingParts {
 export interface FullText extends Omit<FullTextEngine, "index"> {
   readonly search: SearchService;
   readonly leaf: LeafSearchService;
+  /** Whether the full text of a collection is switched off. */
+  readonly isOff: (collection: string) => boolean;
   readonly titles: FullTextIndex["titles"];
   readonly status: () => Pick<AdminStatus, "openSearch">;
 }
@@ -55,11 +57,12 @@ export function createFullText(
   const openSearch: OpenSearchEngine | undefined =
     config.openSearch && openSearchEngine(parts, config.openSearch, { metrics, ofOpenSearch });
   const { index, ...indexing } = openSearch?.engine ?? embeddedEngine(parts, metrics);
+  const isOff = (collection: string): boolean => parts.switchedOff.list().includes(collection);
   const requested = {
     index,
     scopeOf: (collection: string) => {
       const scope = scopeOf(collection);
-      if (scope === undefined) return undefined;
+      if (scope === undefined || isOff(collection)) return undefined;
       const { name, cutoff, hidings = [] } = scope;
       const hidden = hidings.flatMap((hiding) => hiding.ranges());
       return { name, cutoff: cutoff === undefined ? undefined : Number(cutoff), hidden };
@@ -74,6 +77,7 @@ export function createFullText(
       nowMs: () => performance.now(),
     }),
     leaf: createLeafSearch({ ...requested, clock: SYSTEM_CLOCK }),
+    isOff,
     titles: index.titles,
     status: () => (openSearch === undefined ? {} : { openSearch: openSearch.status() }),
   };

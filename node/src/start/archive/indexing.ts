@@ -14,6 +14,8 @@ import type { FullTextMetrics } from "../../search/index/metrics.ts";
 export interface IndexingParts {
   /** Called for a file that could not be indexed, which may be missing or damaged. */
   readonly suspect: (hash: string) => void;
+  /** The collections whose full text is switched off. `onChange` returns a function that unsubscribes. */
+  readonly switchedOff: { readonly list: () => readonly string[]; readonly onChange: (call: () => void) => () => void };
   readonly config: NodeConfig;
   readonly logger: Logger;
   readonly state: NodeState;
@@ -36,7 +38,7 @@ const POLL_MS = 5_000;
 const INDEXER = { stallMs: 120_000, heapMb: 1_024 };
 
 export function createIndexing(
-  { config, logger, state, onFailure, suspect }: IndexingParts,
+  { config, logger, state, onFailure, suspect, switchedOff }: IndexingParts,
   { metrics, isReported, onEvent, ...target }: IndexingOptions,
 ): Indexing & Pick<Indexer, "rebuild"> {
   const files = dataFiles(config.dataDir);
@@ -48,12 +50,15 @@ export function createIndexing(
   const progress = new Progress();
   const withdrawn = new Progress();
   let setAside: ReadonlyMap<number, string> = new Map();
+  let firstSkipped: ReadonlyMap<string, number> = new Map();
+  let unsubscribe = (): void => {};
   const note = state.note();
   const follow = (event: IndexerEvent): void => {
     if (event.kind === "set-aside") {
       setAside = new Map(event.blobs.map(({ sequence, reason }) => [sequence, reason]));
       note(isReported() ? setAsideText(event.blobs) : undefined);
-    } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
+    } else if (event.kind === "skipped") firstSkipped = event.firsts;
+    else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
     else if ("sequence" in event) progress.reached(event.sequence);
     if (event.kind === "ready") withdrawn.reached(event.withdrawn);
   };
@@ -89,6 +94,7 @@ export function createIndexing(
   return {
     searchableUpTo: () => progress.sequence,
     setAside: (sequence) => setAside.get(sequence),
+    isSkipped: ({ collection, sequence }) => sequence >= (firstSkipped.get(collection) ?? Number.POSITIVE_INFINITY),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => indexer.wake(),
     withoutText: (sequence, signal) => withdrawn.until(sequence, signal),
@@ -99,8 +105,15 @@ export function createIndexing(
     },
     resume: () => indexer.resume(),
     rebuild: (inode) => indexer.rebuild(inode),
-    start: (signal) => indexer.start(signal),
-    stop: () => indexer.stop(),
+    start: (signal) => {
+      indexer.switchOff(switchedOff.list());
+      unsubscribe = switchedOff.onChange(() => indexer.switchOff(switchedOff.list()));
+      return indexer.start(signal);
+    },
+    stop: () => {
+      unsubscribe();
+      return indexer.stop();
+    },
   };
 }
 

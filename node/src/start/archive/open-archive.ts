@@ -34,6 +34,7 @@ import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
 import type { NodeConfig } from "../../contract/config-schema.ts";
+import { withoutFullText } from "../../contract/indexing.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { WrittenEntries } from "../../contract/settings/kinds.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
@@ -145,8 +146,12 @@ export function openArchive(parts: ArchiveParts): Archive {
     () => collectionList.all(),
     (collection) => withdrawnPages.hiddenIn(collection),
   );
+  const switchedOff = {
+    list: () => withoutFullText(collectionList.all()),
+    onChange: (call: () => void) => settings.onChange("collections", call),
+  };
   const fullText = createFullText(
-    { ...parts, catalog: index, suspect: integrity.suspect, onFailure: (error) => volume.failed(error) },
+    { ...parts, switchedOff, catalog: index, suspect: integrity.suspect, onFailure: (error) => volume.failed(error) },
     scopes,
     (...requested) => tags.keysOf(...requested),
   );

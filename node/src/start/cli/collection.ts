@@ -1,6 +1,7 @@
 /** `archive-node collection`: creates collections, sets who may keep them, and restores them from their mirrors. */
 import { EXIT_CODES } from "../../contract/exit-codes.ts";
 import { parseHash } from "../../contract/hash-input.ts";
+import type { IndexingSetting } from "../../contract/indexing.ts";
 import { shortId } from "../../contract/peer-name.ts";
 import type { RestoreStatus } from "../../contract/restore-status.ts";
 import { COPY_FIELDS, type CustodyFields } from "../../contract/settings/custody-fields.ts";
@@ -36,6 +37,7 @@ export async function collectionList({ data, json }: Input<"collection list">): 
     "MIN/TARGET/MAX": ({ copies }) => COPY_FIELDS.map((field) => copies?.[field] ?? "-").join("/"),
     CUSTODIANS: ({ custodians = [] }) => listed(custodians),
     HOLDERS: ({ holders }) => (holders === undefined ? "all" : listed(holders)),
+    "FULL TEXT": ({ fullText }) => (fullText === false ? "off" : "on"),
   });
   return printed(table);
 }
@@ -44,17 +46,18 @@ export async function collectionAdd({
   data,
   name,
   access: typed = "Public",
+  fullText,
 }: Input<"collection add">): Promise<number> {
   const access = ACCESS_LEVELS.find((level) => level.toLowerCase() === typed.toLowerCase());
   if (access === undefined) {
     throw new StartError("BAD_USAGE", { reason: `--access: expected one of ${ACCESS_LEVELS.join(", ")}` });
   }
-  await commandOn(dataFolderOf(data), "collection-add", { name, access });
+  await commandOn(dataFolderOf(data), "collection-add", { name, access, ...indexingIn(fullText) });
   return printed(`collection ${name} created (${access})\n`);
 }
 
 export async function collectionSet(input: Input<"collection set">): Promise<number> {
-  const { data, name, custodian, holder, ...copies } = input;
+  const { data, name, custodian, holder, fullText, ...copies } = input;
   const dataDir = dataFolderOf(data);
   const idsOf = async (typed: readonly string[]): Promise<string[]> => {
     const ids: string[] = [];
@@ -67,7 +70,7 @@ export async function collectionSet(input: Input<"collection set">): Promise<num
     ...(custodian.length > 0 && { custodians: await idsOf(custodian) }),
     ...(holder.length > 0 && { holders: isForAll ? "all" : await idsOf(holder) }),
   };
-  await commandOn(dataDir, "collection-set", { name, fields });
+  await commandOn(dataDir, "collection-set", { name, fields, ...indexingIn(fullText) });
   if ((fields.custodians ?? []).length > 0) {
     process.stderr.write(`The administrators of its custodians can read every file of ${name}, even hidden ones.\n`);
   }
@@ -97,6 +100,13 @@ export async function collectionRestores({ data, json }: Input<"collection resto
 export async function collectionEndRestore({ data, name }: Input<"collection end-restore">): Promise<number> {
   await commandOn(dataFolderOf(data), "collection-end-restore", { name });
   return printed(`the restore of ${name} is ended\n`);
+}
+
+function indexingIn(typed: string | undefined): IndexingSetting {
+  if (typed === undefined) return {};
+  const state = typed.toLowerCase();
+  if (!["on", "off", ""].includes(state)) throw new StartError("BAD_USAGE", { reason: "--full-text: expected on or off" });
+  return { fullText: state !== "off" };
 }
 
 function printed(text: string): number {

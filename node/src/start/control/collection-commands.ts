@@ -6,6 +6,7 @@ import type { Entry, Settings } from "../../archive/settings/settings.ts";
 import { rulesOf } from "../../contract/collection-rules.ts";
 import { collectionProblem } from "../../contract/collection-settings.ts";
 import { MAX_HOLDERS } from "../../contract/custody.ts";
+import { IndexingSchema, indexingOf } from "../../contract/indexing.ts";
 import type { RestoreStatus } from "../../contract/restore-status.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import {
@@ -35,8 +36,8 @@ const Name = Type.String({ minLength: 1, maxLength: 63 });
 
 export const COLLECTION_SCHEMAS = {
   "collection-list": Type.Object({}),
-  "collection-add": Type.Object({ name: Name, access: Type.Enum(["Public", "Federation", "Private"]) }),
-  "collection-set": Type.Object({ name: Name, fields: CustodyFieldsSchema }),
+  "collection-add": Type.Object({ name: Name, access: Type.Enum(["Public", "Federation", "Private"]), ...IndexingSchema.properties }),
+  "collection-set": Type.Object({ name: Name, fields: CustodyFieldsSchema, ...IndexingSchema.properties }),
   "collection-restore": Type.Object({ address: Type.String({ maxLength: 2048 }), nodeId: Type.Optional(Sha256Hex) }),
   "collection-restores": Type.Object({}),
   "collection-end-restore": Type.Object({ name: Name }),
@@ -77,7 +78,7 @@ const NAME_PROBLEMS: Readonly<Record<NameConflict | "name-invalid" | "name-reser
 
 export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run<C> } = {
   "collection-list": async ({ ownCollections }) => ownCollections().settings.entries("collections"),
-  "collection-add": async ({ ownCollections }, { name, access }, signal) => {
+  "collection-add": async ({ ownCollections }, { name, access, ...indexing }, signal) => {
     const { settings, nameConflictOf, changes } = ownCollections();
     const rules = { access, embargoSeconds: 0, exclude: [] };
     const kind = collectionProblem(name, rules)?.kind ?? (await nameConflictOf(name, rules, signal));
@@ -85,18 +86,20 @@ export const COLLECTION_COMMANDS: { readonly [C in keyof CollectionResults]: Run
       const known: Readonly<Record<string, string>> = NAME_PROBLEMS;
       throw new ControlError("BAD_COLLECTION_CHANGE", { problem: known[kind] ?? kind });
     }
-    await settings.save("collections", { name, ...rules }, "");
+    await settings.save("collections", { name, ...rules, ...indexingOf(indexing) }, "");
     await changes.record("", { action: "make-collection", collection: name, subject: `${name}: ${access}` });
     return null;
   },
-  "collection-set": async ({ ownCollections }, { name, fields }) => {
+  "collection-set": async ({ ownCollections }, { name, fields, fullText }) => {
     const { settings, isTrusted, changes } = ownCollections();
     const entry = settings.get("collections", name)?.value;
     if (entry === undefined) throw new ControlError("COLLECTION_UNKNOWN", { collection: name });
     const custody = withCustodyFields(entry, fields, isTrusted);
     if (typeof custody === "string") throw new ControlError("BAD_COLLECTION_CHANGE", { problem: PROBLEMS[custody] });
-    await settings.save("collections", { name, ...rulesOf(entry), ...custody }, "");
-    const subject = `${name}: ${custodyText(custody)}`;
+    const indexing = indexingOf({ fullText: fullText ?? entry.fullText });
+    await settings.save("collections", { name, ...rulesOf(entry), ...custody, ...indexing }, "");
+    const switched = fullText === undefined ? "" : `, full text ${fullText ? "on" : "off"}`;
+    const subject = `${name}: ${custodyText(custody)}${switched}`;
     await changes.record("", { action: "change-collection", collection: name, subject });
     return null;
   },

@@ -4,7 +4,7 @@ import { type AccessPolicy, audienceOf } from "../../archive/access.ts";
 import type { FederatedRequest, FederatedResponse, FederatedSearchService } from "../../archive/archive.ts";
 import type { Caller } from "../../archive/caller.ts";
 import { AccessError } from "../../archive/errors.ts";
-
+import { withoutFullText } from "../../contract/indexing.ts";
 import { canonicalQuery } from "../../protocol/canonical-query.ts";
 import { CollectionName } from "../responses/schemas.ts";
 import { periodIn, typedDate } from "./typed-date.ts";
@@ -80,6 +80,7 @@ export function searchRequestOf(
     from: periodIn("from", params.from)?.from,
     to: periodIn("to", params.to)?.to,
     collections: readable.map(({ name }) => name),
+    withoutFullText: withoutFullText(readable),
     timeoutMs,
     named,
     audience: audienceOf(caller) ?? "public",
@@ -98,12 +99,20 @@ export async function searchArchives(
 ): Promise<FederatedResponse> {
   const elsewhere = search.named?.filter((name) => !search.collections.includes(name)) ?? [];
   if (search.scope === "local") refuseUnknown(elsewhere);
-  const result = await federated.search(search, signal);
+  const result = withSwitchedOff(await federated.search(search, signal), search);
   refuseUnknown(elsewhere.filter((name) => result.unknownToPeers?.includes(name)));
   if (elsewhere.length === 0) return result;
-  const names = elsewhere.map((name) => `"${name}"`).join(", ");
+  const names = quoted(elsewhere);
   return { ...result, notice: result.notice ?? `not in this archive, so only peers were asked for them: ${names}` };
 }
+
+function withSwitchedOff(result: FederatedResponse, { withoutFullText: names = [] }: FederatedRequest): FederatedResponse {
+  if (names.length === 0) return result;
+  const note = `full text is switched off in this archive for ${quoted(names)}`;
+  return { ...result, withoutFullText: [...names], notice: result.notice === undefined ? note : `${result.notice}; ${note}` };
+}
+
+const quoted = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");
 
 function refuseUnknown([collection]: readonly string[]): void {
   if (collection !== undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });

@@ -36,7 +36,7 @@ function restoredEntry(record: CollectionRecord, rules: CollectionRules, stored:
   if (stored === undefined || own === undefined) return { name, ...rulesOf(rules), ...custody };
   const isLater = Date.parse(stored.editedAt) > record.version;
   const merged = areAsStrict(rules, own) ? rulesOf(rules) : stricterRules(rules, own);
-  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody) : custody) };
+  return { name, ...merged, ...(isLater ? narrowerCustody(own, custody) : custody), ...indexingOf(own) };
 }
 
 /** The rules are stored first. Those of a collection in the configuration are left to its owner. */

@@ -1,6 +1,10 @@
 /** Declares the commands for this archive's own collections. */
 import { DATA, type Declarations, JSON_OUTPUT } from "./declaration.ts";
 
+const FULL_TEXT = {
+  "--full-text STATE": "`off`: the text of its pages is not indexed or searched. Default: `on`.",
+} as const;
+
 export const COLLECTION_COMMANDS = {
   "collection list": {
     description: "Lists collections with their access level, custodians and numbers of copies. Needs a running node.",
@@ -9,11 +13,11 @@ export const COLLECTION_COMMANDS = {
   "collection add": {
     description: "Creates a collection. Needs a running node.",
     operands: ["NAME"],
-    options: { ...DATA, "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`. Default: `Public`." },
+    options: { ...DATA, "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`. Default: `Public`.", ...FULL_TEXT },
   },
   "collection set": {
     description:
-      "Sets who may mirror a collection, and how many copies it should have. Options that are not given stay, and an empty value restores the default. Needs a running node.",
+      "Sets who may mirror a collection, how many copies it should have, and whether its text is searched. Options that are not given stay, and an empty value restores the default. Needs a running node.",
     operands: ["NAME"],
     options: {
       ...DATA,
@@ -24,6 +28,7 @@ export const COLLECTION_COMMANDS = {
       "--min-copies N": "Fewer verified copies of a file are reported as too few.",
       "--target-copies N": "Desired number of copies, including that of this archive.",
       "--max-copies N": "Mirrors that divide the files delete surplus copies.",
+      ...FULL_TEXT,
     },
   },
   "collection restore": {

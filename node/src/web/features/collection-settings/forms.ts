@@ -3,6 +3,7 @@
 import { hash } from "node:crypto";
 import type { CollectionRules } from "../../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
+import type { IndexingSetting } from "../../../contract/indexing.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 
 const NAMES = [
@@ -17,13 +18,14 @@ const NAMES = [
   "networks",
   "rules",
   "licence",
+  "fullText",
 ] as const;
 type Name = (typeof NAMES)[number];
 type Fields = { readonly [N in Name]?: string | number | undefined };
 
 export interface CollectionSettings {
   readonly description: CollectionDescription;
-  readonly rules: CollectionRules;
+  readonly rules: CollectionRules & IndexingSetting;
 }
 
 export function fieldsOf({ description, rules }: CollectionSettings): Readonly<Record<Name, string>> {
@@ -36,6 +38,7 @@ export function fieldsOf({ description, rules }: CollectionSettings): Readonly<R
     licence,
     silent: isSilent === true ? "on" : "",
     access: rules.access,
+    fullText: rules.fullText === false ? "off" : "on",
     embargo: String(Math.ceil(rules.embargoSeconds / DAY_SECONDS)),
     exclude: rules.exclude.join("\n"),
     networks: (rules.networks ?? []).join("\n"),
@@ -83,6 +86,7 @@ export function withChanges(current: CollectionSettings, sent: Fields, opened: s
       exclude: list("exclude", /\n/) ?? rules.exclude,
       visibilityRules: list("rules", /\n/) ?? rules.visibilityRules ?? [],
       networks: list("networks", /[\s,;]+/) ?? rules.networks ?? [],
+      fullText: (changed("fullText") ?? fieldsOf(current).fullText) !== "off",
     },
   };
 }

@@ -5,6 +5,7 @@ import type { HiddenPreview } from "../../../archive/services/withdrawal-service
 import type { CollectionRules } from "../../../contract/collection-rules.ts";
 import type { CollectionDescription } from "../../../contract/collection-settings.ts";
 import { MAX_DATE_CHARS, writtenDate } from "../../../contract/date-input.ts";
+import type { IndexingSetting } from "../../../contract/indexing.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES } from "../../../contract/raster-image.ts";
 import { errorNotice, formTokenField, successNotice } from "../../ui/elements.ts";
 import { FORMATS } from "../../ui/formats.ts";
@@ -29,7 +30,7 @@ export interface CollectionSettingsPage {
   readonly isNew: boolean;
   readonly description: CollectionDescription;
   readonly imageHash: string | undefined;
-  readonly rules: CollectionRules;
+  readonly rules: CollectionRules & IndexingSetting;
   /** Where the access settings are managed; absent: on this page. */
   readonly owner: CollectionOwner | undefined;
   /** Whether the user may change the access settings. */
@@ -179,6 +180,9 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
 <p class="hint" id="name-hint">${t.nameHint}</p>`
     : undefined;
   const fields = fieldsOf({ description, rules });
+  const states = Object.entries(t.fullTextStates).map(
+    ([state, text]) => html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
+  );
   const hidden = preview && hiddenCaptures(preview, language);
   return html`${nameField}
 <label for="access">${t.readers}</label><select id="access" name="access">${options}</select>
@@ -189,6 +193,8 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
 <p class="hint" id="exclude-hint">${t.excludeHint}</p>
 <label for="visibility-rules">${t.rules}</label><textarea id="visibility-rules" name="rules" rows="5" spellcheck="false" autocapitalize="none" aria-describedby="rules-hint">${fields.rules}</textarea>
 <p class="hint" id="rules-hint">${t.rulesHint}</p>
+<label for="full-text">${t.fullText}</label><select id="full-text" name="fullText" aria-describedby="full-text-hint">${states}</select>
+<p class="hint" id="full-text-hint">${t.fullTextHint}</p>
 ${hidden && html`<div id="preview" role="status"><h3>${hidden.heading}</h3>${hidden.list}</div>`}
 <p class="actions">${isNew ? undefined : html`<button class="minor" name="do" value="preview" formaction="${COLLECTION_SETTINGS_PATH}#preview">${t.preview}</button>`}<button name="do" value="save">${isNew ? t.create : t.save}</button></p>`;
 }
@@ -202,7 +208,7 @@ function readOnlyRules({ name, rules, owner }: CollectionSettingsPage, language:
 
 function yamlOf(
   name: string,
-  { access, embargoSeconds, exclude, visibilityRules, networks }: CollectionRules,
+  { access, embargoSeconds, exclude, visibilityRules, networks, fullText }: CollectionRules & IndexingSetting,
   { kind }: CollectionOwner,
 ): string {
   const isKubernetes = kind === "kubernetes";
@@ -218,6 +224,7 @@ function yamlOf(
       `      - ${rule}`,
     ]),
     ...(networks === undefined ? [] : [`    networks: ${JSON.stringify(networks)}`]),
+    ...(fullText === false ? ["    fullText: false"] : []),
   ];
   return (isKubernetes ? ["spec:", ...lines.map((line) => `  ${line}`)] : lines).join("\n");
 }

@@ -14,6 +14,7 @@ import { addressProblem } from "../../../contract/address-in-time.ts";
 import { type CollectionRules, rulesOf } from "../../../contract/collection-rules.ts";
 import { CollectionDescriptionSchema, collectionProblem } from "../../../contract/collection-settings.ts";
 import { MAX_DATE_CHARS, parseDate } from "../../../contract/date-input.ts";
+import { type IndexingSetting, indexingOf } from "../../../contract/indexing.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { CustodyFields } from "../../../contract/settings/custody-fields.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
@@ -79,6 +80,7 @@ const Form = Type.Object({
   exclude: Type.Optional(Type.String({ maxLength: 200_000 })),
   rules: Type.Optional(Type.String({ maxLength: 200_000 })),
   networks: Type.Optional(Type.String({ maxLength: 10_000 })),
+  fullText: Type.Optional(Type.Enum(["on", "off"])),
   do: Type.Union([Type.Literal("preview"), Type.Literal("save")], { default: "save" }),
 });
 const OPEN: CollectionRules = { access: "Public", embargoSeconds: 0, exclude: [] };
@@ -153,7 +155,7 @@ function authorize(
   form: Static<typeof Form>,
 ): { readonly hasRules: boolean; readonly isNew: boolean } {
   const name = form.name.trim();
-  const hasRules = [form.access, form.embargo, form.exclude, form.rules, form.networks].some(
+  const hasRules = [form.access, form.embargo, form.exclude, form.rules, form.networks, form.fullText].some(
     (field) => field !== undefined,
   );
   if (hasRules) requireRole(caller, "administrator", name);
@@ -176,7 +178,8 @@ async function save(
   { name, isNew, current, next }: Change,
   author: string,
 ): Promise<void> {
-  if (isNew || !isDeepStrictEqual(rulesOf(next.rules), rulesOf(current.rules))) {
+  const stored = ({ rules }: CollectionSettings) => ({ ...rulesOf(rules), ...indexingOf(rules) });
+  if (isNew || !isDeepStrictEqual(stored(next), stored(current))) {
     await collectionList.save(name, next.rules, author);
     const action = isNew ? "make-collection" : "change-collection";
     await changes.record(author, { action, collection: name, subject: `${name}: ${textOf(next.rules)}` });
@@ -280,9 +283,11 @@ function optional(schema: TString) {
 }
 
 /** For the audit log. */
-function textOf({ access, embargoSeconds, exclude, visibilityRules = [], networks = [] }: CollectionRules): string {
+function textOf(collection: CollectionRules & IndexingSetting): string {
+  const { access, embargoSeconds, exclude, visibilityRules = [], networks = [] } = collection;
+  const text = collection.fullText === false ? ", full text off" : "";
   const rules = visibilityRules.length === 0 ? "" : `, rules: ${visibilityRules.join("; ").slice(0, 300)}`;
   const rooms = networks.length === 0 ? "" : `, readable from ${networks.join(", ").slice(0, 300)}`;
   const embargo = embargoSeconds === 0 ? "" : `, embargo of ${embargoSeconds / DAY_SECONDS} days`;
-  return `${access}${rooms}${embargo}${exclude.length === 0 ? "" : `, without ${exclude.join(", ").slice(0, 300)}`}${rules}`;
+  return `${access}${text}${rooms}${embargo}${exclude.length === 0 ? "" : `, without ${exclude.join(", ").slice(0, 300)}`}${rules}`;
 }

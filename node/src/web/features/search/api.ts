@@ -127,6 +127,9 @@ const Reply = Type.Object({
     description: "exact: the hits and their order are the same as from a single index of all archives",
   }),
   peers: Type.Array(Archive),
+  withoutFullText: Type.Optional(
+    Type.Array(CollectionName, { description: "Collections that were not searched, because their full text is switched off" }),
+  ),
   notice: Type.Optional(Type.String({ description: "Human-readable note on what the result lacks, and why" })),
 });
 

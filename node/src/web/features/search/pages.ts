@@ -88,13 +88,18 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
   return html`<div class="results">
 <div>
 ${summary(page, response, language)}
-${activeFilters({ ...link, q: page.understood }, language)}
+${switchedOff(response, language)}${activeFilters({ ...link, q: page.understood }, language)}
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
 ${paging(page, response, language)}${downloads(page, response, language)}
 </div>
 ${facets(link, response, language)}
 </div>`;
+}
+
+function switchedOff({ withoutFullText }: FederatedResponse, language: Language): Html | undefined {
+  if (withoutFullText === undefined) return undefined;
+  return html`<p class="notice">${TEXTS[language].withoutFullText(FORMATS[language].list(withoutFullText))}</p>`;
 }
 
 function suggestion(link: SearchLink, { suggestion: q }: FederatedResponse, language: Language): Html | undefined {

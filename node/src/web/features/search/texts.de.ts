@@ -18,6 +18,8 @@ export const de: typeof en = {
   timedOut: "Die Suche wurde nicht rechtzeitig fertig. Es kann passende Seiten geben.",
   notAllSearched:
     "Es wurde nichts gefunden, aber nicht jedes Archiv konnte durchsucht werden. Es kann passende Seiten geben.",
+  withoutFullText: (collections) =>
+    `Für ${collections} ist die Volltextsuche abgeschaltet. Geben Sie eine URL ein, um dort Aufnahmen zu finden.`,
   retry: "Erneut suchen",
   tips: html`Versuchen Sie weniger Wörter, eine andere Schreibweise oder einen Wortanfang wie <code>biblio*</code>. Eine URL wie <code>example.org/about</code> findet deren Aufnahmen.`,
   pages: (pages) => count(pages, "Seite", "Seiten"),

@@ -16,6 +16,8 @@ export const en = {
   nothing: "No archived page matches your query.",
   timedOut: "The search did not finish in time. There may be matching pages.",
   notAllSearched: "Nothing was found, but not every archive could be searched. There may be matching pages.",
+  withoutFullText: (collections: string) =>
+    `Full-text search is switched off for ${collections}. Enter a URL to find captures there.`,
   retry: "Search again",
   tips: html`Try fewer words, another spelling, or a prefix such as <code>librar*</code>. Enter a URL such as <code>example.org/about</code> to find its captures.`,
   pages: (pages: number) => count(pages, "page", "pages"),

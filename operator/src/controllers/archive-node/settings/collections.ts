@@ -20,6 +20,7 @@ export function collectionOf(collection: Collection, peerIds: PeerIds): Collecti
     ...given("custodians", nodeIdsOf(collection.custodians, peerIds)),
     ...given("holders", nodeIdsOf(collection.holders, peerIds)),
     ...given("copies", collection.copies),
+    ...(collection.fullText === false && { fullText: false }),
   };
 }
 

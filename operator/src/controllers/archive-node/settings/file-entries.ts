@@ -19,6 +19,8 @@ export function fileEntries(node: EffectiveNode) {
       return `${field} has no effect, because ${entry.collection} is not in spec.collections`;
     // It would fetch from the wrong place.
     if ("proxy" in entry) return `${field} does not run, because it has a proxy`;
+    // It would copy all files.
+    if ("from" in entry && entry.inPlace === true) return `${field} has no effect, because it has inPlace`;
     const isKnown = !("from" in entry) || RELEASED_LOCATIONS.some((member) => member in entry.from);
     return isKnown ? undefined : `${field} has no effect`;
   };
@@ -34,6 +36,9 @@ export function fileEntries(node: EffectiveNode) {
       ({ name }) =>
         `spec.collections[${name}] cannot be mirrored, and its custodians, holders and copies have no effect`,
     );
+  const indexed = collections
+    .filter(({ fullText }) => fullText === false)
+    .map(({ name }) => `spec.collections[${name}].fullText has no effect`);
   const isInAzure = node.spec.storage?.objectStore?.provider === "Azure";
   const storage = isInAzure ? ["spec.storage.objectStore cannot be in Azure"] : [];
   return {
@@ -49,6 +54,7 @@ export function fileEntries(node: EffectiveNode) {
       ...storage,
       ...stricter,
       ...custody,
+      ...indexed,
       ...[...crawls, ...sources].flatMap((entry) => whyOmitted(entry) ?? []),
     ],
   };

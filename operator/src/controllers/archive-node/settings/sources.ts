@@ -8,9 +8,10 @@ type SourceSpec = NonNullable<EffectiveNode["spec"]["ingest"]>[number];
 
 /** @returns undefined for a kind of source that only a newer API has */
 export function sourceOf(source: SourceSpec, firstCollection: string, paths: EntryPaths): SourceConfig | undefined {
-  const { name, collection = firstCollection, schedule } = source;
+  const { name, collection = firstCollection, schedule, inPlace } = source;
   const from = placeOf(source, paths);
-  return from && { name, collection, ...(schedule === undefined ? {} : { schedule: scheduleForNode(schedule) }), from };
+  const timing = schedule === undefined ? {} : { schedule: scheduleForNode(schedule) };
+  return from && { name, collection, ...timing, from, ...(inPlace === true && { inPlace }) };
 }
 
 function placeOf(
