@@ -105,10 +105,7 @@ export function stricterRules(one: CollectionRules, other: CollectionRules): Col
 }
 
 /** `stricterRules`, and only the custodians and holders of both. @returns `undefined` if `own` is strict enough */
-export function tightened(
-  own: StoredCollection,
-  required: CollectionRules & Custody,
-): StoredCollection | undefined {
+export function tightened(own: StoredCollection, required: CollectionRules & Custody): StoredCollection | undefined {
   const isStrict = areAsStrict(own, required);
   if (isStrict && isAsNarrow(own, required)) return undefined;
   const rules = isStrict ? rulesOf(own) : stricterRules(own, required);
@@ -149,9 +146,7 @@ export function releasedRules<C extends CollectionRules>(collection: C): Omit<C,
 }
 
 /** For journals and backups. Released nodes read only the outer members, which are at least as strict. */
-export function storedRules(
-  rules: StoredCollection,
-): StoredCollection & { readonly exactRules?: CollectionRules } {
+export function storedRules(rules: StoredCollection): StoredCollection & { readonly exactRules?: CollectionRules } {
   const exactRules = rulesOf(rules);
   const stored = exactRules.visibilityRules === undefined ? exactRules : { ...releasedRules(exactRules), exactRules };
   return { ...stored, ...custodyOf(rules), ...indexingOf(rules) };

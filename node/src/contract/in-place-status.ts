@@ -16,6 +16,15 @@ export const InPlaceStatusSchema = Type.Object(
     unreachable: Type.Optional(
       Type.String({ description: "Why the location cannot be read now. No file counts as lost because of that" }),
     ),
+    copy: Type.Optional(
+      Type.Object(
+        {
+          remainingSeconds: Type.Optional(count("Estimated time until they are copied; absent while it is unknown")),
+          problem: Type.Optional(Type.String({ description: "Why the last attempt did not copy all of them" })),
+        },
+        { description: "Only of a source with `copy`. `files` and `bytes` are then those that remain to be copied" },
+      ),
+    ),
   },
   { description: "The files of a source with `inPlace`" },
 );

@@ -22,6 +22,13 @@ export const SourceConfigSchema = Type.Object({
       "x-absent": "the files are copied into the archive",
     }),
   ),
+  copy: Type.Optional(
+    Type.Boolean({
+      description:
+        "With `inPlace`: also copy the files into the archive's own storage, in the background. Each is served from the source until its copy is verified.",
+      "x-absent": "false",
+    }),
+  ),
   from: Type.Union(
     [
       Type.Object({

@@ -6,7 +6,14 @@
 
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { messageOf } from "../../contract/coded-error.ts";
-import { BLOBS_PER_LISTING, CommitSchedule, commit, removeWithdrawn, reportSetAside, reportSkipped } from "./commits.ts";
+import {
+  BLOBS_PER_LISTING,
+  CommitSchedule,
+  commit,
+  removeWithdrawn,
+  reportSetAside,
+  reportSkipped,
+} from "./commits.ts";
 import { type BlobDeps, indexBlob, type Work } from "./index-blob.ts";
 import type { IndexCursor } from "./index-writer.ts";
 import { isDatabaseError } from "./schema.ts";

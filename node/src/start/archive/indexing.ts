@@ -57,8 +57,7 @@ export function createIndexing(
     if (event.kind === "set-aside") {
       setAside = new Map(event.blobs.map(({ sequence, reason }) => [sequence, reason]));
       note(isReported() ? setAsideText(event.blobs) : undefined);
-    } else if (event.kind === "skipped") firstSkipped = event.firsts;
-    else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
+    } else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
     else if ("sequence" in event) progress.reached(event.sequence);
     if (event.kind === "ready") withdrawn.reached(event.withdrawn);
   };
@@ -81,6 +80,7 @@ export function createIndexing(
     {
       onEvent: (event) => {
         if (isReported()) report(event);
+        if (event.kind === "skipped") firstSkipped = event.firsts;
         follow(event);
         onEvent?.(event);
       },

@@ -105,7 +105,8 @@ export async function collectionEndRestore({ data, name }: Input<"collection end
 function indexingIn(typed: string | undefined): IndexingSetting {
   if (typed === undefined) return {};
   const state = typed.toLowerCase();
-  if (!["on", "off", ""].includes(state)) throw new StartError("BAD_USAGE", { reason: "--full-text: expected on or off" });
+  if (!["on", "off", ""].includes(state))
+    throw new StartError("BAD_USAGE", { reason: "--full-text: expected on or off" });
   return { fullText: state !== "off" };
 }
 

@@ -36,7 +36,11 @@ const Name = Type.String({ minLength: 1, maxLength: 63 });
 
 export const COLLECTION_SCHEMAS = {
   "collection-list": Type.Object({}),
-  "collection-add": Type.Object({ name: Name, access: Type.Enum(["Public", "Federation", "Private"]), ...IndexingSchema.properties }),
+  "collection-add": Type.Object({
+    name: Name,
+    access: Type.Enum(["Public", "Federation", "Private"]),
+    ...IndexingSchema.properties,
+  }),
   "collection-set": Type.Object({ name: Name, fields: CustodyFieldsSchema, ...IndexingSchema.properties }),
   "collection-restore": Type.Object({ address: Type.String({ maxLength: 2048 }), nodeId: Type.Optional(Sha256Hex) }),
   "collection-restores": Type.Object({}),

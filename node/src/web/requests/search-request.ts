@@ -106,10 +106,17 @@ export async function searchArchives(
   return { ...result, notice: result.notice ?? `not in this archive, so only peers were asked for them: ${names}` };
 }
 
-function withSwitchedOff(result: FederatedResponse, { withoutFullText: names = [] }: FederatedRequest): FederatedResponse {
+function withSwitchedOff(
+  result: FederatedResponse,
+  { withoutFullText: names = [] }: FederatedRequest,
+): FederatedResponse {
   if (names.length === 0) return result;
   const note = `full text is switched off in this archive for ${quoted(names)}`;
-  return { ...result, withoutFullText: [...names], notice: result.notice === undefined ? note : `${result.notice}; ${note}` };
+  return {
+    ...result,
+    withoutFullText: [...names],
+    notice: result.notice === undefined ? note : `${result.notice}; ${note}`,
+  };
 }
 
 const quoted = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");

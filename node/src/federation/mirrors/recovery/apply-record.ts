@@ -14,6 +14,7 @@ import {
   rulesOf,
   stricterRules,
 } from "../../../contract/collection-rules.ts";
+import { indexingOf } from "../../../contract/indexing.ts";
 import { narrowerCustody } from "../../../contract/custody.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { CollectionChange } from "../../../protocol/collection-feed.ts";

@@ -13,7 +13,11 @@ export const COLLECTION_COMMANDS = {
   "collection add": {
     description: "Creates a collection. Needs a running node.",
     operands: ["NAME"],
-    options: { ...DATA, "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`. Default: `Public`.", ...FULL_TEXT },
+    options: {
+      ...DATA,
+      "--access LEVEL": "Who may read it: `Public`, `Federation` or `Private`. Default: `Public`.",
+      ...FULL_TEXT,
+    },
   },
   "collection set": {
     description:

@@ -86,9 +86,13 @@ export function withChanges(current: CollectionSettings, sent: Fields, opened: s
       exclude: list("exclude", /\n/) ?? rules.exclude,
       visibilityRules: list("rules", /\n/) ?? rules.visibilityRules ?? [],
       networks: list("networks", /[\s,;]+/) ?? rules.networks ?? [],
-      fullText: (changed("fullText") ?? fieldsOf(current).fullText) !== "off",
+      fullText: isOn(changed("fullText"), rules.fullText),
     },
   };
+}
+
+function isOn(typed: string | undefined, current = true): boolean {
+  return typed === undefined ? current : typed !== "off";
 }
 
 /** Browsers send line breaks as CR LF. */

@@ -181,7 +181,8 @@ function rulesFields({ name, isNew, description, rules, preview }: CollectionSet
     : undefined;
   const fields = fieldsOf({ description, rules });
   const states = Object.entries(t.fullTextStates).map(
-    ([state, text]) => html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
+    ([state, text]) =>
+      html`<option value="${state}"${state === fields.fullText ? html` selected` : undefined}>${text}</option>`,
   );
   const hidden = preview && hiddenCaptures(preview, language);
   return html`${nameField}

@@ -128,7 +128,9 @@ const Reply = Type.Object({
   }),
   peers: Type.Array(Archive),
   withoutFullText: Type.Optional(
-    Type.Array(CollectionName, { description: "Collections that were not searched, because their full text is switched off" }),
+    Type.Array(CollectionName, {
+      description: "Collections that were not searched, because their full text is switched off",
+    }),
   ),
   notice: Type.Optional(Type.String({ description: "Human-readable note on what the result lacks, and why" })),
 });
