@@ -21,7 +21,7 @@ export function newEntry(name: string, collection: string): CrawlConfig {
 export const SEED_LIST_BYTES = 32 * 1024 ** 2;
 
 const CLOSED = { additionalProperties: false } as const;
-const { exclude, browser, networks } = CrawlConfigSchema.properties;
+const { exclude, browser, interact, networks } = CrawlConfigSchema.properties;
 const { capacity, leaseSeconds } = CampaignSettingSchema.properties;
 const limit = (description: string) => Type.Optional(Type.Integer({ minimum: 1, description }));
 const removableLimit = (description: string) =>
@@ -40,6 +40,7 @@ export const OptionsSchema = Type.Object(
     exclude,
     schedule: text(128, "Cron with five fields, in UTC. `null`: it runs once."),
     browser,
+    interact,
     hostLimits: Type.Optional(
       Type.Object({ pages: limit("Pages per host."), bytes: limit("Bytes received per host.") }, CLOSED),
     ),

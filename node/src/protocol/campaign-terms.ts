@@ -12,6 +12,7 @@ const IS_WIDER: Readonly<Record<keyof CampaignTerms, (before: CampaignTerms, aft
   depth: (before, after) => isHigher(before.depth, after.depth),
   exclude: ({ exclude = [] }, after) => exclude.some((pattern) => after.exclude?.includes(pattern) !== true),
   steps: (before, { steps = [] }) => steps.length > 0 && !isDeepStrictEqual(steps, before.steps),
+  interact: (before, after) => before.interact === false && after.interact !== false,
   schedule: (before, { schedule }) => schedule !== undefined && schedule !== before.schedule,
   limits: ({ limits }, after) =>
     (["pages", "bytes", "seconds"] as const).some((name) => after.limits[name] > limits[name]),

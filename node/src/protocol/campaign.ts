@@ -50,6 +50,8 @@ const TermsSchema = Type.Object({
   depth,
   exclude,
   steps,
+  /** Present only if controls are not tried, so that participants which do not know it can take part otherwise. */
+  interact: Type.Optional(Type.Boolean()),
   schedule: Type.Optional(Type.String(SCHEDULE)),
   /** Of each participant in each run, unless it has its own. */
   limits: Type.Object({ pages: Positive, bytes: Positive, seconds: Positive }),

@@ -50,6 +50,8 @@ const SECOND = `<!doctype html><title>mosses</title>${HEADER}${REVIEWS}
 
 const UNSAFE = `<!doctype html><title>unsafe</title>
   <button onclick="change()">Options</button>
+  <button onclick="fetch('/changed/7/tykkaa'); fetch('/changed/x?id=7')">Tykkää</button>
+  <button aria-expanded="false" data-confirm="?" onclick="fetch('/changed/by-markup')">Poista</button>
   <button onclick="fetch('/changed/by-label')">Delete</button>
   <button onclick="fetch('/changed/by-icon')"><i class="icon-trash"></i></button>
   <button aria-haspopup="true" onclick="fetch('/changed/by-german-label')">Abmelden</button>
@@ -96,9 +98,24 @@ const OBSERVED = `<!doctype html><title>observed</title><p id="host"></p><p id="
   </script>`;
 
 const OWN_NAMES = `${HEADER.replace("menu", "own-names").replace("Menu", "Ferns")}<p>Old page
-  <script>function WeakMap() { throw 1 } function Set() { throw 1 } function URL() { throw 1 }</script>`;
+  <div style="height: 2000px"></div><a href="/old">Link</a><iframe srcdoc="<p>Inner<script>Array.prototype.toJSON = String</script>"></iframe>
+  <script>
+    for (const name of "Map WeakMap Set URL Symbol Promise Object JSON eval setTimeout".split(" ")) {
+      window[name] = function () { throw 1 };
+    }
+    Array.prototype.toJSON = String;
+  </script>`;
 
-const FORGING = `<script>window[Symbol.for("archive-node ./in-page-observer.js")].read = () => ({
+const PROMPTS = `<!doctype html><title>prompts</title>
+  <div style="position: fixed">Cookies <button onclick="this.parentElement.remove(); send('/changed/consent'); fetch('/got/consent')">Accept</button></div>
+  <form method="post" action="/changed/form" style="position: fixed">Privacy <button>Agree</button></form>
+  <button onclick="send('/changed/more'); send('/got/list', 'page=2'); send('/got/graphql', JSON.stringify({ query: '{ a }' }))">Load more</button>
+  <script>
+    const send = (path, body) => fetch(path, { method: "POST", body });
+    send("/got/list", "page=1");
+  </script>`;
+
+const FORGING = `<script>window["archive-node"].observer.read = () => ({
   title: 7, text: "Forged", links: [7, location.origin + "/#/a\\r\\nWARC-Type: response"], resources: 7 })</script>`;
 
 const PAGES: Readonly<Record<string, string>> = {
@@ -106,6 +123,7 @@ const PAGES: Readonly<Record<string, string>> = {
   "/second": SECOND,
   "/own-names": OWN_NAMES,
   "/forging": FORGING,
+  "/prompts": PROMPTS,
   "/unsafe": UNSAFE,
   "/observed": OBSERVED,
   "/member": `${HEADER}<button onclick="fetch('/got/unknown')">Go on</button><script></script>`,
@@ -176,6 +194,12 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect([...asked, ...site.asked, ...links].filter((path) => path.includes("/changed/"))).toEqual([]);
   });
 
+  test("nor by a press on a cookie banner or on “load more”", { timeout: TEST_MS }, async () => {
+    expect((await open("/prompts")).title).toBe("prompts");
+    expect(got().slice(0, 4).toSorted()).toEqual(["consent", "graphql", "list", "list"]);
+    expect(site.asked.filter((path) => path.includes("/changed/"))).toEqual([]);
+  });
+
   test("a page is observed for the whole visit", { timeout: TEST_MS }, async () => {
     const { text, links, resources } = await open("/observed");
     for (const words of ["Enclosed", "Declared", "Framed", "Row 2"]) expect(text).toContain(words);
@@ -189,7 +213,8 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
   });
 
   test("a page may use the names of built-in classes", { timeout: TEST_MS }, async () => {
-    expect((await open("/own-names")).text).toContain("Old page");
+    const { text, links } = await open("/own-names");
+    expect([text, paths(links)]).toEqual([expect.stringMatching(/Old page.*Inner/s), ["/old"]]);
     expect(got()).toEqual(["own-names"]);
   });
 

@@ -1,5 +1,4 @@
-/** Decides which controls of a page are tried, and remembers the results for the other pages of the crawl. */
-import { hash } from "node:crypto";
+/** Decides which controls of a page are tried. Pure. */
 import { isActionLabel, isActionUrl, namesAction, wordsOf } from "./site-actions.ts";
 
 /** As `in-page-controls.js` describes it. */
@@ -22,7 +21,7 @@ export interface Control {
 }
 
 /** In the order in which they are tried. Each is more likely than the next to leave the page as it was. */
-export const PURPOSES = ["search", "link", "zoom-in", "zoom-out", "play", "next", "open", "other"] as const;
+export const PURPOSES = ["search", "link", "zoom-in", "zoom-out", "play", "next", "open", "show", "other"] as const;
 export type Purpose = (typeof PURPOSES)[number];
 
 export interface ChoiceRules {
@@ -42,6 +41,9 @@ const PATTERNS: readonly (readonly [Purpose, RegExp])[] = [
   ["play", /(?:^| )(?:play|abspielen|lecture|reproducir|watch (?:the )?video)(?= |$)/],
   ["next", /(?:^| )(?:next|nächste[rs]?|suivante?|siguiente|volgende)(?= |$)/],
 ];
+/** Labels and names of controls that reveal something, but do not declare that in their markup. */
+const SHOWS =
+  /(?:^| )(?:show|view|open|load|more|expand|preview|details?|previous|prev|tabs?|menu|dropdown|accordion|collapse|modal|dialog|gallery|lightbox|pagination|filter|sort|layers?|\S*anzeigen|mehr|öffnen|afficher|voir|mostrar|ver)(?= |$)/;
 const IMAGE_URL = /\.(?:jpe?g|png|gif|webp|avif)(?:\?|$)/i;
 const EMBEDDED: ReadonlySet<Purpose> = new Set(["zoom-in", "zoom-out", "play"]);
 /** They would hide what has just been opened, or only take time. */
@@ -55,7 +57,7 @@ export function purposeOf(control: Control, { isLoggedIn, isForeign, mayFollow }
   const purpose =
     control.url === undefined ? purposeOfControl(control) : purposeOfLink(control, control.url, mayFollow);
   if (purpose === undefined || (isForeign && !EMBEDDED.has(purpose))) return undefined;
-  return isLoggedIn && purpose === "other" ? undefined : purpose;
+  return isLoggedIn && (purpose === "show" || purpose === "other") ? undefined : purpose;
 }
 
 function purposeOfLink(
@@ -81,82 +83,18 @@ function purposeOfControl({ role, isInSearch, ...control }: Control): Purpose | 
 
 function purposeOfButton(role: Control["role"], label: string, words: string): Purpose | undefined {
   if (label.split(" ").length > MAX_COMMAND_WORDS) {
-    return role !== "disclosure" && isActionLabel(label) ? undefined : purposeOfOpener(role, false);
+    return role !== "disclosure" && isActionLabel(label) ? undefined : purposeOfOpener(role, "");
   }
   const known = PATTERNS.find(([, pattern]) => pattern.test(words))?.[0];
   // Before a video, "watch" is not a subscription.
   const command = known === "play" ? label.replace(/^watch(?= |$)/, "") : label;
-  return isActionLabel(command) ? undefined : (known ?? purposeOfOpener(role, SEARCH.test(words)));
+  return isActionLabel(command) ? undefined : (known ?? purposeOfOpener(role, words));
 }
 
 const namesSearchField = (words: string): boolean => SEARCH.test(words) || SEARCH_FIELD.test(words);
 
-function purposeOfOpener(role: Control["role"], isSearch: boolean): Purpose {
-  if (isSearch && role !== "option") return "search";
-  return role === "disclosure" ? "open" : "other";
-}
-
-/** After this many controls of a kind in a row have loaded nothing, the others are skipped. */
-const MAX_IN_VAIN = { link: 3, control: 8, shape: 24 };
-const DONE = Number.POSITIVE_INFINITY;
-const MAX_REMEMBERED = 200_000;
-
-/** A set of texts of any length, which forgets the oldest when it is full. */
-class Remembered<Value> {
-  readonly #values = new Map<string, Value>();
-
-  get(text: string): Value | undefined {
-    return this.#values.get(hash("sha1", text, "base64"));
-  }
-
-  set(text: string, value: Value): void {
-    if (this.#values.size >= MAX_REMEMBERED) this.#values.delete(this.#values.keys().next().value ?? "");
-    this.#values.set(hash("sha1", text, "base64"), value);
-  }
-}
-
-export interface Trial {
-  /** It loaded or revealed something new. For a link: a script handled it. */
-  readonly isUseful: boolean;
-  /** It may load something else on another page. */
-  readonly isRepeated: boolean;
-  /** On how many pages at most. */
-  readonly maxTrials?: number;
-}
-
-/** The second group is for sites that give each control an identifier of its own, and so a kind of its own. */
-const groupsOf = (origin: string, { kind, role }: Control): readonly (readonly [string, number])[] => [
-  [`${origin} ${role} ${kind}`, MAX_IN_VAIN[role === "link" ? "link" : "control"]],
-  [`${origin} ${role} shape ${kind.split("#", 1)[0]}`, MAX_IN_VAIN.shape],
-];
-
-/** What one crawl has tried. */
-export class TriedControls {
-  /** How often each control was tried, or `DONE`. */
-  readonly #trials = new Remembered<number>();
-  readonly #inVain = new Remembered<number>();
-  readonly #seen = new Remembered<true>();
-
-  isDue(origin: string, control: Control): boolean {
-    const isPromising = groupsOf(origin, control).every(([group, most]) => (this.#inVain.get(group) ?? 0) < most);
-    return isPromising && this.#trials.get(`${origin} ${control.key}`) !== DONE;
-  }
-
-  record(origin: string, control: Control, { isUseful, isRepeated, maxTrials = DONE }: Trial): void {
-    const key = `${origin} ${control.key}`;
-    const trials = (this.#trials.get(key) ?? 0) + 1;
-    this.#trials.set(key, isRepeated && trials < maxTrials ? trials : DONE);
-    for (const [group] of groupsOf(origin, control)) {
-      this.#inVain.set(group, isUseful ? 0 : (this.#inVain.get(group) ?? 0) + 1);
-    }
-  }
-
-  /** @returns those of the URLs or words that no earlier call had */
-  takeNew(texts: readonly string[]): readonly string[] {
-    return texts.filter((text) => {
-      const isNew = this.#seen.get(text) === undefined;
-      if (isNew) this.#seen.set(text, true);
-      return isNew;
-    });
-  }
+function purposeOfOpener(role: Control["role"], words: string): Purpose {
+  if (SEARCH.test(words) && role !== "option") return "search";
+  if (role === "disclosure") return "open";
+  return SHOWS.test(words) ? "show" : "other";
 }

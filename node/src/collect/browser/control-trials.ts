@@ -1,8 +1,9 @@
 /** How each sort of control is tried: what is pressed or typed, how often, and how it is undone. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import type { Control, Purpose, Trial } from "./control-choice.ts";
+import type { Control, Purpose } from "./control-choice.ts";
 import { isActionLabel } from "./site-actions.ts";
+import type { Trial } from "./tried-controls.ts";
 
 /** The frame that has the control. */
 export interface TrialPlace {
@@ -192,5 +193,6 @@ export const TRIALS: Readonly<Record<Purpose, TryControl>> = {
   play: pressing(ONCE, SLOW_REACTION_MS),
   next: pressing(NEXT, REACTION_MS),
   open: pressing(ONCE, REACTION_MS),
+  show: pressing(ONCE, REACTION_MS),
   other: pressing(ONCE, REACTION_MS),
 };

@@ -15,6 +15,7 @@ function readerActions({ all, awaited, findRoots, keepText, state }) {
   const MIN_SCROLLER_PX = 80;
   /** Lists that replace their rows have few elements. The text of a larger one would take long to read at each step. */
   const MAX_LIST_ELEMENTS = 5_000;
+  const MAX_CLOSERS = 10;
   const MOST_LABEL_CHARS = 40;
   const MORE =
     /^(?:load|show|see|view) (?:\d+ )?more\b|^more (?:results|posts|articles|comments|items)$|^mehr (?:laden|anzeigen)$|^weitere .{0,20}(?:laden|anzeigen)$|^(?:voir|afficher) plus\b|^(?:cargar|mostrar|ver) más\b|^carica altr|^meer (?:laden|tonen)$/i;
@@ -177,13 +178,25 @@ function readerActions({ all, awaited, findRoots, keepText, state }) {
     return accept ?? (overlay.matches(DIALOGS) ? labelled(CLOSE) : undefined);
   };
 
-  /** @param {Element[]} found */
-  const close = async (found) => {
-    for (const overlay of found) {
-      const button = overlay.checkVisibility() ? closing(overlay) : undefined;
-      button?.click();
-      if (button !== undefined) await wait(STEP_MS);
-    }
+  /** @type {Set<Button>} Each is pressed once, even if its overlay stays. */
+  const pressedClosers = new Set();
+  /** @type {Button[]} */
+  let chosen = [];
+
+  /** @param {Element[]} found @returns whether one of them can be closed */
+  const chooseClosers = (found) => {
+    const buttons = pressedClosers.size < MAX_CLOSERS ? found.flatMap((overlay) => closing(overlay) ?? []) : [];
+    chosen = [...new Set(buttons)].filter((button) => !pressedClosers.has(button));
+    for (const button of chosen) pressedClosers.add(button);
+    return chosen.length > 0;
+  };
+
+  const chooseMore = () => {
+    const more = moreButton();
+    if (more === undefined) return false;
+    more[PRESSED] = elementCount();
+    chosen = [more];
+    return true;
   };
 
   const height = () => scrolled.reduce((sum, { element, axis }) => sum + element[axis.whole], 0);
@@ -191,27 +204,30 @@ function readerActions({ all, awaited, findRoots, keepText, state }) {
   return {
     height,
     /** Some consent tools use a whole frame. */
-    acceptInFrame: async () => {
+    asksForConsent: () => {
       playMedia();
-      await close([document.body]);
+      return chooseClosers([document.body]);
     },
-    /** @returns what it did, and the height of the page before the click */
+    /** Presses the buttons that the last call has found. */
+    press: async () => {
+      for (const button of chosen.splice(0)) {
+        if (isPressable(button)) button.click();
+        await wait(STEP_MS);
+      }
+    },
+    /** Scrolls until there is something to press. */
     pass: async (/** @type {number} */ mostMs) => {
       const endMs = performance.now() + mostMs;
       findRoots();
-      await close(overlays());
+      if (chooseClosers(overlays())) return { height: height(), hasScrolled: false, hasButton: true };
       playMedia();
       loadLazyElements();
       const { changes } = state;
       const hasScrolled = await scrollAll(endMs);
-      // Some appear only once a reader scrolls.
-      if (hasScrolled) await close(overlays());
       if (state.changes > changes) playMedia();
-      const before = height();
-      const more = moreButton();
-      if (more !== undefined) more[PRESSED] = elementCount();
-      more?.click();
-      return { height: before, hasScrolled, hasPressed: more !== undefined };
+      // Some overlays appear only once a reader scrolls.
+      const hasButton = (hasScrolled && chooseClosers(overlays())) || chooseMore();
+      return { height: height(), hasScrolled, hasButton };
     },
     scrollBack: async () => {
       for (const [element, start] of starts) element.scrollTo({ ...start, behavior: "instant" });

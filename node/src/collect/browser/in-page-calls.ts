@@ -1,32 +1,53 @@
-/** Calls the scripts `in-page-*.js` in a frame. Each is started once per document. */
+/** Calls the scripts `in-page-*.js` in a frame. Each is sent and started once per document. */
 import { readFileSync } from "node:fs";
 import type { Frame } from "playwright-core";
+import { evaluateIn } from "./tab.ts";
 
-/** Pages give these names to their own functions, so they are kept as the first script finds them. */
-const NAMES = "{ Map, Set, WeakMap, WeakSet, URL, Text, Element, Event }";
-const BUILT_INS = `const ${NAMES} = (window[Symbol.for("archive-node built-ins")] ??= ((${NAMES}) => (${NAMES}))(window));`;
+/** Pages give these names to their own functions and variables, so they are kept as the first script finds them. */
+const NAMES = `{ Array, Boolean, CSSStyleSheet, Element, Event, HTMLElement, Map, Math, MouseEvent, Object, PointerEvent,
+  Promise, Proxy, Reflect, Set, String, Symbol, Text, URL, URLSearchParams, WeakMap, WeakSet, getComputedStyle,
+  performance, requestAnimationFrame, setTimeout }`;
+const SCRIPTS_KEY = JSON.stringify("archive-node");
+const STARTED = `window[${SCRIPTS_KEY}]`;
+/** Not enumerable, so that pages do not come across it. */
+const HOLDER = `(${STARTED} ?? Object.defineProperty(window, ${SCRIPTS_KEY}, {
+  value: { builtIns: ((${NAMES}) => (${NAMES}))(window), stringify: JSON.stringify },
+})[${SCRIPTS_KEY}])`;
 
 /** An expression for the object that a script's function returns. */
-function instanceOf(file: string, call: string): string {
+function instanceOf(name: string, file: string, call: string): string {
   const source = readFileSync(new URL(file, import.meta.url), "utf8");
-  return `(window[Symbol.for("archive-node ${file}")] ??= (() => { ${BUILT_INS}\n${source}\nreturn ${call}; })())`;
+  return `(${HOLDER}.${name} ??= ((${NAMES}) => { ${source}\nreturn ${call}; })(${STARTED}.builtIns))`;
 }
 
 /** As an init script, it sees the whole visit. Otherwise it starts with the first call. */
-export const OBSERVER = instanceOf("./in-page-observer.js", "pageObserver()");
+export const OBSERVER = instanceOf("observer", "./in-page-observer.js", "pageObserver()");
 
 const SCRIPTS = {
   observer: OBSERVER,
-  reader: instanceOf("./in-page-behaviour.js", `readerActions(${OBSERVER})`),
-  controls: instanceOf("./in-page-controls.js", `pageControls(${OBSERVER})`),
+  reader: instanceOf("reader", "./in-page-behaviour.js", `readerActions(${STARTED}.observer)`),
+  controls: instanceOf("controls", "./in-page-controls.js", `pageControls(${STARTED}.observer)`),
 };
 
+/** Old libraries give arrays a `toJSON` that returns text, so the value is taken from its owner. */
+const AS_JSON = `(value) => ${STARTED}.stringify({ result: value }, function (name) { return this[name]; })`;
+
 /** @returns `undefined` when the frame navigated meanwhile, which ends its scripts */
-export function callInPage<T>(
+export async function callInPage<T>(
   frame: Frame,
   script: keyof typeof SCRIPTS,
   method: string,
   ...args: readonly unknown[]
 ): Promise<T | undefined> {
-  return frame.evaluate<T>(`${SCRIPTS[script]}.${method}(...${JSON.stringify(args)})`).catch(() => undefined);
+  const call = (instance: string) =>
+    `(async () => (${AS_JSON})(await ${instance}.${method}(...${JSON.stringify(args)})))()`;
+  try {
+    const json =
+      (await evaluateIn(frame, `${STARTED}?.${script} && ${call(`${STARTED}.${script}`)}`)) ??
+      (await evaluateIn(frame, `${STARTED}?.observer && ${call(SCRIPTS[script])}`)) ??
+      (await evaluateIn(frame, `${OBSERVER}, ${call(SCRIPTS[script])}`));
+    return (JSON.parse(String(json)) as { result?: T }).result;
+  } catch {
+    return undefined;
+  }
 }

@@ -28,6 +28,9 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const SITE_AREAS =
     "nav, [role=navigation], [role=banner], [role=contentinfo], :is(header, footer):not(main *, article *)";
   const NAMES = ["id", "class", "name", "type", "role", "rel", "onclick", "data-action", "data-testid", "formaction"];
+  /** How frameworks mark controls that write, whatever their labels say. */
+  const WRITERS =
+    ":is([data-method], [data-turbo-method]):not([data-method=get i], [data-turbo-method=get i]), [data-confirm], [data-turbo-confirm], [hx-confirm], [hx-post], [hx-put], [hx-patch], [hx-delete], [formmethod=post i], [onclick*='confirm(']";
   const HOVER = ["pointerover", "pointerenter", "mouseover", "mouseenter", "pointermove", "mousemove"];
   const PRESS = ["pointerdown", "mousedown", "pointerup", "mouseup", "click"];
   /** @type {Patched} */
@@ -117,7 +120,7 @@ function pageControls({ all, references, state, takeOpened, wrap }) {
   const isUsable = (element) => {
     // At its lowest level, a map disables the control with which it is zoomed back.
     if (element.matches(":is(:disabled, [aria-disabled=true]):not([class*=zoom i])")) return false;
-    if (element.matches("[download], a[href] *, :checked[type=radio]")) return false;
+    if (element.matches(`[download], a[href] *, :checked[type=radio], ${WRITERS}`)) return false;
     if (element.matches(`form[method=post i] :is(${OPTIONS}, label)`)) return false;
     if (urlOf(element) !== undefined) return !element.matches("[target=_blank]");
     return !isPlainLink(element) && element.checkVisibility({ visibilityProperty: true });

@@ -1,6 +1,7 @@
 /** Waits until a page has finished: no request is running, and neither its scripts nor its workers are computing. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page, Worker } from "playwright-core";
+import { evaluateIn } from "./tab.ts";
 
 export interface ActivityParts {
   readonly waitForIdle: (quietMs: number, maxMs: number) => Promise<void>;
@@ -43,7 +44,7 @@ export class PageActivity {
       const before = requests();
       const workedMs = maxMs === 0 ? 0 : await this.#waitForWorkers();
       endMs += workedMs;
-      const answerMs = await timed(this.#page.evaluate("0"));
+      const answerMs = await timed(evaluateIn(this.#page.mainFrame(), "0"));
       const wasBusy = workedMs > 0 || answerMs > SLOW_ANSWER_MS;
       if (performance.now() >= endMs || (!wasBusy && requests() === before)) return;
       await delay(quietMs, undefined, { signal });

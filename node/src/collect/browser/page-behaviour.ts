@@ -8,6 +8,8 @@ export interface BehaviourOptions {
   readonly maxMs: number;
   /** Resolves when the network is idle, or after the given time. */
   readonly idle: (maxMs: number) => Promise<unknown>;
+  /** Runs each press with the page's reaction, and stops requests that could change a site meanwhile. */
+  readonly guard?: (press: () => Promise<void>) => Promise<void>;
 }
 
 /** Maximum number of frames in which consent is given. Pages full of advertisements have more. */
@@ -19,29 +21,51 @@ interface Pass {
   /** Of everything that scrolls, added up. */
   readonly height: number;
   readonly hasScrolled: boolean;
-  readonly hasPressed: boolean;
+  /** It has found one to press. */
+  readonly hasButton: boolean;
 }
 
-export async function behaveLikeReader(page: Page | Frame, { maxMs, idle }: BehaviourOptions): Promise<void> {
+export async function behaveLikeReader(page: Page | Frame, options: BehaviourOptions): Promise<void> {
+  const { maxMs, idle, guard = (press) => press() } = options;
   const main = "mainFrame" in page ? page.mainFrame() : page;
   const endMs = performance.now() + maxMs;
   const leftMs = () => Math.max(0, endMs - performance.now());
+  const react = async () => {
+    await delay(REACTION_MS);
+    await idle(leftMs());
+  };
+  const press = (frame: Frame) =>
+    guard(async () => {
+      await callInPage(frame, "reader", "press");
+      await react();
+    });
   const frames = () => framesOf(main).slice(1, MAX_FRAMES);
-  for (const frame of frames()) await callInPage(frame, "reader", "acceptInFrame");
-  await readToEnd(main, leftMs, idle);
-  for (const frame of frames().filter((one) => isOwnFrame(one, main))) await readToEnd(frame, leftMs, idle);
+  for (const frame of frames()) if (await callInPage<boolean>(frame, "reader", "asksForConsent")) await press(frame);
+  const reader = { leftMs, react, press };
+  await readToEnd(main, reader);
+  for (const frame of frames().filter((one) => isOwnFrame(one, main))) await readToEnd(frame, reader);
 }
 
-async function readToEnd(frame: Frame, leftMs: () => number, idle: BehaviourOptions["idle"]): Promise<void> {
+interface Reader {
+  readonly leftMs: () => number;
+  /** Waits for the page's reaction. */
+  readonly react: () => Promise<void>;
+  readonly press: (frame: Frame) => Promise<void>;
+}
+
+const hasGrown = async (frame: Frame, { height, hasScrolled }: Pass): Promise<boolean> =>
+  hasScrolled && ((await callInPage<number>(frame, "reader", "height")) ?? 0) > height;
+
+async function readToEnd(frame: Frame, { leftMs, react, press }: Reader): Promise<void> {
   let hasMoved = false;
   while (leftMs() > 0) {
     const pass = await callInPage<Pass>(frame, "reader", "pass", leftMs());
-    if (pass === undefined || !(pass.hasScrolled || pass.hasPressed)) break;
-    hasMoved = true;
-    await delay(REACTION_MS);
-    await idle(leftMs());
-    const hasGrown = ((await callInPage<number>(frame, "reader", "height")) ?? 0) > pass.height;
-    if (!pass.hasPressed && !hasGrown) break;
+    if (pass === undefined) break;
+    hasMoved ||= pass.hasScrolled;
+    // What the page requests because it was scrolled is not attributed to the button.
+    if (pass.hasScrolled) await react();
+    if (pass.hasButton) await press(frame);
+    else if (!(await hasGrown(frame, pass))) break;
   }
   if (hasMoved) await callInPage(frame, "reader", "scrollBack");
 }

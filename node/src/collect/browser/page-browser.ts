@@ -10,13 +10,13 @@ import { CrawlError } from "../crawl/errors.ts";
 import type { FetchedPage } from "../crawl/fetch/fetched-page.ts";
 import type { SessionState } from "../sessions/session-state.ts";
 import { type OpenContext, openContext } from "./browser-context.ts";
-import { TriedControls } from "./control-choice.ts";
 import { OBSERVER } from "./in-page-calls.ts";
 import { MAX_EXPLORATION_MS } from "./page-exploration.ts";
 import { type LoadedResource, PageRecorder, type RecorderParts } from "./page-recorder.ts";
 import { PageVisit, type ShownPage } from "./page-visit.ts";
 import { ReadOnlyGate } from "./read-only-gate.ts";
-import { emptyTab, openTab } from "./tab.ts";
+import { emptyTab, evaluateIn, openTab } from "./tab.ts";
+import { TriedControls } from "./tried-controls.ts";
 
 /** What a reader sees of a page, and what it refers to. */
 export interface RenderedPage extends ShownPage {
@@ -49,6 +49,8 @@ export interface PageBrowserParts extends RecorderParts {
   readonly steps?: CrawlConfig["steps"] | undefined;
   /** Whether the controls of pages are tried. Defaults to true. */
   readonly interact?: boolean | undefined;
+  /** What the crawl has tried before. */
+  readonly tried?: TriedControls;
   /** Whether pages share what the browser has cached. Defaults to true. */
   readonly hasCache?: boolean | undefined;
   readonly login?: SessionState | undefined;
@@ -63,7 +65,7 @@ interface Running extends OpenContext {
 export class PageBrowser {
   readonly #parts: PageBrowserParts;
   readonly #hangingMs: number;
-  readonly #tried = new TriedControls();
+  readonly #tried: TriedControls;
   readonly #restlessWorkers = new Set<string>();
   #running: Promise<Running> | undefined;
   #isMissing = false;
@@ -73,6 +75,7 @@ export class PageBrowser {
   constructor(parts: PageBrowserParts, hangingMs = TIMES_MS.hanging) {
     this.#parts = parts;
     this.#hangingMs = hangingMs;
+    this.#tried = parts.tried ?? new TriedControls();
   }
 
   /**
@@ -192,7 +195,7 @@ export class PageBrowser {
   async #watchForHang(page: Page, signal: AbortSignal): Promise<never> {
     for (;;) {
       await delay(HEARTBEAT_MS, undefined, { signal });
-      const response = page.evaluate("0").catch(() => undefined);
+      const response = evaluateIn(page.mainFrame(), "0").catch(() => undefined);
       const isAlive = await Promise.race([response.then(() => true), delay(this.#hangingMs, false, { signal })]);
       if (!isAlive) throw new Error(`the page was unresponsive for ${this.#hangingMs / 1_000} s`);
     }

@@ -5,11 +5,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Frame } from "playwright-core";
 import { routeOf, withoutRoute } from "../../contract/page-route.ts";
-import type { Trial, TriedControls } from "./control-choice.ts";
 import { type ChoiceRules, type Control, PURPOSES, type Purpose, purposeOf } from "./control-choice.ts";
 import { REACTION_MS, SLIDES, SLOW_REACTION_MS, TRIALS } from "./control-trials.ts";
 import { callInPage } from "./in-page-calls.ts";
 import { framesOf, isOwnFrame, joined, type References, type Reported, referencesIn } from "./page-reading.ts";
+import type { Trial, TriedControls } from "./tried-controls.ts";
 
 export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
   /** The URLs that the page has requested since the last call. */
@@ -17,8 +17,8 @@ export interface ExplorationParts extends Omit<ChoiceRules, "isForeign"> {
   readonly tried: TriedControls;
   /** Resolves when the page has been idle for `quietMs`, or after `maxMs`. */
   readonly settle: (quietMs: number, maxMs: number) => Promise<void>;
-  /** Called before the first control is tried. From then on, the caller must stop requests that could change a site. */
-  readonly onBegin: () => Promise<void>;
+  /** Called before each control is tried. From then on, the caller must stop requests that could change a site. */
+  readonly beforeTrial: (purpose: Purpose) => Promise<void>;
   /** Shortens the budgets in proportion. */
   readonly maxMs?: number;
   readonly signal: AbortSignal;
@@ -63,6 +63,7 @@ export class PageExploration {
     const main = this.#page;
     if (await this.#call<boolean>(main, "hasSlides")) this.#enqueue(main, [SLIDES]);
     for (let next = this.#take(); next !== undefined; next = this.#take()) {
+      await this.#parts.beforeTrial(next.purpose);
       await this.#begin();
       const group = groupOf(next.purpose);
       this.#endMs = performance.now() + this.#leftMs[group];
@@ -82,8 +83,7 @@ export class PageExploration {
 
   async #begin(): Promise<void> {
     if (this.#begun.size > 0) return;
-    const { takeUrls, tried, onBegin } = this.#parts;
-    await onBegin();
+    const { takeUrls, tried } = this.#parts;
     tried.takeNew(takeUrls());
     for (const frame of framesOf(this.#page)) {
       this.#begun.add(frame);

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { BrowserContext, Cookie, Page } from "playwright-core";
 import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
-import type { ChoiceRules, TriedControls } from "./control-choice.ts";
+import type { ChoiceRules, Purpose } from "./control-choice.ts";
 import { PageActivity } from "./page-activity.ts";
 import { behaveLikeReader } from "./page-behaviour.ts";
 import { PageExploration } from "./page-exploration.ts";
@@ -11,6 +11,7 @@ import type { PageRecorder } from "./page-recorder.ts";
 import type { ReadOnlyGate } from "./read-only-gate.ts";
 import { isActionUrl } from "./site-actions.ts";
 import { emptyTab, screenshotOf } from "./tab.ts";
+import type { TriedControls } from "./tried-controls.ts";
 
 export interface ShownPage extends Omit<PageReading, "opened"> {
   /** PNG of the viewport. */
@@ -70,7 +71,7 @@ export class PageVisit {
       await this.#settle(quiet, longestWait);
     }
     const idle = (maxMs: number) => this.#settle(rendering, Math.min(maxMs, longestWait));
-    await behaveLikeReader(page, { maxMs: scrolling, idle });
+    await behaveLikeReader(page, { maxMs: scrolling, idle, guard: this.#guard });
     await this.#settle(quiet, longestWait);
     const { opened, ...reading } = await readPage(page.mainFrame());
     // A script that has loaded another document is gone, with what it observed.
@@ -80,13 +81,20 @@ export class PageVisit {
     return { ...reading, date, screenshot: await screenshotOf(page, longestWait) };
   }
 
+  /** If the press fails, the gate stays closed. */
+  readonly #guard = async (press: () => Promise<void>): Promise<void> => {
+    this.#parts.gate.cause = "prompt";
+    await press();
+    this.#parts.gate.cause = "page";
+  };
+
   async explore(rules: Omit<ChoiceRules, "isForeign">): Promise<void> {
     const { gate, tried, signal } = this.#parts;
-    const onBegin = async () => {
-      gate.isClosed = true;
-      this.#cookies = await this.#page.context().cookies();
+    const beforeTrial = async (purpose: Purpose) => {
+      gate.cause = purpose === "other" ? "unknown-control" : "known-control";
+      this.#cookies ??= await this.#page.context().cookies();
     };
-    const parts = { ...rules, tried, signal, onBegin, settle: this.#settle, takeUrls: () => gate.takeUrls() };
+    const parts = { ...rules, tried, signal, beforeTrial, settle: this.#settle, takeUrls: () => gate.takeUrls() };
     this.#exploration = new PageExploration(this.#page.mainFrame(), parts);
     await this.#exploration.run();
   }
@@ -101,7 +109,7 @@ export class PageVisit {
     const { recorder, gate, signal } = this.#parts;
     const origin = URL.parse(page.url())?.origin;
     for (const other of context.pages()) if (other !== page) await other.close();
-    if (!gate.isClosed) return;
+    if (gate.cause === "page") return;
     await emptyTab(page);
     if (this.#cookies !== undefined) await restoreCookies(context, this.#cookies);
     if (origin?.startsWith("http") === true) await clearDatabases(page, origin);
@@ -110,7 +118,7 @@ export class PageVisit {
     // Requests may outlive their page.
     await delay(TIMES_MS.rendering, undefined, { signal });
     await recorder.waitForIdle(TIMES_MS.rendering, TIMES_MS.quiet, signal);
-    gate.isClosed = false;
+    gate.cause = "page";
   }
 
   /** Adds what scripts opened and controls revealed, as far as the visit came. */

@@ -15,6 +15,9 @@ test.for([
   "/eintrag/l%C3%B6schen",
   "/%zz/abmelden",
   "/#/logout",
+  "/projects/7/watch",
+  "/del.php?id=7",
+  "/mark-all-as-read",
 ])("%s changes a site", (url) => {
   expect(isActionUrl(url)).toBe(true);
 });
@@ -24,7 +27,11 @@ test.for([
   "/icons/delete.svg",
   "/_next/data/build/posts/7.json",
   "/api.php?action=query&format=json",
-  "/search?q=ferns",
+  "/search?q=delete",
+  "/watch?v=aqz-KE-bpKQ",
+  "/videos/watch?v=7",
+  "/wiki/Costa_del_Sol",
+  "/blog/how-to-remove-moss",
   "/models/deliveries",
   "/tiles/3/4/5.pbf",
 ])("%s only reads", (url) => {

@@ -12,7 +12,7 @@ const anyOf = (words: string): RegExp =>
 
 /** Unambiguous, so they also count in URLs and class names. */
 const ACTIONS = anyOf(`
-  (?:user ?)?(?:log|sign) ?(?:out|off), end session, delete, del, remove, destroy, erase, purge, trash, discard, revoke,
+  (?:user ?)?(?:log|sign) ?(?:out|off), end session, delete, remove, destroy, erase, purge, trash, discard, revoke,
   deactivate, unsubscribe, subscribe, unfollow, unlike, unstar, unwatch, (?:up|down)?vote, approve, reject, unpublish,
   ban, checkout, add ?to ?(?:cart|basket|bag|wishlist), mark (?:all )?(?:as )?(?:un)?read, rollback, shutdown, reboot,
   abmelden, ausloggen, l(?:ö|oe)schen, entfernen, abbestellen, kündigen, d[ée]connexion, d[ée]connecter, supprimer,
@@ -29,6 +29,12 @@ const VERBS = anyOf(`
 
 /** These scripts have no spaces between words. */
 const UNSPACED = /退出|登出|注销|删除|刪除|削除|ログアウト|로그아웃|삭제/;
+/** Elsewhere it is a Spanish or Italian word. */
+const SHORT_DELETE = /^del(?:$|\.)|(?:btn|button|icon)[-_]del\b/i;
+/** Their values are what a person has typed. */
+const SEARCH_NAME = /^(?:q|s|query|search|term|keywords?)$/i;
+/** A longer part of a path is the title of a page, such as `how-to-remove-moss`. */
+const MAX_COMMAND_WORDS = 3;
 /** Sites protect the `GET` requests that change something with such parameters. */
 const TOKEN_NAME = /csrf|xsrf|nonce|sesskey|authenticity_token|^_method$/i;
 const COMMAND_NAME = /^(?:action|act|do|op|cmd|command|task|method)$/i;
@@ -44,7 +50,8 @@ export const wordsOf = (text: string): string =>
     .trim();
 
 /** @param names - identifiers, class names or paths */
-export const namesAction = (names: string): boolean => ACTIONS.test(wordsOf(names)) || UNSPACED.test(names);
+export const namesAction = (names: string): boolean =>
+  ACTIONS.test(wordsOf(names)) || UNSPACED.test(names) || SHORT_DELETE.test(names.trim());
 
 export const isActionLabel = (label: string): boolean => namesAction(label) || VERBS.test(wordsOf(label));
 
@@ -59,16 +66,26 @@ export function isActionUrl(url: string): boolean {
   if (isCommand || STATIC_FILE.test(pathname)) return isCommand;
   // Unlike `decodeURIComponent`, it accepts malformed escapes.
   const path = new URLSearchParams(`path=${`${pathname}${hash}`.replaceAll("&", " ")}`).get("path") ?? "";
-  const isEdit = parsed.search !== "" && EDITING_VERB.test(pathname);
-  return isEdit || namesAction(path) || LAST_VERB.test(path) || [...searchParams.values()].some(isActionValue);
+  const isEdit = parsed.search === "" ? WATCH.test(path) : EDITING_VERB.test(pathname);
+  return (
+    isEdit || path.split("/").some(isActionSegment) || LAST_VERB.test(path) || [...searchParams].some(hasActionValue)
+  );
 }
 
 /** Such as `/posts/7/like`. */
 const LAST_VERB =
-  /\/(?:like|follow|star|watch|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$/i;
+  /\/(?:like|follow|star|favou?rite|publish|cancel|confirm|accept|enable|disable|toggle|reset|clear)\/?$/i;
+
+/** Such as `/projects/7/watch`. Alone or with a query, it is the page of a video. */
+const WATCH = /[^/]\/watch\/?$/i;
+
+const isTitle = (segment: string): boolean =>
+  segment.split(/[-_ ]/).length > MAX_COMMAND_WORDS && !/^(?:mark|add)[-_ ]/i.test(segment);
+const isActionSegment = (segment: string): boolean => !isTitle(segment) && namesAction(segment);
 
 /** Such as `/cart/add?id=7`. Without a query, it is the page with the form. */
 const EDITING_VERB = /\/(?:add|create|save|update|rename|submit|send|buy)(?:\.(?:php|aspx?|jsp|cgi|do))?\/?$/i;
 
 /** Such as `?route=account/logout`. Longer values are data, such as lists of modules. */
-const isActionValue = (value: string): boolean => value.length <= 60 && namesAction(value);
+const hasActionValue = ([name, value]: readonly [string, string]): boolean =>
+  value.length <= 60 && !SEARCH_NAME.test(name) && namesAction(value);

@@ -16,7 +16,16 @@ export interface SeedChange {
   readonly skippedExamples: readonly string[];
 }
 
-type CrawlFields = "scope" | "depth" | "exclude" | "schedule" | "browser" | "session" | "networks" | "limits";
+type CrawlFields =
+  | "scope"
+  | "depth"
+  | "exclude"
+  | "schedule"
+  | "browser"
+  | "interact"
+  | "session"
+  | "networks"
+  | "limits";
 
 /** An absent member stays as it is, or has its default. `undefined` removes `depth`, `schedule` and `session`. */
 export interface CampaignOptions extends Pick<CrawlRequest, CrawlFields> {

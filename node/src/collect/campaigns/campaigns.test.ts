@@ -11,6 +11,7 @@ import type { PeerCalls } from "../../federation/peers/peer-calls.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import type { CampaignChange } from "./campaign-service.ts";
 import { type ConnectedCampaigns, connectCampaigns } from "./campaigns.ts";
+import { crawlSettingsOf } from "./work/own-terms.ts";
 
 const NEVER = new AbortController().signal;
 const NAME = "rescue";
@@ -190,6 +191,20 @@ test("additions and wider terms wait for approval, also across a restart, and re
   expect(await careful.seedsOf("a.org")).toEqual(["https://a.org/", "https://a.org/more/"]);
   expect(careful.held?.definition).toMatchObject({ id, started });
   expect(careful.audit).toEqual(["join-campaign", "approve-campaign"]);
+});
+
+test("routes in seeds and the ban on controls reach the participants, and lifting it needs approval", async () => {
+  const { owner, careful, trusting } = await threeArchives();
+  await owner.change({ action: "edit", options: { interact: false } });
+  await owner.service.addSeeds(NAME, ["https://c.org/#/ferns", "https://c.org/#/mosses", "https://c.org/#top"], "ann");
+  await owner.service.removeSeeds(NAME, ["https://c.org/#/mosses"], "ann");
+  await soon(async () => (await trusting.seedsOf("c.org")).toSorted()).toEqual([
+    "https://c.org/",
+    "https://c.org/#/ferns",
+  ]);
+  await soon(() => careful.held && crawlSettingsOf(careful.held, "default").interact).toBe(false);
+  await owner.change({ action: "edit", options: { interact: true } });
+  await soon(() => careful.service.get(NAME)?.pending?.terms).toEqual(["interact"]);
 });
 
 test("a run that the owner starts waits for approval, because the limits apply to it anew", async () => {

@@ -17,12 +17,12 @@ export function withoutUndefined<T extends object>(value: T): { [K in keyof T]: 
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs: number): CrawlConfig {
-  const { scope, browser, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
+  const { scope, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
   const { depth, session, schedule } = { ...crawl, ...options };
   const { depth: _depth, session: _session, ...others } = crawl;
   const next = {
     ...others,
-    ...withoutUndefined({ scope, browser, networks, delayMs, hostLimits, depth, session }),
+    ...withoutUndefined({ scope, browser, interact, networks, delayMs, hostLimits, depth, session }),
     limits: { ...crawl.limits, ...withoutUndefined(options.limits ?? {}) },
     campaign: { ...crawl.campaign, ...withoutUndefined({ capacity, leaseSeconds }) },
   } as CrawlConfig;

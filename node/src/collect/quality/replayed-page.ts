@@ -4,13 +4,14 @@ import type { BrowserContext, Page } from "playwright-core";
 import type { BrowserPod } from "../../platform/config/env.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { type OpenContext, openContext } from "../browser/browser-context.ts";
-import { TriedControls } from "../browser/control-choice.ts";
 import { OBSERVER } from "../browser/in-page-calls.ts";
 import { PageActivity } from "../browser/page-activity.ts";
 import { behaveLikeReader } from "../browser/page-behaviour.ts";
 import { PageExploration } from "../browser/page-exploration.ts";
 import { readPage } from "../browser/page-reading.ts";
 import type { ProxyHandler } from "../browser/recording-proxy.ts";
+import { evaluateIn } from "../browser/tab.ts";
+import { TriedControls } from "../browser/tried-controls.ts";
 import type { ShownPage } from "./compare-calls.ts";
 
 export interface ReplayedPage {
@@ -119,7 +120,7 @@ export class ReplayBrowser {
       ...activity,
       tried: this.#tried.controls,
       // Nothing in replay can change a site.
-      onBegin: async () => {},
+      beforeTrial: async () => {},
       isLoggedIn: false,
       mayFollow: (url) => origins.includes(URL.parse(url)?.origin),
       maxMs: TIMES_MS.controls,
@@ -157,7 +158,7 @@ async function read(page: Page, { shownAt, mode }: ShownPage, settle: PageActivi
     idle: (maxMs) => settle(rendering, Math.min(maxMs, longestWait)),
   });
   await settle(quiet, longestWait);
-  await page.evaluate(`document.querySelector("${TOOLBAR}")?.remove()`);
+  await evaluateIn(page.mainFrame(), `document.querySelector("${TOOLBAR}")?.remove()`);
   const taking = { animations: "disabled", timeout: TIMES_MS.picture } as const;
   return {
     text: (await readPage(page.mainFrame())).text,

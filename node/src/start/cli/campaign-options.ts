@@ -30,6 +30,7 @@ export function optionsOf(input: Input<"campaign create"> | Input<"campaign set"
     bytes: limit(input.maxSize, read?.bytes),
     seconds: limit(input.maxTime, read?.seconds),
   });
+  const skipsControls = switchOf("--skip-controls", input.skipControls);
   return given({
     ...others,
     ...(input.depth === "" && { depth: null }),
@@ -39,6 +40,7 @@ export function optionsOf(input: Input<"campaign create"> | Input<"campaign set"
     schedule: orNull(input.schedule),
     session: orNull(input.session),
     browser: switchOf("--browser", input.browser),
+    interact: skipsControls === undefined ? undefined : !skipsControls,
     capacity: capacityOf(input.capacity),
     leaseSeconds: input.lease === undefined ? undefined : leaseOf(input.lease),
   });

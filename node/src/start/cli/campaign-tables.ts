@@ -77,11 +77,13 @@ function limitsText({ pages, bytes, seconds }: Partial<CampaignTerms["limits"]> 
   return parts.filter(Boolean).join(", ");
 }
 
-function termFacts({ scope, depth, exclude, steps, schedule, limits, host_limits, delay_ms, per_host }: CampaignTerms) {
+function termFacts(terms: CampaignTerms) {
+  const { scope, depth, exclude, steps, interact, schedule, limits, host_limits, delay_ms, per_host } = terms;
   return {
     scope: `${scope.toLowerCase()}${depth === undefined ? "" : `, depth ${depth}`}`,
     excluded: exclude?.join("  "),
     steps: steps?.length ? JSON.stringify(steps) : undefined,
+    controls: interact === false ? "not tried" : undefined,
     schedule,
     "each host": [limitsText(host_limits), `${per_host} at a time`, `${delay_ms} ms delay`].filter(Boolean).join(", "),
     "each archive": limitsText(limits),

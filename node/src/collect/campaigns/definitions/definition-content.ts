@@ -29,6 +29,7 @@ function termsOf(crawl: CrawlConfig): CampaignTerms {
     ...(depth !== undefined && { depth }),
     ...(exclude && { exclude }),
     ...(steps && { steps }),
+    ...(crawl.interact === false && { interact: false }),
     ...(schedule !== undefined && { schedule }),
     limits: { pages: limits.pages, bytes: limits.bytes, seconds: limits.seconds },
     ...(hostLimits && { host_limits: hostLimits }),

@@ -1,5 +1,6 @@
 /** Applies a list that a person gave to the seed blocks of a campaign. Seeds that stay keep their version. Pure. */
 import { messageOf } from "../../../contract/coded-error.ts";
+import { routeOf } from "../../../contract/page-route.ts";
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import { withScheme } from "../../../contract/with-scheme.ts";
 import {
@@ -91,6 +92,11 @@ interface Outcome {
   readonly unusable: readonly string[];
 }
 
+function seedUrl(listed: string): string | undefined {
+  const url = crawlableUrl(listed);
+  return url && `${url}${routeOf(listed)}`;
+}
+
 function withListed(
   before: Outcome["lines"],
   listed: readonly ListedUrl[],
@@ -100,7 +106,7 @@ function withListed(
   const lines = new Map(keepsOthers ? before : []);
   const unusable: string[] = [];
   for (const one of listed) {
-    const crawlable = crawlableUrl(one.url);
+    const crawlable = seedUrl(one.url);
     const url = asWritten({ ...one, url: crawlable ?? one.url });
     const known = before.get(url);
     const line = known ?? (crawlable && lineText({ site: siteOf(crawlable), since, url }));
@@ -115,7 +121,7 @@ function without(before: Outcome["lines"], listed: readonly ListedUrl[]): Outcom
   const urls = new Set<string>();
   const sites = new Set<string>();
   for (const one of listed) {
-    const url = crawlableUrl(one.url) ?? one.url;
+    const url = seedUrl(one.url) ?? one.url;
     const written = asWritten({ ...one, url });
     urls.add(url);
     if (one.hasScheme) continue;

@@ -20,12 +20,10 @@ export function ownTermsOf(held: HeldCampaign): OwnTerms {
 }
 
 export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCrawlSettings {
-  const { scope, depth, exclude, steps, limits, host_limits, delay_ms, per_host } = held.definition.terms;
+  const { scope, depth, exclude, steps, interact, limits, host_limits, delay_ms, per_host } = held.definition.terms;
   const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
     held.role === "owner" ? held.crawl : held.participation;
   const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
-  // It is not among the terms that the participants are told.
-  const interact = held.role === "owner" ? held.crawl.interact : undefined;
   const settings = {
     ...{ collection, scope, limits, delayMs: delay_ms, perHost: per_host },
     ...withoutUndefined({ ...own, depth, exclude, steps, interact, hostLimits: host_limits }),

@@ -60,3 +60,14 @@ test.each([
     expect([sent, stored, isLoggedIn]).toEqual([{ cookie: "ticket=7" }, isHidden ? {} : sent, isHidden]);
   },
 );
+
+test("credentials follow from HTTP to HTTPS on the same host, and only to a verified server", () => {
+  const headersFor = crawlHeadersWithCredentials(crawlHeaders({}, []), { "http://example.org": "ada:fern" });
+  expect(headersFor("https://example.org/")).toMatchObject({
+    sent: { authorization: "Basic YWRhOmZlcm4=" },
+    isSecret: true,
+  });
+  for (const url of ["https://example.org:8443/", "https://www.example.org/"]) {
+    expect(headersFor(url).sent).not.toHaveProperty("authorization");
+  }
+});

@@ -67,12 +67,13 @@ const ANONYMOUS =
 
 /** Adds Basic authentication to the requests for the origins that have credentials, without waiting for a challenge. */
 export function crawlHeadersWithCredentials(baseHeaders: HeadersFor, credentials: SeedCredentials): HeadersFor {
-  const byOrigin = new Map(
-    Object.entries(credentials).map(([origin, userInfo]) => [
-      URL.parse(origin)?.origin,
-      `Basic ${Buffer.from(percentDecoded(userInfo)).toString("base64")}`,
-    ]),
+  const named = Object.entries(credentials).map(
+    ([origin, userInfo]) =>
+      [URL.parse(origin)?.origin, `Basic ${Buffer.from(percentDecoded(userInfo)).toString("base64")}`] as const,
   );
+  // Sites redirect to their encrypted form. The other direction would expose the password.
+  const upgraded = named.map(([origin, value]) => [origin?.replace(/^http:/, "https:"), value] as const);
+  const byOrigin = new Map([...upgraded, ...named]);
   if (byOrigin.size === 0) return baseHeaders;
   const domains = new Set([...byOrigin.keys()].map((origin) => origin?.startsWith("http") && siteOf(origin)));
   return (url, browserHeaders) => {

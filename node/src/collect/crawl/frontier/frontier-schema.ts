@@ -84,6 +84,8 @@ export const MIGRATIONS: readonly Migration[] = [
   `ALTER TABLE urls ADD COLUMN source INTEGER;
    CREATE TABLE sources (id INTEGER PRIMARY KEY, json TEXT NOT NULL, import_map TEXT);
    CREATE TABLE import_maps (digest TEXT PRIMARY KEY, json TEXT NOT NULL)`,
+  // What the browser has learnt about the controls of pages, in the order of learning.
+  "CREATE TABLE controls (key TEXT PRIMARY KEY, count INTEGER NOT NULL)",
 ];
 
 /** `user_version` from which on a database has the columns of URL lists. Those of ended crawls are not migrated. */

@@ -17,6 +17,7 @@ import { OrderedSites } from "./ordered-sites.ts";
 import { QueuedLinks } from "./queued-links.ts";
 import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
+import { StoredControls } from "./stored-controls.ts";
 import {
   type FetchResult,
   type KnownPayload,
@@ -62,6 +63,7 @@ type SkippedSeeds = Pick<SeedList, "unusable" | "moreUnusable">;
 
 export class Frontier {
   readonly sites: OrderedSites;
+  readonly controls: StoredControls;
   readonly #database: DatabaseSync;
   readonly #findings: Findings;
   readonly #links: QueuedLinks;
@@ -74,6 +76,7 @@ export class Frontier {
     this.#links = new QueuedLinks(this.#database, this.#findings, maxUrlChars);
     this.#results = new FetchResults(this.#database, this.#findings, this.#links);
     this.sites = new OrderedSites(this.#database, this.#links, this.#results);
+    this.controls = new StoredControls(this.#database);
     // After a power failure the last seconds are fetched again, which costs less than a flush for each URL.
     this.#database.exec("PRAGMA synchronous = NORMAL");
     // A URL that was in progress at every crash is probably the cause.
@@ -126,6 +129,7 @@ export class Frontier {
       );
       this.#findings.clear();
       this.sites.clear();
+      this.controls.clear();
       this.#database
         .prepare("INSERT INTO run (id, definition, begun_ms, state) VALUES (1, :definition, :nowMs, :state)")
         .run({ definition, nowMs, state });
@@ -248,6 +252,8 @@ export class Frontier {
       }
       for (const row of rows) this.#results.takeBack(row, continues && Number(row["attempts"]) + 1 < MAX_ATTEMPTS);
       this.sites.removeFile(file);
+      // What they loaded may have been in the file.
+      this.controls.clear();
       if (continues && state !== "paused" && rows.length > 0) this.reopen();
     });
   }

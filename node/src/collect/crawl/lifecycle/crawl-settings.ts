@@ -55,8 +55,8 @@ export function settingsOf(
 export function withKeptLimits(request: CrawlRequest, before: CrawlSettings): CrawlRequest {
   const defaults = isSinglePage(before) ? LIKE_A_BROWSER : DEFAULT_POLITENESS;
   const chosen = (name: keyof typeof defaults) => (before[name] === defaults[name] ? undefined : before[name]);
-  const { hostLimits, interact } = before;
-  return { hostLimits, interact, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
+  const { hostLimits } = before;
+  return { hostLimits, delayMs: chosen("delayMs"), perHost: chosen("perHost"), ...request };
 }
 
 /** @throws {CrawlError} `SETTING_INVALID` */

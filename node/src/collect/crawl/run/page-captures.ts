@@ -1,5 +1,6 @@
 import { routeOf, withoutRoute } from "../../../contract/page-route.ts";
 import { PageBrowser, type RenderedPage } from "../../browser/page-browser.ts";
+import { type ControlCounts, TriedControls } from "../../browser/tried-controls.ts";
 import { SessionWatch } from "../../sessions/session-watch.ts";
 import { CrawlError } from "../errors.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
@@ -9,6 +10,7 @@ import { refererFor } from "../fetch/referrer.ts";
 import type { SiteRules } from "../fetch/robots.ts";
 import { withSecondTry } from "../fetch/second-try.ts";
 import type { Problem } from "../frontier/findings.ts";
+import type { Frontier } from "../frontier/frontier.ts";
 import {
   type FetchResult,
   MAX_REPEATS,
@@ -43,6 +45,7 @@ export interface PageCapturesParts {
   readonly folder: string;
   readonly nowMs: () => number;
   readonly reader: PageReader;
+  readonly frontier: Pick<Frontier, "controls">;
   readonly fetcher: PageFetcher;
   readonly records: RunRecords;
   readonly rules: SiteRules;
@@ -63,6 +66,7 @@ export class PageCaptures {
   readonly #browser: PageBrowser;
   /** `undefined`: this crawl uses no saved session. */
   readonly #session: SessionWatch | undefined;
+  readonly #tried: TriedControls;
   readonly #references: LoadedReferences;
   readonly #scopes = new WeakMap<Target, Scope>();
   /** Hosts whose sitemaps were already tried. */
@@ -77,6 +81,7 @@ export class PageCaptures {
     this.#parts = parts;
     this.#session = config.login === undefined ? undefined : new SessionWatch();
     this.#references = new LoadedReferences(parts.reader);
+    this.#tried = new TriedControls(parts.frontier.controls.all);
     const { begun } = this.#references;
     const budget = () => parts.fetcher.budget(config.limits.bytes);
     const record = async (fetched: FetchedPage) => {
@@ -99,6 +104,7 @@ export class PageCaptures {
       pauseHost,
       steps,
       interact,
+      tried: this.#tried,
       // Each site of a campaign reports the files that it needs, and the cache would hide some of them.
       hasCache: config.campaign === undefined,
       login,
@@ -187,6 +193,8 @@ export class PageCaptures {
       tooDeep: found.tooDeep,
       omissions: [...found.omissions, ...this.#omissions(page, sitemaps)],
     });
+    // Only now, since a page that is interrupted loses the links that its controls revealed.
+    if (found.tried !== undefined) this.#parts.frontier.controls.add(found.tried);
     for (const seed of seeds) this.#scopes.get(target)?.add(seed);
     for (const { url } of redirect?.target === undefined ? links : [...links, redirect.target]) {
       this.#parts.hosts.add(new URL(url).host);
@@ -249,6 +257,7 @@ export class PageCaptures {
       this.browserError = `${page.url}: ${error.message}`;
       return error.message;
     });
+    const tried = this.#tried.takeChanges();
     const { links, omissions } = this.#references.take();
     const all = { ...found, links: [...found.links, ...links], omissions: [...found.omissions, ...omissions] };
     const bytes = this.#browserBytes;
@@ -270,6 +279,7 @@ export class PageCaptures {
       links: [...linked.links, ...gaps.links],
       omissions: [...linked.omissions, ...gaps.omissions],
       bytes,
+      tried,
       loaded: rendered.loaded.flatMap(({ url, status, mime, payload }) =>
         payload === undefined ? [] : { url, status, payload, isComplete: status === 200 && !isHtmlType(mime) },
       ),
@@ -295,6 +305,7 @@ interface Rendered extends Omit<PageAnalysis, "problem"> {
   /** Bytes that the browser received. */
   readonly bytes: number;
   readonly loaded: Settled["loaded"];
+  readonly tried?: ControlCounts;
 }
 
 /** The problem that remains after the page's scripts have run. */

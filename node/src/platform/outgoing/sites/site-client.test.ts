@@ -181,6 +181,19 @@ describe("over TLS", () => {
     expect(await causeOf(url, { checksCertificates: true })).toBe("certificate-self-signed");
   });
 
+  test.each([
+    ["has expired", -2e8],
+    ["is not valid yet", 1e8],
+  ])("a certificate that %s fails only requests with secrets", async (reason, fromNowMs) => {
+    const validity = { notBefore: new Date(Date.now() + fromNowMs), notAfter: new Date(Date.now() + fromNowMs + 1e8) };
+    const made = await selfSigned({ commonName: "site", dnsNames: [], ipAddresses: ["127.0.0.1"], ...validity });
+    const url = await tlsSite({ key: made.key, cert: made.certificate });
+    expect((await get(url)).text).toBe("fern");
+    await expect(get(url, newClient({ checksCertificates: true }))).rejects.toMatchObject({
+      details: { siteCause: "certificate-expired", reason: `its certificate ${reason}` },
+    });
+  });
+
   test("HTTP/2 is used on one connection, and bodies that end early are kept", async () => {
     const server = createSecureServer(pair);
     let sessions = 0;

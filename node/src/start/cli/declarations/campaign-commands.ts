@@ -48,6 +48,7 @@ export const CAMPAIGN_COMMANDS = {
       "--invite PEER...": "A trusted peer that may take part: its node id or name.",
       "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
       "--browser": "Open all pages in Chromium. Only participants with a browser get sites.",
+      "--skip-controls": "In a browser, do not try the search, menus, tabs and other controls of pages.",
       ...OPTIONS,
       ...JSON_OUTPUT,
     },
@@ -99,7 +100,12 @@ export const CAMPAIGN_COMMANDS = {
       "Changes the given options of a campaign that this archive owns. An empty value removes `--depth`, " +
       "`--exclude`, `--schedule`, `--session`, `--max-pages`, `--max-size` or `--max-time`.",
     operands: ["NAME"],
-    options: { ...DATA, "--browser BOOLEAN": "`true`: open all pages in Chromium.", ...OPTIONS },
+    options: {
+      ...DATA,
+      "--browser BOOLEAN": "`true`: open all pages in Chromium.",
+      "--skip-controls BOOLEAN": "`true`: in a browser, do not try the controls of pages.",
+      ...OPTIONS,
+    },
   },
   "campaign invite": { description: "Invites trusted peers.", operands: ["NAME", "PEER..."], options: DATA },
   "campaign uninvite": {

@@ -63,6 +63,7 @@ export function termText(name: keyof CampaignTerms, terms: CampaignTerms, langua
     depth: () => depth,
     exclude: () => codes(exclude),
     steps: () => codes(steps.map((step) => JSON.stringify(step))),
+    interact: () => (terms.interact === false ? CRAWL_TEXTS[language].crawl.no : undefined),
     schedule: () => (preset ? form.schedules[preset] : schedule && html`<code>${schedule}</code> (UTC)`),
     limits: () => limits(terms.limits),
     host_limits: () => limits(terms.host_limits),

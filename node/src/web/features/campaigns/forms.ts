@@ -85,6 +85,7 @@ ${capacityField(values, language)}${sessionField(form, language)}
 ${form.isAdministrator ? checkboxField({ name: "private", label: labels.private }, values) : undefined}`;
   return html`${selectField({ name: "scope", label: labels.scope }, Object.entries(scopes), values)}
 ${checkboxField({ name: "browser", label: labels.browser }, values)}
+${checkboxField({ name: "skipControls", label: labels.skipControls }, values)}
 ${scheduleFields(values, language)}${folded(form, more, language)}`;
 }
 

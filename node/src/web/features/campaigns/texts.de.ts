@@ -65,6 +65,7 @@ export const de: typeof en = {
     depth: "Maximale Linktiefe",
     exclude: "Ausgeschlossene URL-Muster",
     steps: "Schritte im Browser",
+    interact: "Bedienelemente ausprobieren",
     schedule: "Zeitplan",
     limits: "Limits je Teilnehmer",
     host_limits: "Limits je Host",

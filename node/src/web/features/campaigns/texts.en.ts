@@ -74,6 +74,7 @@ export const en = {
     depth: "Maximum link depth",
     exclude: "Excluded URL patterns",
     steps: "Steps in the browser",
+    interact: "Try the controls of pages",
     schedule: "Schedule",
     limits: "Limits of each participant",
     host_limits: "Limits for each host",

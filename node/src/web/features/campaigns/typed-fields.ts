@@ -68,6 +68,7 @@ export function optionValues(crawl: CrawlConfig): FormValues {
   const { scope, browser, schedule, depth, exclude = [], hostLimits, delayMs, campaign, session } = crawl;
   return {
     ...{ scope, depth, session, browser: ticked(browser), private: ticked(reachesPrivate(crawl)) },
+    skipControls: ticked(crawl.interact === false),
     ...scheduleValues(schedule),
     ...limitValues(crawl.limits),
     exclude: exclude.join("\n"),
@@ -88,6 +89,7 @@ export function typedOptions(fields: TypedValues, present?: CrawlConfig): Option
   return checked(OptionsSchema, {
     scope,
     browser: fields["browser"] !== undefined,
+    interact: fields["skipControls"] === undefined,
     schedule: schedule === "custom" ? cron.trim() : (preset ?? null),
     depth: amount(fields, "depth") ?? null,
     exclude: linesOf(exclude),

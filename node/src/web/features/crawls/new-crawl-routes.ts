@@ -52,6 +52,7 @@ const CommonFields = {
   session: Type.String({ default: "" }),
   /** Checkboxes. */
   browser: Type.Optional(Type.String()),
+  skipControls: Type.Optional(Type.String()),
   private: Type.Optional(Type.String()),
 };
 const Save = Type.Object({ ...CommonFields, url: Type.String({ minLength: 1, maxLength: 2048 }) });
@@ -220,6 +221,7 @@ function valuesOf(settings: CrawlSettings): FormValues {
     collection,
     session,
     browser: browser === true ? "on" : undefined,
+    skipControls: settings.interact === false ? "on" : undefined,
     private: networks === "public" ? undefined : "on",
     exclude: exclude.join("\n"),
     depth,
@@ -252,6 +254,7 @@ function requestOf(form: Static<TObject<typeof CommonFields>>, urls: readonly st
     scope: form.scope,
     collection: form.collection,
     browser: form.browser !== undefined,
+    interact: form.skipControls === undefined,
     session: form.session === "" ? undefined : form.session,
     // A domain's owner controls what it resolves to.
     networks: form.private === undefined ? "public" : "private",

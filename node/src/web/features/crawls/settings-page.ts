@@ -38,6 +38,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
   const more = seeds.length > SHOWN_SEEDS ? moreSeeds(seeds.length - SHOWN_SEEDS) : undefined;
   const row = (label: string, value: Part) =>
     value === undefined ? undefined : html`<dt>${label}</dt><dd>${value}</dd>`;
+  const withBrowser = settings.interact === false ? t.withoutControls : t.yes;
   const urls = seeds.slice(0, SHOWN_SEEDS).map((seed) => html`<div>${seed}</div>`);
   return html`<dl class="crawl-settings">${[
     row(labels.seeds, seeds.length === 0 ? undefined : [urls, more]),
@@ -45,7 +46,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
     row(labels.collection, html`<a href="${collectionPath(collection)}">${collection}</a>`),
     row(labels.depth, depth),
     row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),
-    row(t.browser, browser === true ? t.yes : t.no),
+    row(t.browser, browser === true ? withBrowser : t.no),
     row(labels.session, session),
     row(labels.proxy, settings.proxy?.url),
   ]}</dl>`;

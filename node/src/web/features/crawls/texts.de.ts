@@ -100,6 +100,7 @@ export const de: typeof en = {
     session: "Gespeicherte Anmeldung",
     sessionHint: "Wer die Sammlung lesen darf, sieht die Inhalte hinter dieser Anmeldung.",
     browser: "Browser verwenden, für Websites mit JavaScript (langsamer)",
+    skipControls: "Im Browser keine Suche, Menüs oder anderen Bedienelemente ausprobieren",
     private: "Privates Netzwerk des Archivs erlauben. Wer die Sammlung lesen darf, sieht diese Inhalte.",
     ownProxy: "Anderen Proxy verwenden",
     proxy: "Proxy",
@@ -276,6 +277,7 @@ export const de: typeof en = {
     limitsOf: (pages, bytes, hours) =>
       `${count(pages, "Seite", "Seiten")}, ${size(bytes)}, ${count(hours, "Stunde", "Stunden")}`,
     browser: "Browser",
+    withoutControls: "Ja, ohne Bedienelemente auszuprobieren",
     yes: "Ja",
     no: "Nein",
     saveExclusions: "Muster speichern",

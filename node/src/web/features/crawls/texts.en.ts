@@ -107,6 +107,7 @@ export const en = {
     session: "Saved login",
     sessionHint: "Readers of the collection will see the content behind this login.",
     browser: "Use a browser, for sites that need JavaScript (slower)",
+    skipControls: "In the browser, do not try the search, menus and other controls of pages",
     private: "Allow the archive's private network. Readers of the collection will see this content.",
     ownProxy: "Use a different proxy",
     proxy: "Proxy",
@@ -282,6 +283,7 @@ export const en = {
     limitsOf: (pages: number, bytes: number, hours: number) =>
       `${count(pages, "page", "pages")}, ${size(bytes)}, ${count(hours, "hour", "hours")}`,
     browser: "Browser",
+    withoutControls: "Yes, without trying controls",
     yes: "Yes",
     no: "No",
     saveExclusions: "Save patterns",

@@ -1,0 +1,72 @@
+/** Decides whether a request that the crawl's own action has caused only reads. In doubt, it does not. Pure. */
+import type { ProxiedRequest } from "./recording-proxy.ts";
+import { isActionUrl } from "./site-actions.ts";
+
+const SAFE_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
+const METHOD_OVERRIDES = ["x-http-method-override", "x-http-method", "x-method-override"];
+const MAX_BODY_BYTES = 64 * 1024;
+/** A member or parameter that selects a part of a list, with its value. */
+const POSITION =
+  /(?<=^|[?&]|")((?:paged?|page_?(?:number|no|index)|offset|skip|start|from)(?:":\s*"?|=)\d+|(?:cursor|after|page_?token|continuation)(?:":\s*|=)(?:"[^"]*"|[^&,}]*))/gi;
+/** The extension of a file, as opposed to that of a program on the server. */
+const FILE = /\.(?!(?:php\d?|as[hmp]x?|jspx?|cgi|cfm|pl|do|action)$)[a-z][a-z\d]{0,11}$/i;
+const CACHE_BUSTER = /^(?:_|v|ver|version|t|h|hash|rev|[\da-f.]+)$/i;
+const PAGE_PARTS = /^(?:script|style|font|worker|video|audio|track|iframe|frame)$/;
+/** Such as `/posts/7/…`: what follows an object may be done to it. */
+const AFTER_IDENTIFIER = /\/(?:\d+|[\da-f-]{16,})\/[^/]/i;
+
+/**
+ * What the request has in common with those that read other parts of the same data.
+ *
+ * @returns `undefined` if there are no such requests
+ */
+export function endpointOf({ method, url, body }: ProxiedRequest): string | undefined {
+  if (method === "GET") return url.split("?", 1)[0]?.replace(/\/\d+\b/g, "/0");
+  const whole = `${url}&${textOf(body)}`;
+  const rest = whole.replace(POSITION, (position) => /^\w+/.exec(position)?.[0] ?? "");
+  return method === "POST" && rest !== whole && textOf(body) !== "" ? `POST ${rest}` : undefined;
+}
+
+/** @param isKnown - the site's pages use its endpoint by themselves */
+export function isReadOnly(request: ProxiedRequest, isKnown: boolean): boolean {
+  const { method, url, headers, body } = request;
+  if (METHOD_OVERRIDES.some((name) => name in headers) || isActionUrl(url) || hasMutation(url)) return false;
+  if (method === "POST") return isKnown || isGraphQlQuery(textOf(body));
+  return SAFE_METHODS.has(method) && body === undefined;
+}
+
+/**
+ * For a read-only request of a control whose purpose is unknown, since some sites change data on `GET`.
+ *
+ * @returns `anonymous`: it names no object to change, and without cookies no session either
+ */
+export function trustIn({ method, url, headers }: ProxiedRequest, isKnown: boolean): "full" | "anonymous" | "none" {
+  const { pathname, searchParams } = new URL(url);
+  const isPlain = [...searchParams.keys()].every((name) => CACHE_BUSTER.test(name));
+  // A script with a callback is the answer of a program.
+  const isCode = PAGE_PARTS.test(headers["sec-fetch-dest"] ?? "") || /\.(?:m?js|css|wasm)$/.test(pathname);
+  const isPart = isCode && !/callback|jsonp/i.test(url);
+  if (isKnown || isPart || method !== "GET" || (isPlain && FILE.test(pathname))) return "full";
+  return isPlain && !AFTER_IDENTIFIER.test(pathname) ? "anonymous" : "none";
+}
+
+const textOf = (body: Buffer | undefined): string =>
+  body === undefined || body.length > MAX_BODY_BYTES ? "" : body.toString();
+
+const hasMutation = (url: string): boolean => /[?&]query=(?:\s|\+|%20|%0A)*mutation\b/i.test(url);
+
+/** GraphQL declares in each request whether it writes. */
+function isGraphQlQuery(body: string): boolean {
+  const isQuery = (operation: unknown) => {
+    const { query, ...others } = { ...(operation as Record<string, unknown>) };
+    const isGraphQl = Object.keys(others).every((name) => ["variables", "operationName", "extensions"].includes(name));
+    const text = isGraphQl && typeof query === "string" ? query : "";
+    return /^\s*(?:\{|(?:query|fragment)\b[^{]*\{)/.test(text) && !/\b(?:mutation|subscription)\b/.test(text);
+  };
+  try {
+    const operations = [JSON.parse(body) as unknown].flat();
+    return operations.length > 0 && operations.every(isQuery);
+  } catch {
+    return false;
+  }
+}

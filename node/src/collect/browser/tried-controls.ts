@@ -1,0 +1,78 @@
+/** Remembers the results of controls for the other pages of a crawl. */
+import { hash } from "node:crypto";
+import type { Control } from "./control-choice.ts";
+
+/** After this many controls of a kind in a row have loaded nothing, the others are skipped. */
+const MAX_IN_VAIN = { link: 3, control: 8, shape: 24 };
+const DONE = Number.MAX_SAFE_INTEGER;
+export const MAX_REMEMBERED = 400_000;
+
+/** Numbers by the digest of what they count, the oldest first. */
+export type ControlCounts = ReadonlyMap<string, number>;
+
+export interface Trial {
+  /** It loaded or revealed something new. For a link: a script handled it. */
+  readonly isUseful: boolean;
+  /** It may load something else on another page. */
+  readonly isRepeated: boolean;
+  /** On how many pages at most. */
+  readonly maxTrials?: number;
+}
+
+/** The second group is for sites that give each control an identifier of its own, and so a kind of its own. */
+const groupsOf = (origin: string, { kind, role }: Control): readonly (readonly [string, number])[] => [
+  [`${origin} ${role} ${kind}`, MAX_IN_VAIN[role === "link" ? "link" : "control"]],
+  [`${origin} ${role} shape ${kind.split("#", 1)[0]}`, MAX_IN_VAIN.shape],
+];
+
+/** What one crawl has tried. It forgets the oldest results when it is full. */
+export class TriedControls {
+  readonly #counts: Map<string, number>;
+  #changes = new Map<string, number>();
+
+  constructor(earlier: ControlCounts = new Map()) {
+    this.#counts = new Map(earlier);
+  }
+
+  isDue(origin: string, control: Control): boolean {
+    const isPromising = groupsOf(origin, control).every(([group, most]) => this.#get(`in vain ${group}`) < most);
+    return isPromising && this.#get(`trials ${origin} ${control.key}`) !== DONE;
+  }
+
+  record(origin: string, control: Control, { isUseful, isRepeated, maxTrials = DONE }: Trial): void {
+    const key = `trials ${origin} ${control.key}`;
+    const trials = this.#get(key) + 1;
+    this.#set(key, isRepeated && trials < maxTrials ? trials : DONE);
+    for (const [group] of groupsOf(origin, control)) {
+      this.#set(`in vain ${group}`, isUseful ? 0 : this.#get(`in vain ${group}`) + 1);
+    }
+  }
+
+  /** @returns those of the URLs or words that no earlier call had */
+  takeNew(texts: readonly string[]): readonly string[] {
+    return texts.filter((text) => {
+      const isNew = this.#get(`seen ${text}`) === 0;
+      if (isNew) this.#set(`seen ${text}`, 1);
+      return isNew;
+    });
+  }
+
+  /** What was learnt since the last call. */
+  takeChanges(): ControlCounts {
+    const changes = this.#changes;
+    this.#changes = new Map();
+    return changes;
+  }
+
+  #get(text: string): number {
+    return this.#counts.get(hash("sha1", text, "base64")) ?? 0;
+  }
+
+  #set(text: string, count: number): void {
+    const key = hash("sha1", text, "base64");
+    for (const counts of [this.#counts, this.#changes]) {
+      if (counts.size >= MAX_REMEMBERED) counts.delete(counts.keys().next().value ?? "");
+      counts.set(key, count);
+    }
+  }
+}
