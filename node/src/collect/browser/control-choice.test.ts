@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { purposeOf } from "./control-choice.ts";
 import { isActionUrl } from "./site-actions.ts";
+import { TriedControls } from "./tried-controls.ts";
 
 test.each([
   ["Watch the video", "", "play"],
@@ -16,4 +17,23 @@ test.each([
 test("a path that ends in an editing verb is an action only with a query", () => {
   const urls = ["/cart/add?id=7", "/save.php?note=a", "/docs/create", "/post?id=7"];
   expect(urls.map(isActionUrl)).toEqual([true, true, false, false]);
+});
+
+test.each([
+  ["Search", false],
+  ["Next page", true],
+])("a link %j that was tried is due with the address of another page: %s", (label, expected) => {
+  const origin = "https://ferns.example";
+  const place = {
+    kind: "nav.>a.#",
+    role: "link",
+    names: "",
+    addresses: [],
+    isInSearch: false,
+    isOfSite: true,
+  } as const;
+  const linkOn = (page: string) => ({ ...place, label, key: `${origin}/${page}?x=`, url: `${origin}/${page}?x=` });
+  const tried = new TriedControls();
+  tried.record(origin, linkOn("first"), { isUseful: true, isRepeated: false });
+  expect(tried.isDue(origin, linkOn("second"))).toBe(expected);
 });

@@ -60,14 +60,21 @@ export function purposeOf(control: Control, { isLoggedIn, isForeign, mayFollow }
   return isLoggedIn && (purpose === "show" || purpose === "other") ? undefined : purpose;
 }
 
+/** Scripts turn a link with such a label into a search dialog. */
+const opensSearch = (label: string): boolean => label.length < 30 && SEARCH.test(wordsOf(label).split(" ", 1)[0] ?? "");
+
+/** What a crawl remembers a control by. The link to a site's search may have another address on each page. */
+export function identityOf({ key, kind, label, url }: Control): string {
+  return url !== undefined && opensSearch(label) ? `${kind} ${label}` : key;
+}
+
 function purposeOfLink(
   { label, role }: Control,
   url: string,
   mayFollow: ChoiceRules["mayFollow"],
 ): Purpose | undefined {
   if (isActionUrl(url) || !URL.canParse(url)) return undefined;
-  // Scripts turn such a link into a search dialog.
-  if (label.length < 30 && SEARCH.test(wordsOf(label).split(" ", 1)[0] ?? "")) return "search";
+  if (opensSearch(label)) return "search";
   // It opens a dialog or a larger image, and leads somewhere only for browsers without scripts.
   if ((role === "disclosure" && !isActionLabel(label)) || IMAGE_URL.test(url)) return "open";
   return mayFollow(url) ? "link" : undefined;

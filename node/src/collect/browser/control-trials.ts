@@ -1,7 +1,7 @@
 /** How each sort of control is tried: what is pressed or typed, how often, and how it is undone. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Page } from "playwright-core";
-import type { Control, Purpose } from "./control-choice.ts";
+import { type Control, identityOf, type Purpose } from "./control-choice.ts";
 import { isActionLabel } from "./site-actions.ts";
 import type { Trial } from "./tried-controls.ts";
 
@@ -124,16 +124,16 @@ const follow: TryControl = async ({ key }, { call, loadedAfter }) => {
   return { isUseful: isRouted || prefetched.length > 0, isRepeated: false };
 };
 
-const search: TryControl = async ({ key }, place) => {
+const search: TryControl = async (control, place) => {
   const { call, loadedAfter, page } = place;
-  const result = (await call<string>("press", key)) ?? "gone";
+  const result = (await call<string>("press", control.key)) ?? "gone";
   if (result === "gone") return undefined;
   if (result === "used") return { isUseful: true, isRepeated: false };
   await loadedAfter(SLOW_REACTION_MS);
   const words = ((await call<string[]>("words")) ?? []).filter((word) => !isActionLabel(word));
   const isDivided = await typeWords(words, place);
   if (isDivided) await typeLetters(place);
-  if (place.isNewWord(`submitted ${key}`) && (await type(words[0] ?? "a", place)) !== undefined) {
+  if (place.isNewWord(`submitted ${identityOf(control)}`) && (await type(words[0] ?? "a", place)) !== undefined) {
     await page.keyboard.press("Enter");
     await loadedAfter(SLOW_REACTION_MS);
   }

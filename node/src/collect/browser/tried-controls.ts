@@ -1,6 +1,6 @@
 /** Remembers the results of controls for the other pages of a crawl. */
 import { hash } from "node:crypto";
-import type { Control } from "./control-choice.ts";
+import { type Control, identityOf } from "./control-choice.ts";
 
 /** After this many controls of a kind in a row have loaded nothing, the others are skipped. */
 const MAX_IN_VAIN = { link: 3, control: 8, shape: 24 };
@@ -36,11 +36,11 @@ export class TriedControls {
 
   isDue(origin: string, control: Control): boolean {
     const isPromising = groupsOf(origin, control).every(([group, most]) => this.#get(`in vain ${group}`) < most);
-    return isPromising && this.#get(`trials ${origin} ${control.key}`) !== DONE;
+    return isPromising && this.#get(`trials ${origin} ${identityOf(control)}`) !== DONE;
   }
 
   record(origin: string, control: Control, { isUseful, isRepeated, maxTrials = DONE }: Trial): void {
-    const key = `trials ${origin} ${control.key}`;
+    const key = `trials ${origin} ${identityOf(control)}`;
     const trials = this.#get(key) + 1;
     this.#set(key, isRepeated && trials < maxTrials ? trials : DONE);
     for (const [group] of groupsOf(origin, control)) {
