@@ -37,3 +37,9 @@ export function replayPath(collection: string, timestamp: string, url: string): 
 export function archivedPath(collection: string, place: string, url: string): string {
   return `/${collection}/${place}/${url.toWellFormed().replace(UNSAFE, encodeURIComponent)}`;
 }
+
+/**
+ * Marks the requests that a node sends to a Memento or CDX archive. If that is another node, it does not pass them on to
+ * its own such archives, so that two which list each other do not loop.
+ */
+export const FORWARDED_LOOKUP_HEADER = "asfp-forwarded";

@@ -12,6 +12,7 @@ import type { CaptureRange } from "../archive/catalog/stored-capture.ts";
 import type { DividedCollection, DividedOf } from "../archive/services/divided-collections.ts";
 import { createWithheld, hasRestrictions, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
+import { activeOtherArchives } from "../contract/settings/other-archives.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
 import { TokenBuckets } from "../platform/limits/token-buckets.ts";
@@ -25,6 +26,8 @@ import { PeerCaptures } from "./captures/peer-capture.ts";
 import { PeerReads } from "./captures/peer-reads.ts";
 import { PeerCaptureQueries } from "./captures/query-peers.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
+import { OtherArchiveClients } from "./other-archives/clients.ts";
+import type { OtherArchives } from "./other-archives/other-archive.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
 import { createFederatedSearch } from "./search/federated-search.ts";
 import { createFederatedMetrics } from "./search/metrics.ts";
@@ -38,7 +41,15 @@ import { StatisticsCache } from "./search/statistics-cache.ts";
 export interface SearchParts {
   readonly services: Pick<
     ArchiveServices,
-    "search" | "leaf" | "withdrawals" | "withdrawnPages" | "collectionList" | "captures" | "captureLists" | "holdings"
+    | "search"
+    | "leaf"
+    | "withdrawals"
+    | "withdrawnPages"
+    | "collectionList"
+    | "captures"
+    | "captureLists"
+    | "holdings"
+    | "settings"
   >;
   readonly collections: () => readonly CollectionConfig[];
   readonly leftToPeers: LeftToPeers;
@@ -62,6 +73,8 @@ const ANONYMOUS_RATE = { perSecond: SEARCH_LIMITS.perSecond, burst: SEARCH_LIMIT
 export interface SearchComponents {
   readonly service: FederatedSearchService;
   readonly mementos: CaptureSearchService;
+  /** The archives that speak Memento or CDX. */
+  readonly otherArchives: OtherArchives;
   /** Opens a trusted peer's capture of a URL, for copying it into this archive. */
   readonly ofTrustedPeers: OfTrustedPeers;
   /** Reads a range of the index at each other holder of a collection. */
@@ -86,10 +99,13 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
   const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);
   const reads = new PeerReads(calls, clock.monotonicMs);
+  const addresses = () => activeOtherArchives(services.settings.list("otherArchives"));
+  const otherArchives = new OtherArchiveClients({ addresses, registry });
   const stop = async () => {
     reads.close();
     profiles.close();
     checks.close();
+    await otherArchives.close();
   };
   const service = createFederatedSearch({
     local: services.search,
@@ -123,6 +139,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   });
   return {
     service,
+    otherArchives,
     ...createCaptureSearch(parts, { profiles, withheld, reads }),
     component: { name: "peer summaries and spot checks", start: async () => {}, stop },
   };

@@ -1,0 +1,55 @@
+/** What follows from the address of an archive: its pace, and where it replays captures. Pure. */
+import type { ArchiveAddress, OtherCapture } from "./other-archive.ts";
+
+const DEFAULT_PER_MINUTE = 300;
+/** Limits of the index, per client address. Arquivo.pt blocks for good those who exceed its limit. */
+const PUBLISHED_PER_MINUTE: ReadonlyMap<string, number> = new Map([
+  ["web.archive.org", 30],
+  ["arquivo.pt", 250],
+]);
+/** The timestamp and the modifier in the address of a capture, as all descendants of the Wayback Machine write them. */
+const STAMP = /\/(\d{14})(?:[a-z]{2,3}_)?\/(?=.)/;
+
+export function indexRequestsPerMinute({ url, requestsPerMinute }: ArchiveAddress): number {
+  return requestsPerMinute ?? PUBLISHED_PER_MINUTE.get(new URL(url).hostname) ?? DEFAULT_PER_MINUTE;
+}
+
+/** Whether a look-up for each resource of a page would exceed the pace. Its replay then finds the nearest capture. */
+export function hasScarceIndex(address: ArchiveAddress): boolean {
+  return indexRequestsPerMinute(address) < DEFAULT_PER_MINUTE && replayBaseOf(address) !== undefined;
+}
+
+export function withSlash(url: string): string {
+  return url.endsWith("/") ? url : `${url}/`;
+}
+
+function replayBaseOf({ protocol, url, replayUrl }: ArchiveAddress): string | undefined {
+  if (replayUrl !== undefined) return withSlash(replayUrl);
+  if (protocol === "memento") return withSlash(url);
+  const { origin, pathname } = new URL(url);
+  const path = pathname.replace(/\/$/, "");
+  if (path.endsWith("/cdx/search/cdx")) return `${origin}${path.replace(/cdx\/search\/cdx$/, "web/")}`;
+  return /[/-]cdx$/.test(path) ? `${origin}${path.slice(0, -"/cdx".length)}/` : undefined;
+}
+
+/** The address of a capture without rewriting. @returns `undefined` if only the index of the archive is known */
+export function unchangedCaptureUrl(
+  address: ArchiveAddress,
+  { url, timestamp, location }: Pick<OtherCapture, "url" | "timestamp" | "location">,
+): string | undefined {
+  if (location !== undefined && address.replayUrl === undefined) return unchanged(location);
+  const base = replayBaseOf(address);
+  return base && `${base}${timestamp}id_/${url}`;
+}
+
+/** Replaces the modifier in the address of a capture. */
+export function unchanged(location: string): string {
+  return location.replace(STAMP, "/$1id_/");
+}
+
+/** The archived URL in the address of a capture; `undefined` if it has another form. */
+export function archivedUrlIn(location: string): string | undefined {
+  const stamp = STAMP.exec(location);
+  const url = stamp === null ? "" : location.slice(stamp.index + stamp[0].length);
+  return /^https?:\/\//i.test(url) ? url : undefined;
+}
