@@ -9,6 +9,7 @@ interface RewrittenPage {
   /** The members that `archivedOwner` replaces. */
   readonly members: readonly string[];
   readonly databasePath: string;
+  readonly flash: { readonly path: string; readonly hasPlugin: boolean };
   /** Set in workers and frames that a script has created. */
   readonly archiveOrigin?: string;
 }

@@ -2,12 +2,15 @@
 import { readFileSync } from "node:fs";
 import { MEMORY_DATABASE_PATH, type Purpose } from "../../contract/replay-path.ts";
 import { withoutComments } from "../../contract/script-text.ts";
+import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "./archived-addresses.ts";
 import { quoted } from "./markup.ts";
 import { PLACE_MEMBERS } from "./script.ts";
 
 const sourceOf = (files: readonly URL[]): string =>
   files.map((file) => withoutComments(readFileSync(file, "utf8")).replace(/^\s+/gm, "")).join("");
+const PATCHES = new URL("../in-page-patches.js", import.meta.url);
+const FLASH = new URL("../flash/in-page-flash.js", import.meta.url);
 const partsOf = (names: string): string =>
   sourceOf(names.split(" ").map((part) => new URL(`./in-page-${part}.js`, import.meta.url)));
 
@@ -18,9 +21,14 @@ const pageScript = scriptElement(`const settings = document.currentScript;
 settings.remove();
 (function runInPage(page) {
 const { ${BUILT_IN} } = globalThis;
-${partsOf("tokens script addresses requests database code")}if (isWorker) return;
-${partsOf("styles markup elements late place frames windows memory")}})(JSON.parse(settings.dataset.page));
+${sourceOf([PATCHES])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
+${partsOf("styles markup elements late place frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
 `);
+
+/** The same as {@link inPageScript}, for scripts that patch the browser. They can play Flash movies. */
+export function patchingScript(files: readonly URL[]): (settings: { readonly flash: FlashSettings }) => string {
+  return inPageScript([PATCHES, ...files, FLASH]);
+}
 
 /**
  * @param files - run one after another, in one scope
@@ -36,7 +44,7 @@ function scriptElement(source: string): (settings: object) => string {
   return (settings) => `<script data-page=${quoted(JSON.stringify(settings))}>${body}</script>`;
 }
 
-export function firstMarkup({ place, purpose }: { readonly place: PageLocation; readonly purpose: Purpose }): string {
-  const fixed = { members: PLACE_MEMBERS, databasePath: MEMORY_DATABASE_PATH };
+export function firstMarkup(place: PageLocation, purpose: Purpose, flash: FlashSettings): string {
+  const fixed = { members: PLACE_MEMBERS, databasePath: MEMORY_DATABASE_PATH, flash };
   return pageScript({ pathPrefix: "", ...place, isOutermost: purpose === "mp", ...fixed });
 }

@@ -19,64 +19,6 @@ const REPLAYED = new RegExp(`^${REPLAY_START}`);
 const ALL_REPLAYED = new RegExp(REPLAY_START, "g");
 
 /**
- * @param {Patched} owner
- * @param {string} name
- * @param {unknown} value
- */
-const replaceValue = (owner, name, value) =>
-  Object.defineProperty(owner, name, { value, configurable: true, writable: true });
-/**
- * @param {Patched} owner
- * @param {string} name
- * @param {(native: PatchedMethod) => PatchedMethod} make
- */
-const replaceMethod = (owner, name, make) => {
-  if (typeof owner?.[name] === "function") replaceValue(owner, name, make(owner[name]));
-};
-/**
- * Changes what a property returns, and what it stores.
- * @param {Patched} owner - a constructor
- * @param {string} name
- * @param {{ get?: SetterChange, set?: SetterChange }} changes
- */
-const replaceProperty = (owner, name, { get, set }) => {
-  /** @type {Patched} */
-  const held = owner && Object.getOwnPropertyDescriptor(owner.prototype, name);
-  if (held?.get === undefined) return;
-  /** @type {PatchedMethod} */
-  const read = function () {
-    return get?.(held.get.call(this), this);
-  };
-  /** @type {PatchedMethod} */
-  const write = function (value) {
-    held.set.call(this, set?.(value, this));
-  };
-  Object.defineProperty(owner.prototype, name, { ...held, ...(get && { get: read }), ...(set && { set: write }) });
-};
-/**
- * Changes the arguments of a global constructor.
- * @param {string} name
- * @param {(...args: Patched[]) => unknown[]} change
- */
-const replaceArguments = (name, change) => {
-  const native = /** @type {Patched} */ (globalThis)[name];
-  if (native === undefined) return;
-  const construct = /** @type {PatchedMethod} */ (_native, args, made) =>
-    Reflect.construct(native, change(...args), made);
-  replaceValue(globalThis, name, new Proxy(native, { construct }));
-};
-/**
- * Reads a property as the browser has it. Call this before the property is replaced.
- * @param {Patched} owner - a constructor
- * @param {string} name
- * @returns {(of: unknown) => Patched}
- */
-const nativeGetter = (owner, name) => {
-  const { get } = /** @type {NativeGetter} */ (Object.getOwnPropertyDescriptor(owner.prototype, name));
-  return (of) => get.call(of);
-};
-
-/**
  * @param {string} address
  * @param {string} [base]
  */

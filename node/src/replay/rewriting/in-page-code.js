@@ -29,7 +29,7 @@ const archivedCode = (code, base = "") => {
  * @returns {string}
  */
 const playerAddress = (address) => {
-  const code = /\/core\.[\w.]+\.js$/.test(address) ? readNow(address) : undefined;
+  const code = /\/core\.[\w.]+\.js$/.test(address) ? requestNow(address)?.responseText : undefined;
   return code === undefined
     ? address
     : URL.createObjectURL(new Blob([archivedCode(code)], { type: "text/javascript" }));
@@ -70,7 +70,7 @@ const workerArguments = (address, options) => {
   const isInline = /^(?:blob|data):/i.test(String(address));
   const url = isInline ? shownUrl() : String(originalUrl(address));
   const first = `(${runInPage})(${innerSettings(url)});`;
-  const code = isInline ? archivedCode(readNow(String(address)) ?? "", url) : undefined;
+  const code = isInline ? archivedCode(requestNow(String(address))?.responseText ?? "", url) : undefined;
   const loaded = JSON.stringify(archived(url, "js"));
   if (options?.type === "module") {
     // Chromium refuses modules from the `blob:` URLs of an opaque origin.

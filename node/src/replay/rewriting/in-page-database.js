@@ -10,7 +10,9 @@ IDBOpenDBRequest IDBRequest IDBTransaction IDBVersionChangeEvent`.split(/\s+/);
 const evaluate = globalThis.eval;
 
 const loadDatabase = () => {
-  const modules = evaluate(readNow(archiveOrigin + page.pathPrefix + page.databasePath) ?? "undefined");
+  const modules = evaluate(
+    requestNow(archiveOrigin + page.pathPrefix + page.databasePath)?.responseText ?? "undefined",
+  );
   /** @type {Record<string, { exports: Patched }>} */
   const loaded = {};
   /** @param {string} path */

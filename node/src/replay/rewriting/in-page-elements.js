@@ -199,14 +199,7 @@ replaceProperty(Node, "textContent", {
 });
 for (const name of ["text", "textContent"]) replaceProperty(HTMLScriptElement, name, { set: setText });
 
-/** @type {(native: PatchedMethod) => PatchedMethod} */
-const withMarkup = (native) =>
-  function (...parts) {
-    return native.apply(
-      this,
-      parts.map((part) => (String(part).includes("<") ? archivedMarkup(part) : part)),
-    );
-  };
+const withMarkup = changingMarkup(archivedMarkup);
 replaceMethod(Element.prototype, "insertAdjacentHTML", withMarkup);
 replaceMethod(Range.prototype, "createContextualFragment", withMarkup);
 for (const { prototype } of [Element, ShadowRoot]) replaceMethod(prototype, "setHTMLUnsafe", withMarkup);

@@ -39,8 +39,6 @@ const CANDIDATE = /([\s,]*)(?:(\S*[^\s,])(,+(?=\s|$))|(\S+)(\s[^,]*)?)/g;
 
 /** @param {string} name - of an attribute, in lower case */
 const originalName = (name) => ORIGINAL + name.replace(":", "-");
-/** @param {string} text */
-const escapedValue = (text) => text.replaceAll("&", "&amp;").replaceAll('"', "&quot;");
 
 /** @param {string} list */
 const archivedList = (list) =>
@@ -95,7 +93,6 @@ const setNativeMarkup = /** @type {PatchedMethod} */ (
   Object.getOwnPropertyDescriptor(Element.prototype, "innerHTML")?.set
 );
 const decoder = document.createElementNS("http://www.w3.org/1999/xhtml", "template");
-const { getAttribute, setAttribute, removeAttribute } = Element.prototype;
 /**
  * The value of an attribute, as the parser reads it.
  * @param {string} written - with its quotes

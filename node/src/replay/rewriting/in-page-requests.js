@@ -36,7 +36,7 @@ replaceProperty(Response, "headers", {
   get: (headers, response) => (isArchived(realResponseUrl(response)) ? recordedHeaders(headers) : headers),
 });
 
-const { open: openRequest, getAllResponseHeaders } = XMLHttpRequest.prototype;
+const { getAllResponseHeaders } = XMLHttpRequest.prototype;
 const realRequestUrl = nativeGetter(XMLHttpRequest, "responseURL");
 /** @param {XMLHttpRequest} request */
 const headersOfRequest = (request) => {
@@ -67,21 +67,6 @@ const REQUEST_METHODS = {
 for (const [name, make] of Object.entries(REQUEST_METHODS)) replaceMethod(XMLHttpRequest.prototype, name, make);
 replaceProperty(XMLHttpRequest, "responseURL", { get: recorded });
 replaceProperty(XMLHttpRequest, "withCredentials", { set: () => false });
-
-/**
- * Reads a text at once, for browser APIs that cannot wait.
- * @param {string} address
- */
-const readNow = (address) => {
-  const request = new XMLHttpRequest();
-  try {
-    openRequest.call(request, "GET", address, false);
-    request.send();
-    return request.status < 400 ? request.responseText : undefined;
-  } catch {
-    return undefined;
-  }
-};
 
 replaceArguments("EventSource", (url) => [archived(url, "xhr")]);
 replaceProperty(globalThis.EventSource, "url", { get: recorded });

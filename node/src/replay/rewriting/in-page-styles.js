@@ -93,7 +93,7 @@ const readRules = function () {
     return realRules(this);
   } catch {
     const copy = readableSheets.get(this) ?? new CSSStyleSheet();
-    if (!readableSheets.has(this)) copy.replaceSync(readNow(archived(this.href, "cs")) ?? "");
+    if (!readableSheets.has(this)) copy.replaceSync(requestNow(archived(this.href, "cs"))?.responseText ?? "");
     readableSheets.set(this, copy);
     return realRules(copy);
   }

@@ -6,7 +6,7 @@ import iconv from "iconv-lite";
 import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
-import { flashMarkup } from "../flash/flash-markup.ts";
+import { type FlashSettings, flashSettings } from "../flash/flash-settings.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
@@ -45,7 +45,7 @@ const MEDIA_TYPES = {
   style: "text/css",
 } as const;
 const NOT_ASCII_COMPATIBLE = /^(?:utf-?(?:7|16|32)|ucs-?[24]|unicode|iso-2022|hz-gb|csiso2022|cp037|cp500|cp1026)/;
-const HAS_SCRIPT = /<script|[\s"'/]on[a-z]{3,30}\s{0,9}=|javascript:|\starget=/i;
+const HAS_SCRIPT = /<(?:script|object|embed)|[\s"'/]on[a-z]{3,30}\s{0,9}=|javascript:|\starget=/i;
 const UTF_8 = /^(?:utf-?8|unicode-1-1-utf-8|x-unicode20utf8|us-ascii|ascii)$/;
 
 export function rewriteBody(body: BodyToRewrite): RewrittenBody {
@@ -77,11 +77,12 @@ const bounded = (addresses: PageAddresses, { place, bytes }: BodyToRewrite): Pag
   boundedAddresses(addresses, { url: place.url, length: bytes.length });
 
 function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: Decode): MarkupRules {
+  const flash = flashOf(body, body.place.pathPrefix);
   return {
     addresses,
     decode,
-    first: body.kind === "page" ? firstMarkup(body) + flashOf(body, body.place.pathPrefix) : "",
-    firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup({ place: body.place, purpose: "if" }) : ""),
+    first: body.kind === "page" ? firstMarkup(body.place, body.purpose, flash) : "",
+    firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup(body.place, "if", flash) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
     keepsOriginals: body.kind === "page",
@@ -95,11 +96,11 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const addresses = bounded(ofSite, body);
-  const first = siteMarkup(place, site, cookies);
+  const first = siteMarkup(place, site, { cookies, flash: flashOf(body) });
   return {
     addresses,
     decode,
-    first: first + flashOf(body),
+    first,
     firstWithin: () => first,
     firstSandboxed: policyMarkup(site.space),
     changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),
@@ -107,8 +108,8 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
   };
 }
 
-function flashOf({ kind, bytes, place: { timestamp } }: BodyToRewrite, pathPrefix = ""): string {
-  return kind === "page" ? flashMarkup({ source: latin1(bytes), timestamp, pathPrefix }) : "";
+function flashOf({ bytes, place: { timestamp } }: BodyToRewrite, pathPrefix = ""): FlashSettings {
+  return flashSettings({ source: latin1(bytes), timestamp, pathPrefix });
 }
 
 /** A script without a declared character set uses that of the page. */

@@ -4,7 +4,7 @@
  */
 /** @param {SitePage} settings */
 const scriptMarkup = (settings) => {
-  const data = JSON.stringify(settings).replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+  const data = escapedValue(JSON.stringify(settings));
   return `<script data-page="${data}">${source}</${"script"}>`;
 };
 /**
@@ -50,7 +50,7 @@ const innerStart = (sandbox) => (lacksInnerWorker || isSandboxed(sandbox) ? poli
 const quotedStart = (attributes) => {
   const sandbox = SANDBOX.exec(attributes);
   const start = innerStart(sandbox && unquote(sandbox[1] ?? ""));
-  return start.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("'", "&#39;");
+  return escapedValue(start).replaceAll("'", "&#39;");
 };
 /**
  * Whether the element's URLs must be rewritten because its requests bypass the service worker.
@@ -78,59 +78,18 @@ const rewriteMarkup = (markup, hasNoWorker = page.isBlank === true) =>
       if (/^srcdoc$/i.test(attribute)) return before + quote + quotedStart(sanitized) + unquote(quoted) + quote;
       if (!/^(?:src|href|poster|data)$/i.test(attribute)) return all;
       const address = shownAddress(unquote(quoted).replaceAll("&amp;", "&"), true);
-      return `${before}"${address.replaceAll("&", "&amp;").replaceAll('"', "&quot;")}"`;
+      return `${before}"${escapedValue(address)}"`;
     });
     return `<${name}${rewritten}>`;
   });
 
-/**
- * @param {Patched} owner
- * @param {string} name
- * @param {SetterChange} change
- */
-const replaceSetter = (owner, name, change) => {
-  const descriptor = owner && Object.getOwnPropertyDescriptor(owner.prototype, name);
-  if (descriptor?.set === undefined) return;
-  /**
-   * @this {Element}
-   * @param {unknown} value
-   */
-  const set = function (value) {
-    const next = change(value, this);
-    if (next !== undefined) /** @type {PatchedMethod} */ (descriptor.set).call(this, next);
-  };
-  Object.defineProperty(owner.prototype, name, { ...descriptor, set });
-};
-for (const owner of [Element, window.ShadowRoot]) replaceSetter(owner, "innerHTML", (markup) => rewriteMarkup(markup));
-replaceSetter(Element, "outerHTML", (markup) => rewriteMarkup(markup));
-/** @type {(native: PatchedMethod) => PatchedMethod} */
-const withMarkup = (native) =>
-  function (...parts) {
-    return native.apply(
-      this,
-      parts.map((part) => (String(part).includes("<") ? rewriteMarkup(part) : part)),
-    );
-  };
+for (const owner of [Element, window.ShadowRoot])
+  replaceProperty(owner, "innerHTML", { set: (markup) => rewriteMarkup(markup) });
+replaceProperty(Element, "outerHTML", { set: (markup) => rewriteMarkup(markup) });
+const withMarkup = changingMarkup(rewriteMarkup);
 for (const name of ["write", "writeln"]) replaceMethod(Document.prototype, name, withMarkup);
 replaceMethod(Element.prototype, "insertAdjacentHTML", withMarkup);
 replaceMethod(Range.prototype, "createContextualFragment", withMarkup);
-
-const NativeXhr = window.XMLHttpRequest;
-const { open: openRequest, send: sendRequest } = NativeXhr.prototype;
-/**
- * Reads a `data:` or `blob:` URL. Synchronous, because pages revoke such a URL right after using it.
- * @param {string} address
- */
-const readInner = (address) => {
-  const xhr = new NativeXhr();
-  try {
-    openRequest.call(xhr, "GET", address, false);
-    sendRequest.call(xhr);
-    return xhr;
-  } catch {
-    return undefined;
-  }
-};
 
 const INNER_PAGE = /^(?:data:text\/html|data:image\/svg|blob:)/i;
 /**
@@ -139,7 +98,7 @@ const INNER_PAGE = /^(?:data:text\/html|data:image\/svg|blob:)/i;
  * @param {string} address
  */
 const showInner = (frame, address) => {
-  const inner = readInner(address);
+  const inner = requestNow(address);
   if (/html|svg|xml/i.test(inner?.getResponseHeader("content-type") ?? ""))
     frame.srcdoc = /** @type {XMLHttpRequest} */ (inner).responseText;
   else setAttribute.call(frame, "src", address);
@@ -151,7 +110,7 @@ const showInner = (frame, address) => {
 const frameSource = (value, frame) => {
   if (!INNER_PAGE.test(value)) return shownAddress(String(value), true);
   showInner(frame, String(value));
-  return undefined;
+  return NOT_STORED;
 };
 /**
  * Scripts may set `sandbox` after `srcdoc`.
@@ -192,12 +151,14 @@ const CHANGES = {
 };
 for (const [of, change] of Object.entries(CHANGES)) {
   const [element, name] = /** @type {[string, string]} */ (of.split(" "));
-  replaceSetter(document.createElement(element).constructor, name, change);
+  replaceProperty(document.createElement(element).constructor, name, { set: change });
 }
-replaceSetter(HTMLMediaElement, "src", embeddedSource);
-replaceSetter(HTMLLinkElement, "rel", (value, link) => {
-  if (AUTO_FETCHED.test(value)) rewriteAttribute(link, "href");
-  return value;
+replaceProperty(HTMLMediaElement, "src", { set: embeddedSource });
+replaceProperty(HTMLLinkElement, "rel", {
+  set: (value, link) => {
+    if (AUTO_FETCHED.test(value)) rewriteAttribute(link, "href");
+    return value;
+  },
 });
 replaceValue(
   Element.prototype,
@@ -206,7 +167,7 @@ replaceValue(
     const change = CHANGES[`${this.localName} ${String(name).toLowerCase()}`];
     const next = change === undefined ? value : change(value, this);
     if (this.localName === "link" && /^rel$/i.test(name) && AUTO_FETCHED.test(value)) rewriteAttribute(this, "href");
-    if (next !== undefined) setAttribute.call(this, name, next);
+    if (next !== NOT_STORED) setAttribute.call(this, name, next);
   },
 );
 
@@ -256,21 +217,16 @@ const guard = (inner) => {
   }
 };
 for (const owner of [HTMLIFrameElement, window.HTMLFrameElement]) {
-  const inner = /** @type {NativeGetter} */ (Object.getOwnPropertyDescriptor(owner.prototype, "contentWindow"));
-  /** @this {HTMLIFrameElement} */
-  const get = function () {
-    const found = inner.get.call(this);
-    guard(found);
-    return reachable(found);
+  const windowOf = nativeGetter(owner, "contentWindow");
+  /** @type {SetterChange} */
+  const afterGuard = (value, frame) => {
+    guard(windowOf(frame));
+    return value;
   };
-  Object.defineProperty(owner.prototype, "contentWindow", { ...inner, get });
-  const descriptor = /** @type {NativeGetter} */ (Object.getOwnPropertyDescriptor(owner.prototype, "contentDocument"));
-  /** @this {HTMLIFrameElement} */
-  const getDocument = function () {
-    guard(inner.get.call(this));
-    return descriptor.get.call(this);
-  };
-  Object.defineProperty(owner.prototype, "contentDocument", { ...descriptor, get: getDocument });
+  replaceProperty(owner, "contentWindow", {
+    get: (inner, frame) => reachable(/** @type {Window} */ (afterGuard(inner, frame))),
+  });
+  replaceProperty(owner, "contentDocument", { get: afterGuard });
 }
 // Pages also access frames by name and index. A blank frame fires `load` as soon as it is inserted.
 document.addEventListener("load", ({ target }) => void (/** @type {HTMLIFrameElement} */ (target).contentWindow), true);
@@ -314,7 +270,7 @@ for (const name of ["Worker", "SharedWorker"]) {
   /** @param {string} address */
   const workerUrl = (address) => {
     if (!/^(?:data|blob):/i.test(address)) return shownAddress(String(address));
-    const inner = readInner(address);
+    const inner = requestNow(address);
     if (inner === undefined) return address;
     const text = `delete self.WebTransport;${isShared ? textWorkerStart() : ""}${inner.responseText}`;
     return URL.createObjectURL(new Blob([text], { type: "text/javascript" }));

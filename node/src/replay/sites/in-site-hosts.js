@@ -15,6 +15,7 @@
  * @property {string[]} cookies
  * @property {Record<string, ToolbarTexts>} texts
  * @property {string} policy
+ * @property {{ path: string, hasPlugin: boolean }} flash
  * @property {boolean} [isBlank]
  * @property {string} [site] - on the replay host: `COLLECTION/TIME/ORIGIN`
  * @property {string} [referringOrigin] - on the replay host: of the site that led to this page

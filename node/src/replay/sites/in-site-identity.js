@@ -67,7 +67,7 @@ const hideServiceWorker = () => {
   replaceMethod(container, "getRegistration", () => async () => (isRegistered ? registration : undefined));
   replaceMethod(container, "getRegistrations", () => async () => (isRegistered ? [registration] : []));
   const ready = Promise.resolve(registration);
-  replaceGetter(container, "ready", () => ready);
-  replaceGetter(container, "controller", (real) => real && active);
+  replaceProperty(ServiceWorkerContainer, "ready", { get: () => ready });
+  replaceProperty(ServiceWorkerContainer, "controller", { get: (real) => real && active });
 };
 if (window.ServiceWorkerContainer !== undefined) hideServiceWorker();

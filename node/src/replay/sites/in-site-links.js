@@ -3,23 +3,6 @@
  * the server. The service worker handles everything else that a page loads. Runs in the browser after
  * `in-site-hosts.js`.
  */
-/**
- * @param {object} owner
- * @param {string} name
- * @param {unknown} value
- */
-const replaceValue = (owner, name, value) =>
-  Object.defineProperty(owner, name, { value, configurable: true, writable: true });
-/**
- * @param {Patched} owner
- * @param {string} name
- * @param {(native: PatchedMethod) => PatchedMethod} make
- */
-const replaceMethod = (owner, name, make) => {
-  if (typeof owner?.[name] === "function") replaceValue(owner, name, make(owner[name]));
-};
-const getAttribute = Element.prototype.getAttribute;
-const setAttribute = Element.prototype.setAttribute;
 
 /**
  * Rewrites the URL in an attribute to point into the archive.

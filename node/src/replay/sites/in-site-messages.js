@@ -72,26 +72,13 @@ for (const name of /** @type {const} */ (["parent", "opener"])) {
   if (reachable(other) !== other) replaceValue(window, name, reachable(other));
 }
 
-/**
- * @param {object} owner
- * @param {string} name
- * @param {(value: Patched, owner: Patched) => unknown} change
- */
-const replaceGetter = (owner, name, change) => {
-  const held = /** @type {NativeGetter} */ (Object.getOwnPropertyDescriptor(owner, name));
-  /** @this {object} */
-  const get = function () {
-    return change(held.get.call(this), this);
-  };
-  Object.defineProperty(owner, name, { ...held, get });
-};
 /** @type {(origin: string, event: MessageEvent) => string} */
 const senderOrigin = (origin, { source }) => {
   const sender = isShared && origin === ownHost && source !== null && !isForeign(/** @type {Window} */ (source));
   return (sender && /** @type {Patched} */ (source)[PAGE]?.own.origin) || recordedOrigin(origin);
 };
-replaceGetter(MessageEvent.prototype, "origin", senderOrigin);
-replaceGetter(MessageEvent.prototype, "source", reachable);
+replaceProperty(MessageEvent, "origin", { get: senderOrigin });
+replaceProperty(MessageEvent, "source", { get: reachable });
 // On a first visit, the referrer is the page that installs the service worker, so it is replaced.
 /** @param {string} address */
 const before = (address) => {
@@ -104,4 +91,4 @@ const before = (address) => {
   const around = location.ancestorOrigins?.[0];
   return around === undefined ? "" : `${recordedOrigin(around)}/`;
 };
-replaceGetter(Document.prototype, "referrer", before);
+replaceProperty(Document, "referrer", { get: before });

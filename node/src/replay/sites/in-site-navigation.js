@@ -222,9 +222,11 @@ replaceMethod(window.navigation, "addEventListener", (native) => (...parts) => {
 
 // Scripts read back the URLs that they have set.
 for (const owner of [HTMLIFrameElement, HTMLFrameElement, HTMLMediaElement, HTMLSourceElement, HTMLEmbedElement]) {
-  replaceGetter(owner.prototype, "src", (address) => {
-    if (!address.startsWith(namedRoot())) return address;
-    const original = originalAddress(address);
-    return original.startsWith(`${page.own.origin}/`) ? shownAddress(original) : original;
+  replaceProperty(owner, "src", {
+    get: (address) => {
+      if (!address.startsWith(namedRoot())) return address;
+      const original = originalAddress(address);
+      return original.startsWith(`${page.own.origin}/`) ? shownAddress(original) : original;
+    },
   });
 }

@@ -68,11 +68,9 @@ const dividedArea = (area, { getItem, setItem, removeItem }) => {
 const divideStorageEvents = (areas) => {
   /** @param {unknown} given */
   const nativeOf = (given) => areas.find(({ shown }) => shown === given)?.area ?? given;
-  replaceGetter(
-    StorageEvent.prototype,
-    "storageArea",
-    (held) => areas.find(({ area }) => area === held)?.shown ?? held,
-  );
+  replaceProperty(StorageEvent, "storageArea", {
+    get: (held) => areas.find(({ area }) => area === held)?.shown ?? held,
+  });
   replaceMethod(
     StorageEvent.prototype,
     "initStorageEvent",

@@ -28,7 +28,7 @@ const keptHere = (line) =>
       const end = Date.parse(date);
       return Number.isNaN(end) ? all : before + new Date(end - shiftMs).toUTCString();
     });
-replaceSetter(Document, "cookie", keptHere);
+replaceProperty(Document, "cookie", { set: keptHere });
 /** @param {CookieInit} cookie */
 const endHere = ({ domain: _, expires, ...cookie }) =>
   expires === undefined || expires === null ? cookie : { ...cookie, expires: expires - shiftMs };

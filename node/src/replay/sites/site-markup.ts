@@ -1,7 +1,8 @@
 /** Builds the elements that are inserted at the start of a page that is shown on its own host or on the replay host. */
 import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../contract/site-host.ts";
+import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
-import { inPageScript } from "../rewriting/first-markup.ts";
+import { patchingScript } from "../rewriting/first-markup.ts";
 import { de } from "./toolbar.de.ts";
 import { en } from "./toolbar.en.ts";
 
@@ -24,20 +25,20 @@ const PARTS = [
 const FOR_REPLAY_HOST: ReadonlySet<string> = new Set(["entry", "navigation", "databases", "storage"]);
 
 const scriptOf = (parts: readonly string[]) =>
-  inPageScript(parts.map((part) => new URL(`./in-site-${part}.js`, import.meta.url)));
+  patchingScript(parts.map((part) => new URL(`./in-site-${part}.js`, import.meta.url)));
 const ownHostScript = scriptOf(PARTS.filter((part) => !FOR_REPLAY_HOST.has(part)));
 const replayHostScript = scriptOf(PARTS);
 
 export function siteMarkup(
   { collection, timestamp: capturedAt, url }: PageLocation,
   { space, timestamp, origin }: SiteView,
-  cookies: readonly string[],
+  more: { readonly cookies: readonly string[]; readonly flash: FlashSettings },
 ): string {
   // Browsers do not shorten names themselves, so the page gets that of its own site.
   const own = { origin, label: siteLabel({ collection, timestamp, origin }) };
   const texts = { en, de };
   const siteScript = space.isShared ? replayHostScript : ownHostScript;
-  return siteScript({ collection, timestamp, capturedAt, url, own, space, cookies, texts, policy: framePolicy(space) });
+  return siteScript({ collection, timestamp, capturedAt, url, own, space, ...more, texts, policy: framePolicy(space) });
 }
 
 /**

@@ -1,12 +1,15 @@
-/** Builds the element that lets an archived page play Flash movies, in every replay mode. */
+/** What `in-page-flash.js` is told about an archived page. Pure. */
 import { FLASH_PLAYER_PATH } from "../../contract/flash-player.ts";
-import { inPageScript } from "../rewriting/first-markup.ts";
-
-const flashScript = inPageScript([new URL("./in-page-flash.js", import.meta.url)]);
 
 /** Browsers stopped playing Flash at the start of this year. */
 const END_OF_FLASH = "2021";
 const MENTIONS_FLASH = /\.swf\b|swfobject|shockwave|AC_RunActiveContent/i;
+
+export interface FlashSettings {
+  /** Of the player's folder. */
+  readonly path: string;
+  readonly hasPlugin: boolean;
+}
 
 interface FlashPage {
   readonly source: string;
@@ -20,7 +23,7 @@ interface FlashPage {
  * Scripts are told of a Flash plug-in only if the page was probably made for one. A newer page that prefers Flash to
  * its alternative would otherwise request a movie that no crawler has seen.
  */
-export function flashMarkup({ source, timestamp, pathPrefix }: FlashPage): string {
+export function flashSettings({ source, timestamp, pathPrefix }: FlashPage): FlashSettings {
   const hasPlugin = timestamp < END_OF_FLASH || MENTIONS_FLASH.test(source);
-  return flashScript({ path: pathPrefix + FLASH_PLAYER_PATH, hasPlugin });
+  return { path: pathPrefix + FLASH_PLAYER_PATH, hasPlugin };
 }
