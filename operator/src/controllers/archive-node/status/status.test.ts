@@ -28,6 +28,18 @@ test("a node whose pods are healthy and up to date is ready and not reconciling"
   });
 });
 
+test("pods that report no replay mode are too old for a replay host", () => {
+  const endpoint = { publicURL: "https://archive.example.org", replayHost: "https://replay.example.org" };
+  const syncedWith = (facts: ObservedState["facts"]) =>
+    condition(statusOf({ spec: { endpoint }, observed: { facts } }), "ConfigSynced");
+  expect(syncedWith(nodeFacts())).toMatchObject({
+    status: "False",
+    reason: "ReleaseTooOld",
+    message: expect.stringContaining("spec.endpoint.replayHost has no effect") as unknown,
+  });
+  expect(syncedWith(nodeFacts({ replayMode: "ReplayHost" }))?.status).toBe("True");
+});
+
 test("the replay mode is the one that the pods report, with what the next better one needs", () => {
   const replayOf = (replayMode: string) => statusOf({ observed: { facts: nodeFacts({ replayMode }) } }).replay;
   expect(replayOf("Rewriting")).toEqual({

@@ -134,17 +134,29 @@ function ineffectiveEntries(input: SyncInput): Decision | undefined {
   const { node, observed } = input;
   const invalid = invalidEntriesMessage(node);
   if (invalid !== undefined) return verdict("ConfigSynced", "False", "EntriesInvalid", invalid);
-  const released = podWhere(input, ({ settings }) => settings?.document === undefined);
-  const address = omitsPublicUrl(node) ? ["spec.endpoint.publicURL cannot have a path, and pages below it fail"] : [];
-  const login = omitsLogin(node) ? ["spec.login has no effect without roles"] : [];
-  const unsupported = released === undefined ? [] : [...address, ...login, ...fileEntries(node).unsupported];
-  if (unsupported.length > 0) {
-    const message = `pod ${released} runs an earlier release, so ${unsupported.slice(0, 5).join("; ")}; remove spec.version and spec.image, or set them to the operator's release`;
-    return verdict("ConfigSynced", "False", "ReleaseTooOld", message);
-  }
+  const tooOld = unsupportedSettings(input);
+  if (tooOld !== undefined) return tooOld;
   // A read replica may not have a new collection yet.
   const problems = primaryResponse(node, observed)?.status.settings?.problems ?? [];
   return problems.length === 0 ? undefined : verdict("ConfigSynced", "False", "EntriesInvalid", problems.join("; "));
+}
+
+/** Names the parts of the spec that a pod's release does not support. */
+function unsupportedSettings({ node, observed }: SyncInput): Decision | undefined {
+  const address = omitsPublicUrl(node) ? ["spec.endpoint.publicURL cannot have a path, and pages below it fail"] : [];
+  const login = omitsLogin(node) ? ["spec.login has no effect without roles"] : [];
+  const replayHost = node.spec.endpoint?.replayHost === undefined ? [] : ["spec.endpoint.replayHost has no effect"];
+  for (const { pod, report } of podResponses(observed)) {
+    const { settings, replayMode } = report.status;
+    const unsupported = [
+      ...(replayMode === undefined ? replayHost : []),
+      ...(settings?.document === undefined ? [...address, ...login, ...fileEntries(node).unsupported] : []),
+    ];
+    if (unsupported.length === 0) continue;
+    const message = `pod ${pod} runs an earlier release, so ${unsupported.slice(0, 5).join("; ")}; remove spec.version and spec.image, or set them to the operator's release`;
+    return verdict("ConfigSynced", "False", "ReleaseTooOld", message);
+  }
+  return undefined;
 }
 
 /** Says which restrictions of a spec that could not be applied are not in effect, and why. */
