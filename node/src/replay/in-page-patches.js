@@ -39,16 +39,23 @@ const replaceProperty = (owner, name, { get, set }) => {
   Object.defineProperty(owner.prototype, name, { ...held, ...(get && { get: read }), ...(set && { set: write }) });
 };
 /**
+ * A constructor that gets changed arguments, with or without `new`.
+ * @param {Patched} native
+ * @param {(...args: Patched[]) => unknown[]} change
+ */
+const withArguments = (native, change) =>
+  new Proxy(native, {
+    construct: (_native, args, made) => Reflect.construct(native, change(...args), made),
+    apply: (_native, owner, args) => Reflect.apply(native, owner, change(...args)),
+  });
+/**
  * Changes the arguments of a global constructor.
  * @param {string} name
  * @param {(...args: Patched[]) => unknown[]} change
  */
 const replaceArguments = (name, change) => {
   const native = /** @type {Patched} */ (globalThis)[name];
-  if (native === undefined) return;
-  const construct = /** @type {PatchedMethod} */ (_native, args, made) =>
-    Reflect.construct(native, change(...args), made);
-  replaceValue(globalThis, name, new Proxy(native, { construct }));
+  if (native !== undefined) replaceValue(globalThis, name, withArguments(native, change));
 };
 /**
  * Reads a property as the browser has it. Call this before the property is replaced.

@@ -46,6 +46,14 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
      return [eval("location.host"), (0, eval)("window.location.host"), inserted, handled]`,
     Array(4).fill("www.town.example"),
   ],
+  "code that is passed as text": [
+    `const timed = new Promise((resolve) => { window.timed = resolve; setTimeout("timed(location.host)") });
+     const AsyncFunction = (async () => {}).constructor;
+     return [await timed, Function("return location.host")(), new Function("w", "return w.location.host")(window),
+       await new AsyncFunction("return top.location.host")(), Function("a, location", "return location")(1, "parameter"),
+       Function("data", "with (data) return location")({ location: "data" }), (() => {}).constructor === Function]`,
+    [...Array<string>(4).fill("www.town.example"), "parameter", "data", true],
+  ],
   "a link of the source": [
     `const a = document.querySelector('a[href^="../news"]');
      return [a.getAttribute("href"), a.href, a.hostname, a.pathname, a.cloneNode(true).outerHTML, getComputedStyle(a).order]`,

@@ -53,6 +53,31 @@ replaceValue(globalThis, "archivedScript", (/** @type {unknown} */ code) => arch
 replaceValue(globalThis, "archivedModule", moduleAddress);
 replaceValue(globalThis, "archivedMeta", originalMeta);
 
+/** Template engines look up the names of their data by `with`, and one of these may be `location`. */
+const HAS_DATA_SCOPE = /\bwith\s*\(/;
+/**
+ * The parameters are rewritten like the body, so that their names still match.
+ * @param {unknown[]} parts
+ */
+const functionParts = (...parts) => {
+  const texts = parts.map(String);
+  return texts.some((text) => HAS_DATA_SCOPE.test(text)) ? texts : texts.map((text) => archivedCode(text));
+};
+for (const example of [() => {}, async () => {}, function* () {}, async function* () {}]) {
+  const prototype = Object.getPrototypeOf(example);
+  replaceValue(prototype, "constructor", withArguments(prototype.constructor, functionParts));
+}
+replaceValue(globalThis, "Function", Function.prototype.constructor);
+for (const name of ["setTimeout", "setInterval"]) {
+  replaceMethod(
+    globalThis,
+    name,
+    (native) =>
+      (handler, ...rest) =>
+        native(archivedCode(handler), ...rest),
+  );
+}
+
 /**
  * The settings for these scripts in a worker or frame.
  * @param {string} url
