@@ -2,8 +2,10 @@
 
 import {
   type CaptureUse,
+  completeWithinSeconds,
   isAvoidableError,
   isError,
+  NEIGHBOURHOOD_SECONDS,
   replacesError,
   spelledLike,
 } from "../archive/captures/capture-choice.ts";
@@ -17,8 +19,8 @@ import { earliestTimestamp } from "../contract/timestamp.ts";
 const MAX_CANDIDATES = 10_000;
 /** Maximum redirects followed to detect a loop. Browsers give up at 20. */
 const MAX_HOPS = 8;
-/** A full page within this time of a 304 or a 206 is shown instead of it. */
-const NEIGHBOURHOOD_SECONDS = 30 * 24 * 3_600;
+/** Each costs a read. A file that exceeds the limit of a crawl is truncated in all its captures. */
+const MAX_ALTERNATIVES = 5;
 /** Status codes of responses without a full page: 304 refers to the client's copy, and 206 is only a part. */
 const PARTIAL: ReadonlySet<number> = new Set([206, 304]);
 
@@ -122,6 +124,33 @@ async function bestOfUrl(
       isSameUrl(other),
   );
   return working === undefined || (await isLoop(working)) ? chosen : working;
+}
+
+/**
+ * The captures that may take the place of a truncated one, nearest first. The index does not tell which are complete.
+ */
+export async function* alternativesTo(
+  captures: CaptureReader,
+  scope: AccessScope,
+  { truncated, timestamp, use = "page" }: WantedUrl & { readonly truncated: StoredCapture },
+  signal: AbortSignal,
+): AsyncGenerator<StoredCapture, void> {
+  const withinSeconds = completeWithinSeconds(truncated, timestamp, use);
+  const isSameUrl = spelledLike(truncated.url);
+  const tried = [truncated];
+  const fits = (other: StoredCapture): boolean =>
+    isWorking(other) &&
+    other.redirect === undefined &&
+    secondsBetween(other, truncated) <= withinSeconds &&
+    isSameUrl(other) &&
+    !tried.some((one) => one.timestamp === other.timestamp && one.digest === other.digest);
+  const wanted = { urlkey: truncated.urlkey, at: earliestTimestamp(timestamp), fits };
+  while (tried.length <= MAX_ALTERNATIVES) {
+    const next = await nearest(captures, scope, wanted, signal);
+    if (next === undefined) return;
+    tried.push(next);
+    yield next;
+  }
 }
 
 function isWorking(capture: StoredCapture): boolean {

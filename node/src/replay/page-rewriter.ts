@@ -3,6 +3,7 @@
  * archive. Large pages are rewritten in a worker thread. Anything beyond the size limit is sent without rewriting.
  */
 
+import { isTruncated } from "../archive/captures/capture-choice.ts";
 import { appendRequest } from "../archive/captures/post-append.ts";
 import type { PageRequest } from "../archive/services/page-service.ts";
 import { WarcError } from "../archive/warc/errors.ts";
@@ -140,7 +141,17 @@ export class PageRewriter {
     const contentType = fieldOf(headers, "content-type");
     const place = { collection, timestamp, url, pathPrefix };
     const cookies = site === undefined ? [] : scriptCookies(headers);
-    const body: BodyToRewrite = { kind, bytes, contentType, purpose, site, cookies, place, requested };
+    const body: BodyToRewrite = {
+      kind,
+      bytes,
+      contentType,
+      purpose,
+      site,
+      cookies,
+      place,
+      requested,
+      isTruncated: isTruncated({ headers }),
+    };
     const rewritten =
       bytes.length <= SHORT_BYTES
         ? (await loadRewriter()).rewriteBody(body)

@@ -1,8 +1,10 @@
 /**
  * Opens the capture nearest to a time as it was recorded: without its HTTP head and transfer coding, but with its
- * content coding. A revisit gets the payload of the capture that it refers to, or fails.
+ * content coding. A revisit gets the payload of the capture that it refers to, or fails. A truncated capture gives way to
+ * a complete one.
  */
 
+import { isTruncated, TRUNCATED_FIELD } from "../archive/captures/capture-choice.ts";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
 import type { AccessScope } from "../archive/catalog/access.ts";
@@ -14,7 +16,7 @@ import type { ArchiveRecord, HttpHead } from "../archive/warc/record.ts";
 import { readRecordAt } from "../archive/warc/record-reader.ts";
 import { fieldOf } from "../contract/header-field.ts";
 import { ReplayError } from "./errors.ts";
-import { bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
+import { alternativesTo, bestCapture, nearest, type Wanted, type WantedUrl } from "./nearest.ts";
 
 /** It holds an open file, so read its body to the end or dispose of it. */
 export interface RawCapture extends AsyncDisposable {
@@ -54,7 +56,18 @@ export async function nearestCapture(
   if (scope === undefined) return undefined;
   const found = await bestCapture(deps.captures, scope, wanted, signal);
   if (found === undefined) return undefined;
-  return open(deps, scope, found, signal);
+  const opened = await open(deps, scope, found, signal);
+  if (!isTruncated(opened) || opened.status >= 300) return opened;
+  await using unused = new AsyncDisposableStack();
+  unused.use(opened);
+  for await (const other of alternativesTo(deps.captures, scope, { ...wanted, truncated: found }, signal)) {
+    // What cannot be read is no better than a part.
+    const candidate = await open(deps, scope, other, signal).catch(() => signal.throwIfAborted());
+    if (candidate && !isTruncated(candidate)) return candidate;
+    if (candidate) await candidate[Symbol.asyncDispose]();
+  }
+  unused.move();
+  return opened;
 }
 
 async function open(
@@ -71,12 +84,15 @@ async function open(
   const source = original === undefined ? record : files.use(original).record;
   const held = original === undefined ? payload : await openPayload(source);
   const http = headOf(payload.http, held.http);
+  // Some tools mark a revisit as truncated, because it has no body of its own.
+  const cause = fieldOf(source.headers, "warc-truncated");
+  const headers = http?.headers ?? contentTypeOf(source);
   const open = files.move();
   return {
     url,
     timestamp,
     status: http?.status ?? 200,
-    headers: http?.headers ?? contentTypeOf(source),
+    headers: cause === undefined ? headers : [[TRUNCATED_FIELD, cause], ...headers],
     length: held.length,
     body: closing(held.body, open),
     [Symbol.asyncDispose]: () => open.disposeAsync(),

@@ -1,4 +1,5 @@
 /** When a capture is a better answer than the nearest one with the same key, in this archive or at a peer. Pure. */
+import { fieldOf } from "../../contract/header-field.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 
 /**
@@ -15,6 +16,29 @@ interface Recorded {
 
 /** Covers the retries of a crawl, and repairs right after it. */
 const RETRY_SECONDS = 24 * 3_600;
+
+/** A whole page within this time of a partial or truncated one is shown instead of it. */
+export const NEIGHBOURHOOD_SECONDS = 30 * 24 * 3_600;
+/**
+ * The field of a record whose body ends early. An opened capture has it among its headers, so that it reaches peers and
+ * their caches too.
+ */
+export const TRUNCATED_FIELD = "WARC-Truncated";
+
+export function isTruncated({ headers }: { readonly headers: readonly (readonly [string, string])[] }): boolean {
+  return fieldOf(headers, "warc-truncated") !== undefined;
+}
+
+/**
+ * How far from a truncated capture a complete one may be to take its place. Part of a script or image is of no use, so
+ * any time will do. A reader who asks for the exact time of a page gets what was captured in that second.
+ *
+ * @param asked - 1 to 14 digits
+ */
+export function completeWithinSeconds(truncated: Pick<Recorded, "timestamp">, asked: string, use: CaptureUse): number {
+  if (use === "resource") return Number.POSITIVE_INFINITY;
+  return use === "record" || truncated.timestamp === asked ? 0 : NEIGHBOURHOOD_SECONDS;
+}
 
 export function isError({ status = 200 }: Pick<Recorded, "status">): boolean {
   return status >= 400;

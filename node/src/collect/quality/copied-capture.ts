@@ -4,6 +4,7 @@ import { rm } from "node:fs/promises";
 import { STATUS_CODES } from "node:http";
 import { join } from "node:path";
 import type { RawCapture } from "../../archive/archive.ts";
+import { isTruncated, TRUNCATED_FIELD } from "../../archive/captures/capture-choice.ts";
 import { replayPath } from "../../contract/replay-path.ts";
 import { epochSecondsOf } from "../../contract/timestamp.ts";
 import { type Allowance, headOf, receive } from "../crawl/fetch/fetched-page.ts";
@@ -29,7 +30,7 @@ export async function copyCapture(
 ): Promise<CopiedCapture> {
   await using held = capture;
   const { url, timestamp, status, heldBy = "" } = held;
-  const headers = held.headers.filter(([name]) => name.toLowerCase() !== "transfer-encoding");
+  const headers = held.headers.filter(([name]) => !/^(?:transfer-encoding|warc-truncated)$/i.test(name));
   const head = headOf({ status, statusText: STATUS_CODES[status] ?? "" }, headers);
   const path = join(folder, `${randomUUID()}.body`);
   const remove = () => rm(path, { force: true });
@@ -42,6 +43,7 @@ export async function copyCapture(
       contentType: "application/http; msgtype=response",
       fields: {
         "WARC-Payload-Digest": sha1Field(payloadSha1),
+        [TRUNCATED_FIELD]: isTruncated(held) ? "unspecified" : undefined,
         "WARC-Source-URI": `asfp://${heldBy}${replayPath("memento", timestamp, url)}`,
         "WARC-Creation-Date": copiedAt.toISOString(),
       },

@@ -7,6 +7,7 @@ import type { Purpose } from "../../contract/replay-path.ts";
 import type { SiteView } from "../../contract/site-host.ts";
 import { declaredCharset, decodeAs, shownCharset } from "../../search/text/charset.ts";
 import { type FlashSettings, flashSettings } from "../flash/flash-settings.ts";
+import { noticeMarkup } from "../notice/notice-markup.ts";
 import { SharedHostAddresses, SiteAddresses } from "../sites/site-addresses.ts";
 import { policyMarkup, siteMarkup } from "../sites/site-markup.ts";
 import { rewriteSiteScript } from "../sites/site-script.ts";
@@ -28,6 +29,8 @@ export interface BodyToRewrite {
   readonly purpose: Purpose;
   /** What the browser asked for, if that may differ from the capture. */
   readonly requested?: Pick<PageLocation, "timestamp" | "url"> | undefined;
+  /** Only the start of the body was captured. */
+  readonly isTruncated?: boolean;
   /** Set for a page that is shown on its own host. */
   readonly site?: SiteView | undefined;
   /** As recorded in `Set-Cookie`: they are set again on that host. */
@@ -81,7 +84,7 @@ function archivedRules(body: BodyToRewrite, addresses: PageAddresses, decode: De
   return {
     addresses,
     decode,
-    first: body.kind === "page" ? firstMarkup(body.place, body.purpose, flash) : "",
+    first: body.kind === "page" ? firstMarkup(body.place, body.purpose, flash) + noticeMarkup(body) : "",
     firstWithin: (html) => (HAS_SCRIPT.test(html) ? firstMarkup(body.place, "if", flash) : ""),
     changeScript: (script) => rewriteScript(script, addresses),
     changeImportMap: (json) => rewriteImportMap(decode(json), addresses),
@@ -96,11 +99,11 @@ function siteRules(body: BodyToRewrite, site: SiteView, decode: Decode): MarkupR
     ? new SharedHostAddresses(site.space, { ...site, collection: place.collection }, place.url)
     : new SiteAddresses(site.space, { ...place, timestamp: site.timestamp });
   const addresses = bounded(ofSite, body);
-  const first = siteMarkup(place, site, { cookies, flash: flashOf(body) });
+  const first = siteMarkup(place, site, { cookies, isTruncated: body.isTruncated === true, flash: flashOf(body) });
   return {
     addresses,
     decode,
-    first,
+    first: first + noticeMarkup(body),
     firstWithin: () => first,
     firstSandboxed: policyMarkup(site.space),
     changeScript: (script) => rewriteSiteScript(script, site.space.isShared === true),

@@ -241,12 +241,13 @@ if (page.isBlank === true) {
     const get = () => (document === blank ? creator[name] : own);
     Object.defineProperty(window, name, { get, set: (value) => replaceValue(window, name, value), configurable: true });
   }
+  // Scripts test the result with `instanceof`.
   replaceMethod(
     window,
     "fetch",
     (native) =>
-      (...args) =>
-        (document === blank ? creator.fetch : native)(...args),
+      async (...args) =>
+        document === blank ? Object.setPrototypeOf(await creator.fetch(...args), Response.prototype) : native(...args),
   );
 }
 

@@ -14,6 +14,7 @@
  * @property {{ scheme: string, domain: string, archive: string, pathPrefix: string, isShared?: boolean }} space
  * @property {string[]} cookies
  * @property {Record<string, ToolbarTexts>} texts
+ * @property {boolean} isTruncated
  * @property {string} policy
  * @property {{ path: string, hasPlugin: boolean }} flash
  * @property {boolean} [isBlank]

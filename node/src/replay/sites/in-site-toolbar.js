@@ -55,6 +55,7 @@ const showToolbar = () => {
   close.setAttribute("aria-label", texts.hide);
   close.addEventListener("click", () => host.remove());
   if (isOtherUrl) add(bar, "span", texts.otherUrl.split("{url}").join(page.url));
+  if (page.isTruncated && window === top) add(bar, "span", texts.truncated);
   // Single-page applications change their URL while they are open.
   const lead = () => {
     const here = location.pathname + location.search;

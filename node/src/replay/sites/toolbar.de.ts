@@ -4,6 +4,7 @@ export const de: typeof en = {
   label: "Webarchiv",
   archived: "Archiviert {time}",
   otherUrl: "Aufgenommen als {url}",
+  truncated: "Nur teilweise erfasst",
   missing: "Fehlende Ressourcen",
   captureClock: "Zeit der Aufnahme verwenden",
   presentClock: "Heutige Zeit verwenden",

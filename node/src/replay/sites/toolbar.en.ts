@@ -1,8 +1,9 @@
-/** Texts of the toolbar on archived sites. */
+/** Texts of the toolbar on archived sites, and of the notice in pages without one. */
 export const en = {
   label: "Web archive",
   archived: "Archived {time}",
   otherUrl: "Captured as {url}",
+  truncated: "Captured only in part",
   missing: "Missing resources",
   captureClock: "Use the clock of the capture",
   presentClock: "Use today's clock",

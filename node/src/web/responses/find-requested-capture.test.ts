@@ -15,16 +15,27 @@ const YEARS_LATER = "2026-01-01T00:00:00Z";
 const PAGE = '<img src="/retried.png"><img src="/broken.png"><img src="/unchanged.png"><img src="/orphan.png">';
 const LARGE_SCRIPT = `location.hostname;${" ".repeat(2 ** 20)}`;
 
-function record(path: string, body: string, status = 200, date = AT) {
+function record(path: string, body: string, status = 200, date = AT, fields = {}) {
   const type = /^(?:checked|static)/.test(path) ? "text/html" : "text/plain";
   return warcRecord({
     uri: SITE + path,
     date,
+    fields,
     block: httpResponse({ status, headers: { "Content-Type": type }, body }),
   });
 }
 
+const CUT = { "WARC-Truncated": "disconnect" };
 const RECORDS = [
+  record("cut", "whole page", 200, "2024-05-01T00:00:00Z"),
+  record("cut", "who", 200, EARLIER, CUT),
+  record("cut", "whol", 200, LATER, CUT),
+  record("cut-then", "who", 200, AT, CUT),
+  record("cut-then", "whole page", 200, LATER),
+  record("cut-retried", "who", 200, AT, CUT),
+  record("cut-retried", "whole page"),
+  record("cut-for-years", "who", 200, LATER, CUT),
+  record("cut-for-years", "whole page", 200, YEARS_LATER),
   record("topic?t=12", "topic 12"),
   record("checked-frames", '<iframe src="/checked-frame"></iframe>'),
   record("checked-frame", "failure", 500, EARLIER),
@@ -133,6 +144,12 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
     ["part", "repaired.png", "picture"],
     ["part", "added.png", "not yet"],
     ["page", "same-second", "page"],
+    ["page", "cut", "whole page"],
+    ["page", "cut-then", "who"],
+    ["part", "cut-then", "whole page"],
+    ["page", "cut-retried", "whole page"],
+    ["page", "cut-for-years", "who"],
+    ["part", "cut-for-years", "whole page"],
   ])("the %s %s gets %s", async (kind, path, expected) => {
     expect(await get(kind, path)).toBe(expected);
   });
@@ -141,6 +158,13 @@ describe.each(Object.entries(MODES))("%s", (_mode, get) => {
     expect(await get("page", "static.html?q=ferns&area=default")).toContain("search form");
     expect(await get("page", "static/guide/?h=ferns")).toContain("guide");
   });
+});
+
+test("readers and programs are told that a capture is truncated", async () => {
+  expect((await client.call(`/default/${TIME}/${SITE}cut-then`)).text).toContain("Captured only in part");
+  expect((await client.call(`/default/${TIME}/${SITE}cut-retried`)).text).not.toContain("Captured only in part");
+  const { headers } = await client.call(`/default/${TIME}id_/${SITE}cut-then`);
+  expect(headers["x-archive-orig-warc-truncated"]).toBe("disconnect");
 });
 
 test("the toolbar says that a page was captured without the query, which the page still gets", async () => {

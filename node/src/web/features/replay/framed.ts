@@ -1,6 +1,7 @@
 /** Shows an archived page in a frame, with a toolbar that describes it. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
+import { isTruncated } from "../../../archive/captures/capture-choice.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { View } from "../../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
@@ -38,7 +39,16 @@ export async function sendFramed(
   const beside = await neighbours(options.services.cdx, view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
   const isIncomplete = reportHolders(reply, options.mementos, view);
-  const shown = { collection, url: capture.url, address, timestamp, holder, isIncomplete, ...beside };
+  const shown = {
+    collection,
+    url: capture.url,
+    address,
+    timestamp,
+    holder,
+    isIncomplete,
+    isTruncated: isTruncated(capture),
+    ...beside,
+  };
   // The page checks that the browser can reach the site's host.
   const siteHosts = options.sites?.policySources;
   const isOfCollection = heldBy === undefined || view.audience === undefined;

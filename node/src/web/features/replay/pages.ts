@@ -39,6 +39,8 @@ export interface ReplayPage {
   readonly holder?: string | undefined;
   /** A holder of the collection did not answer. */
   readonly isIncomplete?: boolean;
+  /** Only the start of the body was captured. */
+  readonly isTruncated?: boolean;
   /** Absent: the page is shown here only. */
   readonly site: SiteHost | undefined;
   /** Shows the page in the frame. Only for public pages. */
@@ -97,6 +99,7 @@ function bar(page: ReplayPage, language: Language): Html {
 <a class="date" href="${calendarPath(collection, url, timestamp.slice(0, 4))}" title="${t.allCaptures}"><span>${day(timestamp)}</span> <span class="clock">${clockOf(timestamp)}</span></a>
 ${step(next, "›", t.next)}</nav>${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>${holder}</bdi></span>`}
 ${page.address.includes("?") && !url.includes("?") ? html`<span role="status">${t.withoutQuery}</span>` : undefined}
+${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}
 <details class="limits"><summary>${t.limited}</summary><p>${t.limits}</p></details>
 <a class="raw" href="${replayPath(collection, timestamp, url)}" download title="${t.downloadHint}">${t.download}</a></header>`;

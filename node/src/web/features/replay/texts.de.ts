@@ -11,6 +11,7 @@ export const de: typeof en = {
   allCaptures: "Alle Aufnahmen",
   incomplete: "Ein Archiv antwortet nicht: Teile können fehlen",
   withoutQuery: "Ohne die URL-Parameter erfasst",
+  truncated: "Nur teilweise erfasst",
   heldBy: "Im Bestand von",
   limited: "Eingeschränkte Ansicht",
   limits:

@@ -9,6 +9,7 @@ export const en = {
   allCaptures: "All captures",
   incomplete: "An archive did not answer: parts may be missing",
   withoutQuery: "Captured without the query",
+  truncated: "Captured only in part",
   heldBy: "Held by",
   limited: "Limited view",
   limits:
