@@ -16,10 +16,13 @@ import type { MirrorStates } from "./collections/mirror-states.ts";
 import type { NameCheck } from "./collections/new-collection.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
+import type { InPlaceReceipt, InPlaceRequest } from "./ingest/ingest-in-place.ts";
 import type { FinishedFile } from "./ingest/ingest-service.ts";
 import type { SmallFile, SmallFilesRequest, SmallOutcome } from "./ingest/ingest-small-files.ts";
 import type { WaczReceipt } from "./ingest/ingest-wacz.ts";
 import type { FileFault } from "./integrity/damaged-files.ts";
+import type { InPlaceFiles } from "./locations/in-place/in-place-files.ts";
+import type { SiteFile } from "./locations/in-place/place.ts";
 import type { CdxService } from "./services/cdx-service.ts";
 import type { FileSelectionService } from "./services/file-selection.ts";
 import type { JournalService } from "./services/journal-service.ts";
@@ -113,6 +116,8 @@ export interface IntakeService {
   ): Promise<UploadReceipt>;
   /** Stores the archive files inside a WACZ file on the volume, and leaves that file in place. Throws like `upload`. */
   ingestWacz(file: FinishedFile, options: UploadOptions, signal: AbortSignal): Promise<WaczReceipt>;
+  /** Indexes a file of a source, which stays where it is. Throws like `upload`. */
+  takeInPlace(file: SiteFile, request: InPlaceRequest, signal: AbortSignal): Promise<InPlaceReceipt>;
   /**
    * Stores a batch of small files whose hashes were computed from their bytes. The accepted ones are durable when it
    * returns. Throws `StorageError`.
@@ -263,6 +268,7 @@ export interface ArchiveServices {
   readonly uploads: UploadService;
   readonly intake: IntakeService;
   readonly stored: StoredFiles;
+  readonly inPlace: InPlaceFiles;
   readonly offloads: OffloadService;
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;

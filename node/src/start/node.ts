@@ -347,6 +347,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     dataDir: config.dataDir,
     settings: services.settings,
     intake: owned.intake,
+    inPlace: services.inPlace,
+    stored: services.stored,
     secrets: new SavedSecrets(dataFiles(config.dataDir).sourceSecrets, sealing),
     metrics: createSourceMetrics(registry),
     state,

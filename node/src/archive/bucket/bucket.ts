@@ -179,7 +179,7 @@ async function* joined(first: readonly Buffer[], rest: AsyncIterator<Buffer>): A
 }
 
 /** @returns at least this many bytes, or all if there are fewer */
-async function beginningOf(body: AsyncIterable<Uint8Array>, length: number): Promise<Buffer> {
+export async function beginningOf(body: AsyncIterable<Uint8Array>, length: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let received = 0;
   for await (const chunk of body) {

@@ -9,6 +9,7 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
+import type { Place } from "../locations/in-place/place.ts";
 import { StorageError, type StorageErrorCode } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/record.ts";
 
@@ -22,8 +23,15 @@ const MS_PER_BYTE = 1 / 1_000;
 /** Allows 64 kB/s for files read over the network: the limit targets files that hang a thread, not slow networks. */
 const REMOTE_MS_PER_BYTE = 1 / 64;
 
+/** Bytes at a source, whose hash is not known yet. */
+export interface PlaceInput {
+  readonly place: Place;
+  /** Of a `ReadProgress`. */
+  readonly progress: SharedArrayBuffer;
+}
+
 /** A stored file has a hash, and one that is being received a path. */
-type ParseInput = ({ readonly hash: string } | { readonly path: string }) & {
+type ParseInput = ({ readonly hash: string } | { readonly path: string } | PlaceInput) & {
   /** Output file for the captures (`catalog/capture-spool.ts`). */
   readonly spool: string;
 };
@@ -33,6 +41,8 @@ interface Parsed {
   readonly captures: number;
   /** For a file without records: its detected type and what to do with it; absent if the type is not recognised. */
   readonly advice: string | undefined;
+  /** Of a place, unless reading ended early. */
+  readonly hash?: string;
 }
 
 export interface SmallParseResult {
@@ -45,9 +55,10 @@ export type ParseCalls = {
   /** Parses in-memory files; `undefined` for one with so many captures that it must be parsed individually. */
   readonly parseSmall: (files: readonly Uint8Array[]) => Promise<readonly (SmallParseResult | undefined)[]>;
   readonly parse: (input: ParseInput) => Promise<Parsed>;
+  readonly hash: (input: PlaceInput) => Promise<string>;
 };
 
-interface ParseOutcome extends Parsed {
+export interface ParseOutcome extends Parsed {
   /** The stored file's content is unavailable, which does not mean that it is invalid. */
   readonly isLost: boolean;
 }
@@ -110,13 +121,19 @@ export class ArchiveParser {
     }
   }
 
+  /** The SHA-256 of a place, hex. @throws {StorageError} `SOURCE_UNAVAILABLE` */
+  hash(input: PlaceInput): Promise<string> {
+    const limits = { signal: new AbortController().signal, limitMs: this.#limitMs(input.place.size, true) };
+    return this.#threads.run("hash", input, limits);
+  }
+
   close(): Promise<void> {
     return this.#threads.close();
   }
 }
 
 /** Errors that affect only a single stored file. */
-const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BUCKET_LOST", "DISK_FAILED"]);
+const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BUCKET_LOST", "DISK_FAILED", "SOURCE_LOST", "SOURCE_UNAVAILABLE"]);
 
 /** The reason, if the error was caused by the file; otherwise `undefined`. */
 function reasonOf(error: unknown): string | undefined {

@@ -22,6 +22,8 @@ export interface IngestErrorDetails {
   };
   /** An archive file is not where a WACZ file has its content, so it may be unrelated. */
   readonly MISPLACED_IN_WACZ: { readonly path: string };
+  /** An archive file cannot be read in place, because its WACZ file has compressed it. */
+  readonly COMPRESSED_IN_WACZ: { readonly filename: string };
   /** Only sound files are accepted, and this one has damaged ranges or mismatched digests. */
   readonly UNSOUND: { readonly damaged: number; readonly mismatched: number };
   /** The file was received whole, but its length is not the announced one. */
@@ -45,6 +47,8 @@ const MESSAGES: { readonly [C in IngestErrorCode]: (details: IngestErrorDetails[
   CHANGED_IN_WACZ: ({ filename, expected, actual, isSigned }) =>
     `${filename} differs from what the package lists${isSigned ? ", and the package's signature is not valid" : ""} (listed SHA-256 ${expected}, received ${actual}): ask for an unchanged package, or upload the file by itself if you trust it`,
   MISPLACED_IN_WACZ: ({ path }) => `${path} is not directly in the folder archive/: upload it by itself if you need it`,
+  COMPRESSED_IN_WACZ: ({ filename }) =>
+    `the package compresses ${filename}, so it cannot be read in place: upload the package, or pack it with zip -0`,
   UNSOUND: ({ damaged, mismatched }) =>
     `${damaged} damaged ranges, ${mismatched} digests that do not match: ask the holder for an intact file, or set the policy's spec.verification.mode to Digest`,
   OFFSET_MISMATCH: ({ expected, actual }) => `${expected} bytes have arrived, and this part begins at ${actual}`,

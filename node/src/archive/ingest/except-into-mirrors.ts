@@ -25,6 +25,10 @@ export function exceptIntoMirrors(
         if (options.origin?.campaign === undefined) check(options);
         return intake.take(file, options);
       },
+      takeInPlace: async (file, options, signal) => {
+        check(options);
+        return intake.takeInPlace(file, options, signal);
+      },
       ingestWacz: async (file, options, signal) => {
         check(options);
         return intake.ingestWacz(file, options, signal);

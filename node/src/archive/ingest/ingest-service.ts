@@ -12,13 +12,15 @@ import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { Commit, ParseResult, SameName, WithdrawnFile } from "../catalog/calls.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { FileIntegrity } from "../integrity/file-integrity.ts";
+import type { Place } from "../locations/in-place/place.ts";
 import type { OffloadMark } from "../locations/offload-mark.ts";
 import type { WithdrawOptions } from "../services/withdrawal-service.ts";
 import type { BlobStore, ReceivedBlob } from "../storage/blob-store.ts";
 import type { DamagedRange } from "../warc/record.ts";
-import type { ArchiveParser } from "./archive-parser.ts";
+import type { ArchiveParser, ParseOutcome } from "./archive-parser.ts";
 import { checkAnnounced, checkSound, checkWithdrawn } from "./checks.ts";
 import { IngestError } from "./errors.ts";
+import type { ReadProgress } from "./hashing-source.ts";
 import { ingestSmallFiles, type SmallFile, type SmallFilesRequest, type SmallOutcome } from "./ingest-small-files.ts";
 import type { IngestMetrics } from "./metrics.ts";
 import { type WithdrawalDeps, withdrawFile } from "./withdrawal.ts";
@@ -48,7 +50,7 @@ export interface IngestReceipt {
 
 export interface IngestDeps extends WithdrawalDeps {
   readonly blobs: BlobStore;
-  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall">;
+  readonly parser: Pick<ArchiveParser, "parse" | "parseSmall" | "hash">;
   readonly index: Pick<CaptureIndex, "read" | "commit" | "withdraw">;
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
@@ -67,6 +69,20 @@ export interface FinishedFile {
   readonly path: string;
   readonly hash: string;
   readonly size: number;
+}
+
+/** An archive file that stays at its source. */
+interface PlacedFile {
+  readonly place: Place;
+  readonly progress: ReadProgress;
+  /** See `InPlaceRequest`. */
+  readonly former?: Pick<FinishedFile, "hash" | "size"> | undefined;
+}
+
+/** A complete file that is not in the catalog yet. */
+interface Arrival extends Omit<ReceivedBlob, "path"> {
+  /** Calls `work` with what the file holds, and the spool with its captures. */
+  readonly withCaptures: (work: (parsed: ParseOutcome, spool: string) => Promise<IngestReceipt>) => Promise<IngestReceipt>;
 }
 
 export interface IngestService {
@@ -88,6 +104,12 @@ export interface IngestService {
     file: FinishedFile,
     request: Pick<IngestRequest, "collection" | "filename"> & Partial<IngestRequest>,
   ): Promise<IngestReceipt>;
+  /**
+   * Indexes a file where it is. One read gives its hash and its captures.
+   *
+   * @throws {IngestError} as `take`, but the file stays; {StorageError} `SOURCE_UNAVAILABLE`, or of the volume
+   */
+  link(file: PlacedFile, request: IngestRequest): Promise<IngestReceipt>;
   /** See `ingestSmallFiles`. @throws {StorageError} as `ingest` */
   ingestSmallFiles(files: readonly SmallFile[], request: SmallFilesRequest): Promise<ReadonlyMap<string, SmallOutcome>>;
   /** See `IntakeService`. */
@@ -129,17 +151,30 @@ export interface IngestService {
 
 export function createIngestService(deps: IngestDeps): IngestService {
   const locks = new Semaphore();
+  const withdraw: IngestService["withdraw"] = async (file, options) => {
+    const withdrawn = await withdrawFile(deps, locks, file, options);
+    const isListed = deps.integrity.damaged.has(file.hash);
+    if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
+    return withdrawn;
+  };
   return {
     ingest: (body, request, signal) => withMetrics(deps, () => ingest(deps, locks, body, request, signal)),
     take: (file, request) =>
       withMetrics(deps, () =>
-        settle(deps, locks, deps.blobs.claim(file), {
+        settle(deps, locks, onVolume(deps, deps.blobs.claim(file)), {
           sizeBytes: undefined,
           sha256: undefined,
           again: false,
           ...request,
         }),
       ),
+    link: (file, request) =>
+      withMetrics(deps, async () => {
+        const outgrown = await outgrownBy(deps, file, request.collection);
+        const receipt = await link(deps, locks, file, request);
+        if (outgrown !== undefined) await withdraw(outgrown);
+        return receipt;
+      }),
     ingestSmallFiles: (files, request) => ingestSmallFiles(deps, locks, files, request),
     addStored: async ({ hash, from, to }) => {
       using _held = await locks.acquire(hash);
@@ -149,13 +184,12 @@ export function createIngestService(deps: IngestDeps): IngestService {
       if (!isAdded) await restore(deps, { ...stored, collection: to }, undefined);
       return true;
     },
-    withdraw: async (file, options) => {
-      const withdrawn = await withdrawFile(deps, locks, file, options);
-      const isListed = deps.integrity.damaged.has(file.hash);
-      if (isListed && !(await deps.index.read("holds", file.hash))) await deps.integrity.replaced(file.hash);
-      return withdrawn;
-    },
-    repair: (file) => replaceWhileHeld(deps, locks, file.hash, () => deps.blobs.repair(file)),
+    withdraw,
+    repair: (file) =>
+      replaceWhileHeld(deps, locks, file.hash, async () => {
+        await deps.blobs.repair(file);
+        deps.blobs.locations.inPlace.release(file.hash);
+      }),
     offload: (hash, mark) => replaceWhileHeld(deps, locks, hash, () => deps.blobs.offload(hash, mark)),
     restore: (file, journalEnd) => restore(deps, file, journalEnd),
   };
@@ -179,6 +213,7 @@ async function restore(
       journalEnd,
     });
     deps.committed(sequence);
+    if (isLost) blobs.locations.inPlace.readAgain(hash);
     return isLost ? reading.reason : undefined;
   });
 }
@@ -216,13 +251,82 @@ async function ingest(
   signal: AbortSignal,
 ): Promise<IngestReceipt> {
   await deps.blobs.checkRoom(request.sizeBytes ?? 0);
-  return settle(deps, locks, await deps.blobs.receive(body, signal), request);
+  return settle(deps, locks, onVolume(deps, await deps.blobs.receive(body, signal)), request);
+}
+
+function onVolume(deps: IngestDeps, received: ReceivedBlob): Arrival {
+  const { path, size, hash } = received;
+  return {
+    ...received,
+    withCaptures: (work) => withSpool(deps, async (spool) => work(await deps.parser.parse({ path, spool }, size), spool)),
+    settle: async () => {
+      await received.settle();
+      deps.blobs.locations.inPlace.release(hash);
+      await deps.integrity.replaced(hash);
+    },
+  };
+}
+
+async function link(deps: IngestDeps, locks: Semaphore, file: PlacedFile, request: IngestRequest): Promise<IngestReceipt> {
+  const { parser, blobs, integrity } = deps;
+  const { place } = file;
+  const input = { place, progress: file.progress.memory };
+  await blobs.checkRoom(0);
+  return withSpool(deps, async (spool) => {
+    // A folder may be on a slow network too.
+    const parsed = await parser.parse({ ...input, spool }, place.size, true);
+    const hash = parsed.hash ?? (await parser.hash(input));
+    const arrival: Arrival = {
+      hash,
+      size: place.size,
+      withCaptures: (work) => work(parsed, spool),
+      keep: async () => {
+        const state = await blobs.locations.stateOf(hash);
+        const isOwn = state !== undefined && state.source === undefined;
+        // A damaged copy of the archive would be read instead of the place.
+        if (isOwn && integrity.damaged.has(hash)) await blobs.locations.release(hash);
+        else if (isOwn) return;
+        blobs.locations.inPlace.add(hash, place);
+      },
+      settle: async () => {
+        if ((await blobs.locations.stateOf(hash))?.source !== undefined) await integrity.replaced(hash);
+      },
+      discard: async ({ named }) => (named ? blobs.locations.inPlace.release(hash) : undefined),
+    };
+    return settle(deps, locks, arrival, request);
+  });
+}
+
+/**
+ * If records were appended to a file, the whole replaces the former file in the collection. Otherwise the captures
+ * would be there twice.
+ *
+ * @returns the file to withdraw afterwards
+ * @throws {IngestError} `WITHDRAWN` if the former file was withdrawn, whose captures must not come back
+ */
+async function outgrownBy(
+  { parser, index, blobs }: IngestDeps,
+  { place, progress, former }: PlacedFile,
+  collection: string,
+): Promise<{ readonly collection: string; readonly hash: string } | undefined> {
+  if (former === undefined || former.size >= place.size) return undefined;
+  const start = { ...place, size: former.size };
+  const hash = await parser.hash({ place: start, progress: progress.memory });
+  if (hash !== former.hash) return undefined;
+  const file = { collection, hash };
+  const isHeld = (await index.read("blob", file)) !== undefined;
+  // A node that was killed after its own withdrawal has the whole already.
+  const hasWhole = async () => index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
+  if (!isHeld && (await hasWhole()) === undefined) await checkWithdrawn(index, file);
+  // Other collections may hold it.
+  if ((await blobs.locations.stateOf(hash))?.source !== undefined) blobs.locations.inPlace.add(hash, start);
+  return isHeld ? file : undefined;
 }
 
 async function settle(
   deps: IngestDeps,
   locks: Semaphore,
-  received: ReceivedBlob,
+  received: Arrival,
   request: IngestRequest,
 ): Promise<IngestReceipt> {
   const completeMs = deps.monotonicMs();
@@ -237,7 +341,6 @@ async function settle(
     const receipt = isRead ? await handleDuplicate(received, held) : await store(deps, received, request, held);
     if (receipt.created) deps.metrics.indexed((deps.monotonicMs() - completeMs) / 1000);
     await received.settle();
-    await deps.integrity.replaced(received.hash);
     return receipt;
   } catch (error) {
     await rollBack(deps, received);
@@ -248,7 +351,7 @@ async function settle(
 /**
  * Removes the file after a failure. If that fails too, the file stays in `incoming/` for recovery at the next start.
  */
-async function rollBack(deps: IngestDeps, received: ReceivedBlob): Promise<void> {
+async function rollBack(deps: IngestDeps, received: Arrival): Promise<void> {
   try {
     await received.discard({ named: !(await deps.index.read("holds", received.hash)) });
   } catch (error) {
@@ -261,7 +364,7 @@ async function rollBack(deps: IngestDeps, received: ReceivedBlob): Promise<void>
  * replaces it.
  */
 async function handleDuplicate(
-  received: ReceivedBlob,
+  received: Arrival,
   { records, captures, damaged, digests }: CatalogBlob,
 ): Promise<IngestReceipt> {
   await received.keep();
@@ -275,13 +378,12 @@ async function handleDuplicate(
  */
 async function store(
   deps: IngestDeps,
-  received: ReceivedBlob,
+  received: Arrival,
   request: IngestRequest,
   held: CatalogBlob | undefined,
 ): Promise<IngestReceipt> {
   const { hash, size } = received;
-  return withSpool(deps, async (spool) => {
-    const { reading, captures, advice } = await deps.parser.parse({ path: received.path, spool }, size);
+  return received.withCaptures(async ({ reading, captures, advice }, spool) => {
     const isEmpty = reading.reason === undefined && reading.records === 0;
     if (held !== undefined && (isEmpty || reading.reason !== undefined)) return handleDuplicate(received, held);
     if (isEmpty) throw new IngestError("NOT_AN_ARCHIVE", { size, advice });

@@ -23,7 +23,7 @@ export interface WaczReceipt extends Unpacked {
   readonly size: number;
 }
 
-interface Unpacked {
+export interface Unpacked {
   /** The result of verifying the package's signature; absent if it has none. Invalid also if a nested one is. */
   readonly signature?: PackageSignature | undefined;
   /** The signed packages inside it. */
@@ -56,33 +56,69 @@ export async function ingestWaczFile(
   request: IngestRequest,
   signal: AbortSignal,
 ): Promise<WaczReceipt> {
-  const taken = await unpack(deps, { file, request, depth: 0 }, signal);
+  checkAnnounced(file, request);
+  const taken = await ingestPackage(deps, packageOnVolume(deps, file.path, signal), request, signal);
+  return { ...taken, hash: file.hash, size: file.size };
+}
+
+/** A WACZ file, and how its entries enter the archive. */
+export interface Package {
+  readonly open: () => Promise<WaczFile>;
+  readonly take: (file: PackedFile, request: IngestRequest) => Promise<IngestReceipt>;
+  /** Provides a nested package for the duration of `work`. */
+  readonly withInner: (
+    file: PackedFile,
+    request: IngestRequest,
+    work: (inner: Package) => Promise<Unpacked>,
+  ) => Promise<Unpacked>;
+}
+
+function packageOnVolume(deps: IngestWaczDeps, path: string, signal: AbortSignal): Package {
+  return {
+    open: () => openWacz(path),
+    take: (file, request) => deps.ingest(file.read(), request, signal),
+    withInner: (file, request, work) =>
+      withTemporaryFile(deps, file.read(), signal, (inner) => {
+        checkAnnounced(inner, request);
+        return work(packageOnVolume(deps, inner.path, signal));
+      }),
+  };
+}
+
+/** @throws as {@link ingestWacz} */
+export async function ingestPackage(
+  deps: Pick<IngestWaczDeps, "ingest">,
+  outer: Package,
+  request: IngestRequest,
+  signal: AbortSignal,
+): Promise<Unpacked> {
+  const taken = await unpack(deps, { outer, request, depth: 0 }, signal);
   const [first] = taken.refused;
   if (taken.files.length === 0 && first !== undefined) throw first.error;
-  return { ...taken, hash: file.hash, size: file.size };
+  return taken;
 }
 
 /** Packages may be nested one level deep. */
 const MAX_DEPTH = 1;
 
-interface Package {
-  readonly file: FinishedFile;
+interface Unpacking {
+  readonly outer: Package;
   readonly request: IngestRequest;
   readonly depth: number;
 }
 
 async function unpack(
-  deps: IngestWaczDeps,
-  { file: { path, ...found }, request, depth }: Package,
+  deps: Pick<IngestWaczDeps, "ingest">,
+  { outer, request, depth }: Unpacking,
   signal: AbortSignal,
 ): Promise<Unpacked> {
-  checkAnnounced(found, request);
-  await using wacz = await openWacz(path);
+  await using wacz = await outer.open();
   const own = await wacz.verify(signal);
   const outcomes: Unpacked[] = [];
   for (const file of wacz.files) {
     const { filename, sizeBytes, sha256 } = file;
-    outcomes.push(await takeFile(deps, { file, request: { ...request, filename, sizeBytes, sha256 }, depth }, signal));
+    const announced = { ...request, filename, sizeBytes, sha256 };
+    outcomes.push(await takeFile(deps, { outer, file, request: announced, depth }, signal));
   }
   // Without the pages, search would find texts that cannot be replayed.
   if (outcomes.some(({ files }) => files.length > 0)) outcomes.push(await takeTexts(deps, wacz, request, signal));
@@ -113,7 +149,7 @@ function firstInvalid(nested: NonNullable<Unpacked["nested"]>): PackageSignature
 
 /** Stores the rendered texts of the pages as a separate archive file. */
 async function takeTexts(
-  deps: IngestWaczDeps,
+  deps: Pick<IngestWaczDeps, "ingest">,
   wacz: WaczFile,
   request: IngestRequest,
   signal: AbortSignal,
@@ -146,17 +182,17 @@ async function withTemporaryFile<T>(
 }
 
 async function takeFile(
-  deps: IngestWaczDeps,
-  { file, request, depth }: { readonly file: PackedFile; readonly request: IngestRequest; readonly depth: number },
+  deps: Pick<IngestWaczDeps, "ingest">,
+  { outer, file, request, depth }: Unpacking & { readonly file: PackedFile },
   signal: AbortSignal,
 ): Promise<Unpacked> {
   const { filename, isWacz } = file;
   try {
-    if (!isWacz) return { files: [{ ...(await deps.ingest(file.read(), request, signal)), filename }], refused: [] };
+    if (!isWacz) return { files: [{ ...(await outer.take(file, request)), filename }], refused: [] };
     if (depth === MAX_DEPTH)
       throw new IngestError("NOT_A_WACZ", { reason: "it is nested too deeply in other packages" });
-    const { files, refused, signature } = await withTemporaryFile(deps, file.read(), signal, (inner) =>
-      unpack(deps, { file: inner, request, depth: depth + 1 }, signal),
+    const { files, refused, signature } = await outer.withInner(file, request, (inner) =>
+      unpack(deps, { outer: inner, request, depth: depth + 1 }, signal),
     );
     return { files, refused, nested: signature === undefined ? [] : [{ filename, signature }] };
   } catch (error) {

@@ -8,11 +8,12 @@ import { readCaptures } from "../captures/read-captures.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
 import { FileLocations, type LocationSettings } from "../locations/file-locations.ts";
-import { storageErrorOf } from "../storage/errors.ts";
+import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { memorySource, openFileSource } from "../warc/byte-source.ts";
 import { describeFileType } from "../warc/foreign-file.ts";
-import type { CaptureRow } from "../warc/record.ts";
-import type { ParseCalls, SmallParseResult } from "./archive-parser.ts";
+import type { ByteSource, CaptureRow } from "../warc/record.ts";
+import type { ParseCalls, PlaceInput, SmallParseResult } from "./archive-parser.ts";
+import { HashingSource, ReadProgress } from "./hashing-source.ts";
 
 const files = new FileLocations(workerData as LocationSettings);
 /** Maximum number of captures of a small file, which are held in memory. */
@@ -54,6 +55,20 @@ async function readSmall(bytes: Uint8Array): Promise<SmallParseResult | undefine
   }
 }
 
+async function parse(source: ByteSource, spool: string): ReturnType<ParseCalls["parse"]> {
+  using rows = new SpoolWriter(spool);
+  const report = await readCaptures(source, { row: (row) => rows.write(row) });
+  const advice = report.records === 0 ? await describeFileType(source) : undefined;
+  return { reading: readingOf(report), captures: rows.rows, advice };
+}
+
+async function withHashing<T>({ place, progress }: PlaceInput, work: (source: HashingSource) => Promise<T>): Promise<T> {
+  await using opened = await files.inPlace.open(place);
+  const interrupted = () =>
+    new StorageError("SOURCE_UNAVAILABLE", { source: place.file.source, reason: "reading it was interrupted" });
+  return await work(new HashingSource(opened, new ReadProgress(progress), interrupted));
+}
+
 const calls: ParseCalls = {
   parseSmall: async (files) => {
     const readings: (SmallParseResult | undefined)[] = [];
@@ -61,12 +76,12 @@ const calls: ParseCalls = {
     return readings;
   },
   parse: async ({ spool, ...file }) => {
+    if ("place" in file)
+      return withHashing(file, async (source) => ({ ...(await parse(source, spool)), hash: await source.finish() }));
     await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
-    using rows = new SpoolWriter(spool);
-    const report = await readCaptures(source, { row: (row) => rows.write(row) });
-    const advice = report.records === 0 ? await describeFileType(source) : undefined;
-    return { reading: readingOf(report), captures: rows.rows, advice };
+    return await parse(source, spool);
   },
+  hash: (input) => withHashing(input, (source) => source.finish()),
 };
 
 handleCalls(() => calls, {

@@ -10,6 +10,7 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { isZip } from "../warc/foreign-file.ts";
 import { peek } from "../warc/peek.ts";
+import { type InPlaceDeps, ingestInPlace } from "./ingest-in-place.ts";
 import type { IngestService } from "./ingest-service.ts";
 import { type IngestWaczDeps, ingestWacz, ingestWaczFile } from "./ingest-wacz.ts";
 import type { VolumeWatch } from "./volume-watch.ts";
@@ -37,6 +38,11 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
     receive: (...received) => blobs.receive(...received),
     ingest: (...file) => store(() => ingest.ingest(...file)),
   };
+  const inPlace: InPlaceDeps = {
+    ingest: packages.ingest,
+    link: (...file) => store(() => ingest.link(...file)),
+    files: blobs.locations.inPlace,
+  };
   return {
     uploads: {
       upload: (body, request, signal) =>
@@ -50,6 +56,7 @@ export function createUploads(deps: UploadDeps): { readonly uploads: UploadServi
     intake: {
       take: (file, request) => store(() => ingest.take(file, request)),
       ingestWacz: (...file) => guardWrite(deps, () => ingestWaczFile(packages, ...file)),
+      takeInPlace: (...file) => ingestInPlace(inPlace, ...file),
       ingestSmallFiles: (...files) => guardWrite(deps, () => ingest.ingestSmallFiles(...files)),
       addStored: (file) => guardWrite(deps, () => ingest.addStored(file)),
       checkRoom: (bytes) => blobs.checkRoom(bytes),

@@ -9,7 +9,7 @@ import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { Entry, ZipFile } from "yauzl";
 import { messageOf } from "../../contract/coded-error.ts";
-import { openZip } from "../../platform/files/zip-file.ts";
+import { openZip, type ZipSource } from "../../platform/files/zip-file.ts";
 import { checkPackage, type PackageSignature } from "../../protocol/package-signature.ts";
 import { type StorageError, storageErrorOf } from "../storage/errors.ts";
 import { IngestError } from "./errors.ts";
@@ -26,6 +26,8 @@ export interface PackedFile {
   readonly isWacz: boolean;
   /** @throws {IngestError} `NOT_A_WACZ`; {StorageError} of the volume. Both also while the bytes are read */
   readonly read: () => AsyncIterable<Uint8Array>;
+  /** Its offset in the package; `undefined` if it is compressed or encrypted there. @throws as `read` */
+  readonly storedAt: () => Promise<number | undefined>;
 }
 
 export interface WaczFile extends AsyncDisposable {
@@ -67,8 +69,8 @@ const MAX_DESCRIPTION_BYTES = 16 * 1_024 * 1_024;
  * @throws {IngestError} `NOT_A_WACZ` when it is not a ZIP file, or has no archive files in it; {StorageError} of the
  * volume
  */
-export async function openWacz(path: string): Promise<WaczFile> {
-  const zip = await orNoWacz(() => openZip(path));
+export async function openWacz(from: string | ZipSource): Promise<WaczFile> {
+  const zip = await orNoWacz(() => openZip(from));
   try {
     const found = await orNoWacz(() => entriesOf(zip));
     const entries = found.relevant;
@@ -151,6 +153,10 @@ function packedFile(zip: ZipFile, entry: Entry, sha256: string | undefined): Pac
     sizeBytes: entry.uncompressedSize,
     isWacz: INNER_WACZ.test(entry.fileName),
     read: () => bytesOf(zip, entry),
+    storedAt: async () => {
+      if (entry.compressionMethod !== 0 || entry.isEncrypted()) return undefined;
+      return (await orNoWacz(() => zip.readLocalFileHeaderPromise(entry, { minimal: true }))).fileDataStart;
+    },
   };
 }
 

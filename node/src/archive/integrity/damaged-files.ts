@@ -83,7 +83,7 @@ export class DamagedFiles {
   find(hash: string): DamagedFile | undefined {
     const error = this.#entries.get(hash)?.error;
     if (error === undefined) return undefined;
-    const isMissing = error.code === "BLOB_MISSING" || error.code === "BUCKET_LOST";
+    const isMissing = ["BLOB_MISSING", "BUCKET_LOST", "SOURCE_LOST"].includes(error.code);
     return { hash, fault: isMissing ? "missing" : "damaged", reason: error.message };
   }
 

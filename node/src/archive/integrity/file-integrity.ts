@@ -8,7 +8,7 @@ import type { Logger } from "../../platform/observability/logging.ts";
 import type { StoredState } from "../locations/file-locations.ts";
 import type { BlobStore } from "../storage/blob-store.ts";
 import { isFileFault, StorageError } from "../storage/errors.ts";
-import { chunksBetween, type FileSource, reusedChunks } from "../warc/byte-source.ts";
+import { chunksBetween, type FileSource, isCompressed, reusedChunks } from "../warc/byte-source.ts";
 import { type Damage, type DamagedFiles, type DamageList, pauseAfterListMs } from "./damaged-files.ts";
 import { UnverifiedBytes } from "./unverified-bytes.ts";
 import { hashMismatch, verifiedChunks } from "./verified-chunks.ts";
@@ -344,9 +344,4 @@ function presenceError({ hash, size }: CatalogFile, state: StoredState | undefin
   if (state === undefined) return new StorageError("BLOB_MISSING", { hash });
   if (state.size === size) return undefined;
   return new StorageError("BLOB_CORRUPT", { hash, reason: `it has ${state.size} bytes instead of ${size}` });
-}
-
-/** Gzip, a Zstandard frame, or the skippable frame that holds a Zstandard dictionary. */
-function isCompressed(start: Uint8Array): boolean {
-  return /^(?:1f8b|28b52ffd|5d2a4d18)/.test(Buffer.from(start).toString("hex"));
 }

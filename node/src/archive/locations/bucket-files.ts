@@ -22,7 +22,7 @@ const READ_MS = { urgent: 15_000, other: 60_000 };
 
 export class BucketFiles implements AsyncDisposable {
   readonly #bucket: Pick<Bucket, "readPart"> & AsyncDisposable;
-  /** By key and block number, most recently used last. */
+  /** By key, version and block number, most recently used last. */
   readonly #held = new Map<string, Promise<Buffer>>();
   readonly #missed: (hash: string) => void;
   #leaving: NodeJS.Timeout | undefined;
@@ -35,6 +35,15 @@ export class BucketFiles implements AsyncDisposable {
 
   /** Its reads throw {StorageError} `BUCKET_LOST` when the object was deleted or replaced, `BUCKET_FAILED`. */
   open(hash: string, mark: OffloadMark): FileSource {
+    return this.openObject(mark, (error) => {
+      const failure = storageError(error, hash);
+      if (failure.code === "BUCKET_LOST") this.#missed(hash);
+      return failure;
+    });
+  }
+
+  /** @param errorOf - what a failed read throws */
+  openObject(mark: OffloadMark, errorOf: (error: unknown) => Error): FileSource {
     const { key, size } = mark;
     let expected = 0;
     let ahead = 0;
@@ -52,9 +61,7 @@ export class BucketFiles implements AsyncDisposable {
           const bytes = Buffer.concat(await Promise.all(this.#blocks(mark, { first, last, ahead })));
           return bytes.subarray(position - first * BLOCK_BYTES, end - first * BLOCK_BYTES);
         } catch (error) {
-          const failure = storageError(error, hash);
-          if (failure.code === "BUCKET_LOST") this.#missed(hash);
-          throw failure;
+          throw errorOf(error);
         }
       },
       [Symbol.asyncDispose]: async () => undefined,
@@ -71,12 +78,12 @@ export class BucketFiles implements AsyncDisposable {
     this.#leaving ??= setTimeout(() => this.#held.clear(), HELD_MS).unref();
     this.#leaving.refresh();
     const numbers = Array.from({ length: wanted.last - wanted.first + 1 }, (_none, at) => wanted.first + at);
-    const missing = numbers.find((number) => !this.#held.has(`${object.key} ${number}`));
+    const missing = numbers.find((number) => !this.#held.has(`${object.key} ${object.etag} ${number}`));
     if (missing !== undefined) {
       const last = wanted.last + Math.min(wanted.ahead, this.#maxReadAhead());
       this.#load(object, { first: missing, last, isUrgent: wanted.ahead === 0 });
     }
-    const blocks = numbers.map((number) => this.#use(`${object.key} ${number}`));
+    const blocks = numbers.map((number) => this.#use(`${object.key} ${object.etag} ${number}`));
     for (const oldest of this.#held.keys()) {
       if (this.#held.size <= HELD_BLOCKS) break;
       this.#held.delete(oldest);
@@ -107,7 +114,7 @@ export class BucketFiles implements AsyncDisposable {
     const signal = AbortSignal.timeout(isUrgent ? READ_MS.urgent : READ_MS.other);
     const loading = this.#bucket.readPart({ key, etag }, { start, end }, isUrgent, signal);
     for (let number = first; number * BLOCK_BYTES <= end; number += 1) {
-      const name = `${key} ${number}`;
+      const name = `${key} ${etag} ${number}`;
       const from = number * BLOCK_BYTES - start;
       const block = loading.then((bytes) => bytes.subarray(from, from + BLOCK_BYTES));
       this.#held.set(name, block);

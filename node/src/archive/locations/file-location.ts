@@ -8,6 +8,8 @@ export interface FileState {
   readonly size: number;
   /** Changes whenever the file is written or replaced. */
   readonly version: string;
+  /** The name of the source at which the file stays; absent if the archive has its own copy. */
+  readonly source?: string | undefined;
 }
 
 /** Its methods throw the errors of the system. */

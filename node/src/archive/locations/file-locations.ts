@@ -1,16 +1,18 @@
 /** Finds stored files by hash, in whichever location has them. Each thread that reads files has its own instance. */
 import { stat } from "node:fs/promises";
+import { dirname } from "node:path";
 import type { ObjectStoreConfig } from "../../contract/config-schema.ts";
-import { blobPath, blobTree } from "../../platform/config/data-files.ts";
+import { blobPath, blobTree, dataFiles } from "../../platform/config/data-files.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import type { FileSource } from "../warc/byte-source.ts";
 import { type BucketLocationOptions, bucketLocation } from "./bucket-location.ts";
 import type { FileLocation, FileState } from "./file-location.ts";
+import { InPlaceFiles } from "./in-place/in-place-files.ts";
 import { volumeLocation } from "./volume-location.ts";
 
 /** All that a thread needs to find files. It is passed as `workerData`. */
 export interface LocationSettings {
-  /** Folder of the stored files. */
+  /** Folder of the stored files, in the data folder. */
   readonly blobs: string;
   readonly objectStore?: ObjectStoreConfig | undefined;
 }
@@ -24,6 +26,7 @@ const UNREACHABLE: ReadonlySet<unknown> = new Set(["EACCES", "EIO"]);
 
 export class FileLocations implements AsyncDisposable {
   readonly ownBucket: FileLocation;
+  readonly inPlace: InPlaceFiles;
   readonly #folder: string;
   /** In order of preference. */
   readonly #all: readonly FileLocation[];
@@ -32,10 +35,11 @@ export class FileLocations implements AsyncDisposable {
     const pathOf = (hash: string): string => blobPath(blobs, hash);
     this.#folder = blobs;
     this.ownBucket = bucketLocation(pathOf, { ...bucket, objectStore });
-    this.#all = [volumeLocation(pathOf), this.ownBucket];
+    this.inPlace = new InPlaceFiles(dataFiles(dirname(blobs)).inPlace);
+    this.#all = [volumeLocation(pathOf), this.ownBucket, ...this.inPlace.locations];
   }
 
-  /** @throws {StorageError} `BLOB_MISSING`, `BUCKET_FAILED`; the system's error */
+  /** @throws {StorageError} `BLOB_MISSING`, `BUCKET_FAILED`, `SOURCE_UNAVAILABLE`, `SOURCE_LOST`; the system's error */
   async open(hash: string): Promise<FileSource> {
     for (const location of this.#all) {
       const source = await location.open(hash);
@@ -57,7 +61,7 @@ export class FileLocations implements AsyncDisposable {
   async stateOf(hash: string): Promise<StoredState | undefined> {
     for (const location of this.#all) {
       const state = await location.stateOf(hash).catch((error: unknown) => this.#unlessGone(error, hash));
-      if (state !== undefined) return { size: state.size, version: state.version, location };
+      if (state !== undefined) return { ...state, location };
     }
     return undefined;
   }

@@ -22,6 +22,10 @@ export interface StorageErrorDetails {
   readonly BUCKET_FAILED: { readonly hash: string; readonly reason: string };
   /** The bytes were only in a bucket, and the object was replaced or deleted. */
   readonly BUCKET_LOST: { readonly hash: string };
+  /** The file stays at its source, and cannot be read there now. That does not make it lost. */
+  readonly SOURCE_UNAVAILABLE: { readonly source: string; readonly reason: string };
+  /** The file stayed at its source, and a check found that it was deleted or replaced there. */
+  readonly SOURCE_LOST: { readonly hash: string; readonly source: string };
   /** The file of this hash does not hold a record where the index has one: it changed after it was stored. */
   readonly BLOB_DAMAGED: { readonly hash: string; readonly offset: number; readonly reason: string };
   /** The file of this hash has other content, or cannot be read. */
@@ -50,6 +54,10 @@ const MESSAGES: { readonly [C in StorageErrorCode]: (details: StorageErrorDetail
     `the archived file ${hash} is in the bucket of the object store, which cannot be read now: ${reason}`,
   BUCKET_LOST: ({ hash }) =>
     `the bucket of the object store no longer has the archived file ${hash}, or its content differs: check that objectStore names the same bucket and prefix as before; otherwise upload the file again, or restore it from a backup`,
+  SOURCE_UNAVAILABLE: ({ source, reason }) =>
+    `a file of the source "${source}" cannot be read now (${reason}): see the status of the source`,
+  SOURCE_LOST: ({ hash, source }) =>
+    `the archived file ${hash} was deleted or changed at the source "${source}": put it back there, or withdraw it`,
   BLOB_DAMAGED: ({ hash, offset, reason }) =>
     `the archived file ${hash} is damaged at byte ${offset} (${reason}): restore it from a backup`,
   BLOB_CORRUPT: ({ hash, reason }) =>
@@ -66,6 +74,7 @@ const FILE_FAULTS: ReadonlySet<StorageErrorCode> = new Set([
   "BLOB_DAMAGED",
   "BLOB_CORRUPT",
   "BUCKET_LOST",
+  "SOURCE_LOST",
   "DISK_FAILED",
 ]);
 

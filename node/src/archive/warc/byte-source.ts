@@ -32,7 +32,8 @@ export async function openFileSource(path: string): Promise<FileSource> {
   }
 }
 
-function fileSource(path: string, handle: FileHandle, size: number): FileSource {
+/** Closing the source closes the handle. */
+export function fileSource(path: string, handle: FileHandle, size: number): FileSource & Required<ByteSource> {
   return {
     path,
     size,
@@ -48,6 +49,11 @@ function fileSource(path: string, handle: FileHandle, size: number): FileSource 
     },
     [Symbol.asyncDispose]: () => handle.close(),
   };
+}
+
+/** Gzip, a Zstandard frame, or the skippable frame that holds a Zstandard dictionary. */
+export function isCompressed(start: Uint8Array): boolean {
+  return /^(?:1f8b|28b52ffd|5d2a4d18)/.test(Buffer.from(start).toString("hex"));
 }
 
 /** A source over bytes that are already in memory. */

@@ -4,7 +4,7 @@ import { type Allowance, allowsSite } from "../../contract/settings/allowances.t
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { siteOf } from "../../platform/outgoing/web-client.ts";
 import { checkCredentialsHost } from "./credentials.ts";
-import { SourceError } from "./errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import { isInside } from "./folder-source.ts";
 
 type Location = SourceConfig["from"];
@@ -17,7 +17,10 @@ const PLAIN_BUCKET_NAME = /^[A-Za-z0-9][\w.-]*$/;
  *
  * @throws {SourceError} `NOT_ALLOWED`
  */
-export function checkAllowed(from: Location, allowance: Allowance): void {
+export function checkAllowed(from: Location, allowance: Allowance, isInPlace = false): void {
+  // Threads that read in place get the location unencrypted.
+  if (isInPlace && !("folder" in from) && JSON.stringify(from).includes("?"))
+    throw new SourceError("NOT_ALLOWED", { reason: "a URL with a query, if the files stay in place" });
   const reason = "folder" in from ? folderRefusal(from.folder, allowance) : serviceRefusal(from, allowance);
   if (reason !== undefined) throw new SourceError("NOT_ALLOWED", { reason });
 }

@@ -1,20 +1,15 @@
 /** Archive files in a bucket, which is only read. */
 import { basename } from "node:path";
-import { READ_ONLY } from "../../archive/bucket/access.ts";
-import type { BucketSettings } from "../../archive/bucket/bucket-service.ts";
-import { openBucket } from "../../archive/bucket/open-bucket.ts";
+import { openSourceBucket } from "../../archive/locations/in-place/remote-readers.ts";
+import type { Allowance } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { type FileSource, isArchiveFile } from "./source-file.ts";
 
 export async function bucketSource(
   from: Extract<SourceConfig["from"], { readonly bucket: string }>,
-  limits: Pick<BucketSettings, "isNamed" | "usesRole"> = {},
+  allowance?: Allowance,
 ): Promise<FileSource & AsyncDisposable> {
-  const service =
-    "s3" in from
-      ? ({ provider: "S3", endpoint: from.s3 } as const)
-      : ({ provider: "Azure", endpoint: from.azure } as const);
-  const bucket = await openBucket({ ...from, ...service, ...limits }, READ_ONLY);
+  const bucket = await openSourceBucket(from, allowance);
   return {
     async *list(signal) {
       for await (const object of bucket.list("", signal)) {

@@ -6,20 +6,16 @@ import { StorageError } from "../../archive/storage/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { Allowance } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
-import { warningsOf } from "../../contract/upload-warnings.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
-import type { Logger } from "../../platform/observability/logging.ts";
-import { ImportedFiles, NOT_STORED } from "./imported-files.ts";
-import type { SourceMetrics } from "./metrics.ts";
+import { type OutcomeParts, outcomeOf } from "./file-outcome.ts";
+import { ImportedFiles } from "./imported-files.ts";
 import { openSource } from "./open-source.ts";
 import { PartFiles } from "./part-files.ts";
 import type { FileSource, SkippedEntry, SourceFile } from "./source-file.ts";
 
-export interface CheckParts {
+export interface CheckParts extends OutcomeParts {
   readonly dataDir: string;
   readonly intake: IntakeService;
-  readonly metrics: SourceMetrics;
-  readonly logger: Logger;
 }
 
 /**
@@ -27,13 +23,6 @@ export interface CheckParts {
  * source.
  */
 const MAX_FAILURES = 100;
-const MAX_PROBLEM_CHARS = 300;
-/** Permanent errors of the file itself. */
-const PERMANENT_ERRORS: ReadonlySet<string> = new Set([
-  "IngestError.NOT_AN_ARCHIVE",
-  "IngestError.NOT_A_WACZ",
-  "IngestError.WITHDRAWN",
-]);
 
 /** Filled during a check, so that they are known if it fails. */
 export interface Findings {
@@ -43,6 +32,8 @@ export interface Findings {
   readonly skipped: SkippedEntry[];
   /** The listed files that this or an earlier check rejected, or stored with warnings. */
   readonly flawed: string[];
+  /** Other problems, as sentences. */
+  readonly notes: string[];
   imported?: Pick<ImportedFiles, "storedCount">;
 }
 
@@ -118,67 +109,29 @@ async function* newFiles(files: ReturnType<FileSource["list"]>, { imported, fail
   yield* last;
 }
 
-/** A file that is not an archive is not fetched again until it changes. @throws any other error */
+/** @throws any error that may pass */
 async function importFile(
   file: SourceFile,
   { name, collection }: SourceConfig,
-  {
-    intake,
-    metrics,
-    logger,
-    imported,
-    fetched,
-  }: CheckParts & { readonly imported: ImportedFiles; readonly fetched: PartFiles },
+  { intake, imported, fetched, ...parts }: CheckParts & { readonly imported: ImportedFiles; readonly fetched: PartFiles },
   signal: AbortSignal,
 ): Promise<void> {
   const { filename, sizeBytes, sha256 } = file;
-  let problem: string | undefined;
-  try {
-    const whole = await fetched.fetch(file, signal);
-    signal.throwIfAborted();
-    const declared = {
-      collection,
-      filename,
-      sizeBytes,
-      sha256,
-      again: false,
-      origin: { kind: "source", source: name },
-    } as const;
-    const isPackage = await isZipFile(whole.path);
-    const receipt = await (isPackage ? intake.ingestWacz(whole, declared, signal) : intake.take(whole, declared));
-    problem = problemOf(receipt);
-    countStored(receipt, { source: name, filename, problem }, { metrics, logger });
-  } catch (error) {
-    // A new download may match what was announced.
-    if (error instanceof CodedError && error.name === "IngestError") await fetched.remove(file);
-    if (!(error instanceof CodedError) || !PERMANENT_ERRORS.has(`${error.name}.${error.code}`)) throw error;
-    logger.warn({ source: name, filename, err: error }, "skipped a file of a source");
-    if (error.code !== "WITHDRAWN") problem = `${NOT_STORED}${error.message}`;
-    metrics.countFile(name, "refused");
-  }
-  await imported.add(file.key, problem?.slice(0, MAX_PROBLEM_CHARS));
+  const origin = { kind: "source", source: name } as const;
+  const declared = { collection, filename, sizeBytes, sha256, again: false, origin };
+  const take = async (): Promise<UploadReceipt | WaczReceipt> => {
+    try {
+      const whole = await fetched.fetch(file, signal);
+      signal.throwIfAborted();
+      const isPackage = await isZipFile(whole.path);
+      return await (isPackage ? intake.ingestWacz(whole, declared, signal) : intake.take(whole, declared));
+    } catch (error) {
+      // A new download may match what was announced.
+      if (error instanceof CodedError && error.name === "IngestError") await fetched.remove(file);
+      throw error;
+    }
+  };
+  const { problem } = await outcomeOf(take(), { source: name, filename }, parts);
+  await imported.add(file.key, problem);
   await fetched.remove(file);
-}
-
-function countStored(
-  receipt: UploadReceipt | WaczReceipt,
-  { problem, ...about }: { readonly source: string; readonly filename: string; readonly problem: string | undefined },
-  { metrics, logger }: Pick<CheckParts, "metrics" | "logger">,
-): void {
-  const { files, refused } = "files" in receipt ? receipt : { files: [receipt], refused: [] };
-  if (problem !== undefined) logger.warn({ ...about, problem }, "stored a file of a source with warnings");
-  for (const { created } of files) metrics.countFile(about.source, created ? "stored" : "held");
-  for (const { filename: packed, error } of refused) {
-    logger.warn({ ...about, packed, err: error }, "skipped a file in a WACZ file of a source");
-    metrics.countFile(about.source, "refused");
-  }
-}
-
-/** A withdrawn file is meant to stay out. */
-function problemOf(receipt: UploadReceipt | WaczReceipt): string | undefined {
-  const isMeant = ({ error }: WaczReceipt["refused"][number]): boolean => error.code === "WITHDRAWN";
-  const relevant =
-    "files" in receipt ? { ...receipt, refused: receipt.refused.filter((one) => !isMeant(one)) } : receipt;
-  const { warnings } = warningsOf(relevant);
-  return warnings.length === 0 ? undefined : warnings.join("; ");
 }

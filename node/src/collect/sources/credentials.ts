@@ -1,7 +1,7 @@
 /** The folder with the credentials of a source. Its files can appear and change at any time. */
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { SourceError } from "./errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 
 /**
  * Anyone who can write a source can name any credentials, so their own file `host` says where they may be sent.

@@ -1,13 +1,9 @@
 /** Archive files in a folder and its subfolders, such as a mounted volume that a crawler writes to. */
 import { constants, createReadStream, type Dirent } from "node:fs";
-import { access, open, readdir, realpath, stat } from "node:fs/promises";
+import { access, readdir, stat } from "node:fs/promises";
 import { join, relative } from "node:path";
-import type { Readable } from "node:stream";
-import { SourceError } from "./errors.ts";
-import { type FileSource, isArchiveFile, type SkippedEntry, type SourceFile } from "./source-file.ts";
-
-/** A file modified more recently than this may still be being written. */
-const SETTLED_MS = 60_000;
+import { openConfined } from "../../archive/locations/in-place/folder-reader.ts";
+import { type FileSource, isArchiveFile, SETTLED_MS, type SkippedEntry, type SourceFile } from "./source-file.ts";
 
 type Listing = AsyncGenerator<SourceFile | SkippedEntry, void, undefined>;
 
@@ -42,7 +38,7 @@ export function folderSource(root: string, { nowMs, isConfined }: FolderOptions)
       filename: entry.name,
       sizeBytes: size,
       open: async (from) => ({
-        stream: isConfined ? await readConfined(path, from) : createReadStream(path, { start: from }),
+        stream: isConfined ? (await openConfined(path)).createReadStream({ start: from }) : createReadStream(path, { start: from }),
         from,
       }),
     };
@@ -56,23 +52,8 @@ export function isInside(folder: string, path: string): boolean {
   return relative(folder, path).split("/")[0] !== "..";
 }
 
-/** @throws {SourceError} `NOT_ALLOWED` if a part of the path is a symbolic link */
-async function readConfined(path: string, start: number): Promise<Readable> {
-  // Opening a named pipe would block.
-  const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    // Linux names the file that was opened, so that no link can be swapped in between.
-    const real = await realpath(process.platform === "linux" ? `/proc/self/fd/${file.fd}` : path);
-    if (real === path && (await file.stat()).isFile()) return file.createReadStream({ start });
-    throw new SourceError("NOT_ALLOWED", { reason: `${path} is no longer a regular file in its folder` });
-  } catch (error) {
-    await file.close();
-    throw error;
-  }
-}
-
 /** @returns nothing if it was removed meanwhile */
-function unreadable(name: string, error: unknown): readonly SkippedEntry[] {
+export function unreadable(name: string, error: unknown): readonly SkippedEntry[] {
   const { code = String(error) } = error as NodeJS.ErrnoException;
   if (code !== "ENOENT") return [{ skipped: name, reason: code === "EACCES" ? "permission denied" : code }];
   return name.includes("\ufffd") ? [{ skipped: name, reason: "its name is not UTF-8" }] : [];

@@ -8,6 +8,8 @@ import { waitUntil } from "../../../../test/testkit/wait-until.ts";
 import { type SiteHandler, startWebsite } from "../../../../test/testkit/website.ts";
 import type { UploadReceipt } from "../../archive/archive.ts";
 import { IngestError } from "../../archive/ingest/errors.ts";
+import { DamagedFiles } from "../../archive/integrity/damaged-files.ts";
+import { InPlaceFiles } from "../../archive/locations/in-place/in-place-files.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { createLogger } from "../../platform/observability/logging.ts";
@@ -38,12 +40,15 @@ async function sourcesIn(dataDir: string, intake: object = { take: async () => R
     dataDir,
     settings,
     state,
+    inPlace: new InPlaceFiles(join(dataDir, "in-place.db")),
+    stored: { check: unasked, damaged: new DamagedFiles(join(dataDir, "damaged"), Date.now, () => undefined) },
     secrets: new SavedSecrets(join(dataDir, "secrets.json"), { seal: btoa, unseal: (text) => atob(text) || undefined }),
     intake: {
       checkRoom: async () => undefined,
       take: unasked,
       ingestSmallFiles: unasked,
       ingestWacz: unasked,
+      takeInPlace: unasked,
       addStored: async () => false,
       ...intake,
     },

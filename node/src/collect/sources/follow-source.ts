@@ -10,17 +10,18 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
 import { type CheckParts, checkSource, type Findings } from "./check-source.ts";
 import { credentialsVersion } from "./credentials.ts";
+import { type InPlaceParts, InPlaceSource } from "./in-place/in-place-source.ts";
+import { listText, withoutSecrets } from "./problem-texts.ts";
 import { withOriginalQueries } from "./saved-queries.ts";
 import type { SourceStatus } from "./source-service.ts";
 
-export interface SourcesParts extends CheckParts {
+export interface SourcesParts extends CheckParts, Pick<InPlaceParts, "inPlace" | "stored"> {
   readonly settings: Pick<SettingsView, "list" | "entries" | "get" | "onChange">;
   readonly secrets: Pick<SavedSecrets, "get">;
 }
 
 const EVERY_MS = 5 * 60_000;
 const CREDENTIALS_POLL_MS = 1_000;
-const MAX_NAMED = 5;
 /** Only root can read this folder, which file systems such as ext4 have at the top of each volume. */
 const LOST_AND_FOUND = "lost+found";
 
@@ -30,6 +31,7 @@ export class FollowedSource {
   readonly #entry: Entry<SourceConfig>;
   readonly #parts: SourcesParts;
   readonly #scheduler: Scheduler;
+  readonly #inPlace: InPlaceSource | undefined;
   /** Keys of the files that failed in earlier checks. */
   readonly #failed = new Set<string>();
   #subscriptions: readonly (() => void)[] = [];
@@ -43,6 +45,7 @@ export class FollowedSource {
   constructor(entry: Entry<SourceConfig>, parts: SourcesParts) {
     this.#entry = entry;
     this.#parts = parts;
+    this.#inPlace = entry.value.inPlace === true ? new InPlaceSource(entry.value, parts) : undefined;
     this.#scheduler = new Scheduler({
       schedule: { cron: entry.value.schedule, intervalMs: EVERY_MS },
       countsFromEnd: true,
@@ -57,11 +60,13 @@ export class FollowedSource {
   get status(): SourceStatus {
     const { isRunning, nextMs } = this.#scheduler;
     const isChecking = isRunning || (nextMs !== undefined && nextMs <= Date.now());
+    const inPlace = this.#inPlace?.status;
     return {
       ...this.#result,
+      ...(inPlace && { inPlace }),
       state: isChecking ? "checking" : this.#result.state,
       nextCheckMs: isChecking || this.#result.state === "waiting" ? undefined : nextMs,
-      importedFiles: this.#findings?.imported?.storedCount ?? this.#importedBefore,
+      importedFiles: inPlace?.files ?? this.#findings?.imported?.storedCount ?? this.#importedBefore,
     };
   }
 
@@ -79,12 +84,14 @@ export class FollowedSource {
     this.#subscriptions = [
       settings.onChange("collections", reconsider),
       settings.onChange("allowInBrowser", reconsider),
+      ...this.#checkWhenUnavailable(),
     ];
     this.#scheduler.runNow();
     this.#scheduler.start();
   }
 
   checkNow(): void {
+    this.#inPlace?.distrust();
     this.#scheduler.runNow();
   }
 
@@ -106,7 +113,7 @@ export class FollowedSource {
     return allowanceOf(this.#parts.settings.entries("allowInBrowser"));
   }
 
-  async #check(stopped: AbortSignal): Promise<undefined> {
+  async #check(stopped: AbortSignal): Promise<number | undefined> {
     const source = this.#entry.value;
     this.#interruption = new AbortController();
     const signal = AbortSignal.any([stopped, this.#interruption.signal]);
@@ -115,28 +122,42 @@ export class FollowedSource {
       const problems = [`there is no collection "${source.collection}": create it, or choose another one`];
       this.#result = { ...this.#result, state: "waiting", problems };
       this.#parts.metrics.polled(source.name, false);
-      return;
+      return undefined;
     }
     const folder = "credentials" in source.from ? source.from.credentials : undefined;
     const credentials = folder === undefined ? undefined : { folder, version: await credentialsVersion(folder) };
     const failure = await this.#import(signal);
     if (failure !== undefined && credentials !== undefined) this.#checkWhenChanged(credentials);
+    return this.#inPlace?.againInMs;
+  }
+
+  /** A file that a reader misses may have been moved. */
+  #checkWhenUnavailable(): readonly (() => void)[] {
+    const inPlace = this.#inPlace;
+    if (inPlace === undefined) return [];
+    return [
+      this.#parts.inPlace.onUnavailable((source) => {
+        if (source === this.#entry.key) this.#scheduler.runBy(inPlace.doubt());
+      }),
+    ];
+  }
+
+  #read(findings: Findings, allowance: Allowance | undefined, signal: AbortSignal): Promise<void> {
+    if (this.#inPlace !== undefined) return this.#inPlace.check(allowance, findings, signal);
+    const source = withOriginalQueries(this.#entry.value, this.#parts.secrets);
+    return checkSource(source, { ...this.#parts, allowance, findings }, signal);
   }
 
   /** @returns why the source could not be read completely */
   async #import(signal: AbortSignal): Promise<string | undefined> {
     const { logger, metrics } = this.#parts;
     const { name, schedule } = this.#entry.value;
-    const findings: Findings = { failed: this.#failed, skipped: [], flawed: [] };
+    const findings: Findings = { failed: this.#failed, skipped: [], flawed: [], notes: [] };
     const allowance = this.#allowance;
     this.#findings = findings;
     let failure: string | undefined;
     try {
-      await checkSource(
-        withOriginalQueries(this.#entry.value, this.#parts.secrets),
-        { ...this.#parts, allowance, findings },
-        signal,
-      );
+      await this.#read(findings, allowance, signal);
     } catch (error) {
       if (signal.aborted) return undefined;
       // The error itself may have a signed URL in its details and causes.
@@ -147,15 +168,17 @@ export class FollowedSource {
       this.#importedBefore = this.status.importedFiles;
       this.#findings = undefined;
     }
-    const skips = findings.skipped.map(({ skipped, reason }) => `${withoutSecrets(skipped)} (${reason})`);
+    const skips = findings.skipped.map(({ skipped, reason }) => `${withoutSecrets(skipped)} (${withoutSecrets(reason)})`);
     const omitted = listText("skipped", skips);
     if (omitted !== undefined && omitted !== this.#loggedSkips) logger.warn({ source: name }, omitted);
     this.#loggedSkips = omitted;
-    const texts = [failure, omitted, scheduleProblem(schedule), listText("problems with", findings.flawed)];
+    const flawed = listText("problems with", findings.flawed);
+    const unreachable = this.#inPlace?.status.unreachable;
+    const texts = [failure ?? unreachable, omitted, scheduleProblem(schedule), flawed, ...findings.notes];
     const problems = texts.filter((text) => text !== undefined);
     const state = problems.length === 0 ? "current" : "incomplete";
     this.#result = { state: failure === undefined ? state : "failed", checkedMs: Date.now(), problems };
-    metrics.polled(name, failure === undefined && findings.skipped.every((one) => one.skipped === LOST_AND_FOUND));
+    metrics.polled(name, (failure ?? unreachable) === undefined && findings.skipped.every((one) => one.skipped === LOST_AND_FOUND));
     return failure;
   }
 
@@ -177,15 +200,4 @@ function failureText(error: unknown, isRestricted: boolean): string {
   if (isRestricted && error instanceof PeerError && error.code === "ADDRESS_FORBIDDEN")
     return `${error.details.endpoint} is not in allowInBrowser.hosts, and ${error.details.reason}`;
   return messageOf(error);
-}
-
-/** The query of a URL may be a signature, such as a SAS token, and the target of a redirect may have a password. */
-function withoutSecrets(text: string): string {
-  return text.replaceAll(/\/\/[^\s/?]*@/g, "//").replaceAll(/\?\S+/g, "");
-}
-
-function listText(heading: string, entries: readonly string[]): string | undefined {
-  const named = entries.slice(0, MAX_NAMED);
-  const more = entries.length > named.length ? ` and ${entries.length - named.length} more` : "";
-  return entries.length === 0 ? undefined : `${heading} ${named.join(", ")}${more}`;
 }

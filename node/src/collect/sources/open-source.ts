@@ -4,7 +4,7 @@ import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { readUrlFields } from "../../platform/url-lists/url-list.ts";
 import { allowedRealPath, checkAllowed, checkAllowedHost } from "./allowed-locations.ts";
 import { bucketSource } from "./bucket-source.ts";
-import { Downloads } from "./download.ts";
+import { Downloads } from "../../archive/locations/download.ts";
 import { folderSource } from "./folder-source.ts";
 import type { FileSource } from "./source-file.ts";
 import { urlSource } from "./url-source.ts";
@@ -39,7 +39,7 @@ export async function openSource({ from }: SourceConfig, allowance: Allowance | 
     const downloads = new Downloads([from.wasapi], { isNamed, authorization });
     return closing(wasapiSource(from, downloads), downloads);
   }
-  return bucketSource(from, isNamed === undefined ? {} : { isNamed, usesRole: false });
+  return bucketSource(from, allowance);
 }
 
 function closing(source: FileSource, downloads: Downloads): OpenedSource {

@@ -5,7 +5,7 @@
 import { SettingsError } from "../../archive/errors.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
-import { SourceError } from "./errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 
 const REFERENCE = /^([^?]*)\?saved-query=([0-9a-f]{32})$/;
 const SERVICES = ["wasapi", "s3", "azure"];

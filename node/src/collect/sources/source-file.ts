@@ -1,6 +1,6 @@
 /** What all kinds of sources have in common: they list files and open them. */
 
-import type { Readable } from "node:stream";
+import type { OpenedFile } from "../../archive/locations/download.ts";
 
 export interface SourceFile {
   /** Stays the same until the content changes. */
@@ -16,12 +16,6 @@ export interface SourceFile {
   readonly open: (from: number, signal: AbortSignal) => Promise<OpenedFile>;
 }
 
-export interface OpenedFile {
-  readonly stream: Readable;
-  /** Offset of the first byte: 0 if the source has no range support or the content has changed. */
-  readonly from: number;
-}
-
 /** Something in the source that cannot be read. The rest of the source can. */
 export interface SkippedEntry {
   /** Its name. */
@@ -33,6 +27,9 @@ export interface FileSource {
   /** @throws why the source cannot be listed now */
   list(signal: AbortSignal): AsyncIterable<SourceFile | SkippedEntry>;
 }
+
+/** A file modified more recently than this may still be being written. */
+export const SETTLED_MS = 60_000;
 
 const ARCHIVE_FILE = /\.(?:w?arc(?:\.gz|\.zst)?|wacz)$/i;
 

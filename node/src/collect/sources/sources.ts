@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { type FollowedEntries, followEntries } from "../../archive/settings/follow-entries.ts";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
-import { allowanceOf } from "../../contract/settings/allowances.ts";
+import { type Allowance, allowanceOf } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -10,8 +10,9 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
-import { SourceError } from "./errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import type { FollowedSource, SourcesParts } from "./follow-source.ts";
+import { retiredNotes, retireSources } from "./in-place/retired-sources.ts";
 import { removeOtherParts } from "./part-files.ts";
 import { savedQueryIds, withSavedQueries } from "./saved-queries.ts";
 import type { SourceService } from "./source-service.ts";
@@ -26,6 +27,7 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
   const { settings, secrets, state, logger } = parts;
   const running = new Map<string, FollowedSource>();
   let followed: FollowedEntries | undefined;
+  let subscriptions: readonly (() => void)[] = [];
 
   const removeUnusedParts = () => {
     const names = [...running.keys(), ...settings.list("sources").map(({ name }) => name)];
@@ -45,6 +47,14 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
     parts.metrics.remove(entry.key);
     await removeUnusedParts();
   };
+  /** A source that has begun to copy its files keeps serving the others in place. */
+  const retire = () =>
+    retireSources(parts.inPlace, (name, site) => {
+      if (settings.get("sources", name) === undefined) return "was removed";
+      const granted = allowanceOf(settings.entries("allowInBrowser"));
+      const isReduced = site.allowance !== undefined && !includesAllowance(granted, site.allowance);
+      return isReduced ? "is no longer allowed by allowInBrowser" : undefined;
+    });
   const changing = new Semaphore();
   /** Afterwards, deletes the secrets to which no entry refers. */
   const change = async (write: () => Promise<void>): Promise<void> => {
@@ -59,6 +69,7 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
     const notes = [...running].flatMap(([name, { status }]) =>
       status.problems.length === 0 ? [] : [`source ${name}: ${status.problems.join("; ")}`],
     );
+    notes.push(...retiredNotes(parts.inPlace));
     return notes.length === 0 ? undefined : notes.join("; ");
   });
 
@@ -67,21 +78,26 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
     start: async () => {
       await secrets.load().catch((err: unknown) => logger.error({ err }, "cannot read the saved queries of sources"));
       await removeUnusedParts();
+      retire();
+      subscriptions = [settings.onChange("sources", retire), settings.onChange("allowInBrowser", retire)];
       followed = followEntries(settings, "sources", (entry, signal) =>
         follow(entry, signal).catch((err: unknown) => logger.error({ source: entry.key, err }, "a source failed")),
       );
     },
-    stop: async () => followed?.stop(),
+    stop: async () => {
+      for (const unsubscribe of subscriptions) unsubscribe();
+      await followed?.stop();
+    },
     service: {
       statusOf: (name) => running.get(name)?.status,
       checkNow: (name) => running.get(name)?.checkNow(),
       save: (source, author) =>
         change(async () => settings.save("sources", await withSavedQueries(source, secrets), author)),
       remove: (name, author) => change(() => settings.remove("sources", name, author)),
-      refusalOf: async ({ from, schedule }) => {
+      refusalOf: async ({ from, schedule, inPlace }) => {
         const { checkAllowed } = await import("./allowed-locations.ts");
         try {
-          checkAllowed(from, allowanceOf(settings.entries("allowInBrowser")));
+          checkAllowed(from, allowanceOf(settings.entries("allowInBrowser")), inPlace);
         } catch (error) {
           if (error instanceof SourceError) return error.message;
           throw error;
@@ -90,4 +106,11 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
       },
     },
   };
+}
+
+/** If it does not, the next check of the source finds out whether the rest is enough, and reads the location again. */
+function includesAllowance(granted: Allowance, used: Allowance): boolean {
+  return (["folders", "hosts", "credentials"] as const).every((kind) =>
+    (used[kind] ?? []).every((one) => granted[kind]?.includes(one)),
+  );
 }

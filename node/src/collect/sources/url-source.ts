@@ -4,8 +4,8 @@ import { parseLength } from "../../archive/warc/headers.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { candidatesOf, type ListedUrl, SKIP_REASONS, type UrlList } from "../../platform/url-lists/url-list.ts";
-import type { Downloads } from "./download.ts";
-import { SourceError } from "./errors.ts";
+import type { Downloads } from "../../archive/locations/download.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import type { FileSource } from "./source-file.ts";
 
 /** Statuses of servers that allow GET but not HEAD, as with URLs signed for one method. */
@@ -33,7 +33,7 @@ export function urlSource({ urls, skipped }: UrlList, downloads: Downloads): Fil
   };
 }
 
-function nameOf(url: string): string {
+export function nameOf(url: string): string {
   const name = basename(new URL(url).pathname);
   try {
     return decodeURIComponent(name);

@@ -45,6 +45,8 @@ export function dataFiles(dataDir: string) {
     comparisons: at("comparisons"),
     /** One file per source, listing the files already ingested. */
     sources: at("sources"),
+    /** The files of sources with `inPlace`, and which archive files are in them. */
+    inPlace: at("in-place.db"),
     /** The queries of source URLs that users entered, encrypted. */
     sourceSecrets: at("source-secrets.json"),
     /** One folder per source, with partial downloads. */

@@ -10,6 +10,43 @@ import { fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 
 
 type Done = (error: Error | null) => void;
 
+/** Bytes that are not a local file. A read is short only at their end. */
+export interface ZipSource extends AsyncDisposable {
+  readonly size: number;
+  read(position: number, length: number): Promise<Uint8Array>;
+}
+
+const CHUNK_BYTES = 1 << 17;
+
+class SourceReader extends RandomAccessReader {
+  readonly #source: ZipSource;
+
+  constructor(source: ZipSource) {
+    super();
+    this.#source = source;
+  }
+
+  override read(...[buffer, offset, length, position, done]: Parameters<RandomAccessReader["read"]>): void {
+    callbackify(async () => {
+      const bytes = await this.#source.read(Math.min(position, this.#source.size), length);
+      buffer.set(bytes, offset);
+      return bytes.length;
+    })(done);
+  }
+
+  override createReadStream({ start, end }: { readonly start: number; readonly end: number }): Readable {
+    return Readable.from(this.#chunks(start, end), { objectMode: false });
+  }
+
+  override close(done: Done): void {
+    callbackify(async () => this.#source[Symbol.asyncDispose]())(done);
+  }
+
+  async *#chunks(start: number, end: number): AsyncGenerator<Uint8Array, void> {
+    for (let at = start; at < end; at += CHUNK_BYTES) yield this.#source.read(at, Math.min(CHUNK_BYTES, end - at));
+  }
+}
+
 class BoundedReader extends RandomAccessReader {
   readonly #path: string;
   readonly #file: FileHandle;
@@ -36,14 +73,19 @@ class BoundedReader extends RandomAccessReader {
   }
 }
 
-/** The caller must close it. @throws {Error} it is not a ZIP file, or cannot be read */
-export async function openZip(path: string): Promise<ZipFile> {
-  const file = await open(path);
-  try {
-    const { size } = await file.stat();
-    return await fromRandomAccessReaderPromise(new BoundedReader(path, file, size), size, { autoClose: false });
-  } catch (error) {
-    await file.close();
-    throw error;
-  }
+/** The caller must close it, which closes a source too. @throws {Error} it is not a ZIP file, or cannot be read */
+export async function openZip(from: string | ZipSource): Promise<ZipFile> {
+  await using opened = new AsyncDisposableStack();
+  const { reader, size } =
+    typeof from === "string"
+      ? await readerOf(from, opened.use(await open(from)))
+      : { reader: new SourceReader(opened.use(from)), size: from.size };
+  const zip = await fromRandomAccessReaderPromise(reader, size, { autoClose: false });
+  opened.move();
+  return zip;
+}
+
+async function readerOf(path: string, file: FileHandle): Promise<{ reader: RandomAccessReader; size: number }> {
+  const { size } = await file.stat();
+  return { reader: new BoundedReader(path, file, size), size };
 }

@@ -49,6 +49,7 @@ export function openIndexSource(options: unknown): IndexSource {
   const queries = catalogQueries(database);
   const parts = { queries, open: (hash: string) => files.open(hash), spoolFolder };
   return {
+    isLoading: () => files.inPlace.isLoading(Date.now()),
     blobsAfter: async (sequence, limit) => queries.blobsAfter({ sequence, limit }),
     withdrawnAfter: async (sequence, limit) => queries.withdrawnAfter({ sequence, limit }),
     captures: (blob, signal, wanted) =>

@@ -44,7 +44,7 @@ export interface FollowDeps extends BlobDeps {
 /** Indexes until no blob is left. Returns early when aborted; what was read until then is committed. */
 export async function followBlobs(deps: FollowDeps, signal: AbortSignal): Promise<void> {
   const pace = new CommitSchedule(deps.nowMs);
-  while (!signal.aborted) {
+  while (!signal.aborted && deps.source.isLoading?.() !== true) {
     const blobs = await deps.source.blobsAfter(deps.writer.cursor.sequence, BLOBS_PER_LISTING);
     if (blobs.length === 0) return;
     // The libraries are loaded before the attempt is counted: a node that is killed meanwhile has not tried the blob.
@@ -142,10 +142,10 @@ const bucketTurn = ({ nowMs }: FollowDeps): string => `bucket ${Math.floor(nowMs
 /** The marker stored with a blob that is set aside. It decides when the blob is retried. */
 const retryMarker = (deps: FollowDeps, error: unknown): string =>
   // A missing or damaged file may be repaired, so it is retried like one in an unavailable bucket.
-  isBucketError(error) || isFileFault(error) ? bucketTurn(deps) : deps.program;
+  isOutage(error) || isFileFault(error) ? bucketTurn(deps) : deps.program;
 
-function isBucketError(error: unknown): error is StorageError {
-  return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "BUCKET_LOST");
+function isOutage(error: unknown): boolean {
+  return error instanceof StorageError && (error.code === "BUCKET_FAILED" || error.code === "SOURCE_UNAVAILABLE");
 }
 
 async function retry(deps: FollowDeps, blob: SourceBlob, signal: AbortSignal): Promise<void> {
@@ -207,7 +207,7 @@ async function indexWithRetries(deps: FollowDeps, work: Work, signal: AbortSigna
 
 /** Without a pause, a bucket outage would set aside all of its blobs almost at once. */
 async function pauseAfter(error: unknown, { pause }: FollowDeps): Promise<void> {
-  if (isBucketError(error) && error.code === "BUCKET_FAILED") await pause();
+  if (isOutage(error)) await pause();
 }
 
 function setAside(deps: FollowDeps, blob: SourceBlob, reason: string, marker = deps.program): void {

@@ -62,6 +62,8 @@ export type CaptureKey = Pick<SourceCapture, "urlkey" | "timestamp">;
 
 /** Created in the indexer's thread, by the module named in its options. */
 export interface IndexSource {
+  /** Whether many files are being read for their captures. Their texts wait until that has ended. */
+  readonly isLoading?: () => boolean;
   /** Blobs after a sequence number, ascending. */
   readonly blobsAfter: (sequence: number, limit: number) => Promise<readonly SourceBlob[]>;
   /**

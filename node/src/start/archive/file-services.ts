@@ -40,6 +40,7 @@ export function storedFiles({ index, blobs, ingest, integrity, volume }: FileEng
     damaged: integrity.damaged,
     all: (signal) => catalogFilesOf(index, signal),
     isLocal: async (hash) => (await blobs.locations.stateOf(hash))?.location.isLocal === true,
+    sourceOf: async (hash) => (await blobs.locations.stateOf(hash))?.source,
     check: (hash, signal, isComplete) => unlessAborted(integrity.check(hash, isComplete), signal),
     onVerified: (listener) => integrity.onVerified(listener),
     listLocal: () => blobs.listLocal(),

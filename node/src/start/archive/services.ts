@@ -101,6 +101,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       signer: engines.signer,
     }),
     stored,
+    inPlace: engines.blobs.locations.inPlace,
     offloads: offloadService(engines),
     journal: sharedJournal({ ...engines, edited: (edits) => engines.edits.updateCaches(edits) }),
     edits: engines.edits,

@@ -352,7 +352,7 @@ export const PROBLEMS = {
     title: "Part of the node's storage is unavailable",
     advice:
       "`detail` gives the cause: volume read-only or failing, index damaged, locked or slow, a stored file " +
-      "missing or damaged, no free file handle. Other data can still be read.",
+      "missing, damaged or at an unreachable source, no free file handle. Other data can still be read.",
     retryable: true,
   },
   "bucket-unavailable": {

@@ -155,13 +155,15 @@ export class CopyKeeping {
       intake: {
         ...intake,
         take: async (file, options) => this.#own(options.collection, await intake.take(file, options)),
+        takeInPlace: async (file, options, signal) =>
+          this.#own(options.collection, await intake.takeInPlace(file, options, signal)),
         ingestWacz: async (file, options, signal) =>
           this.#own(options.collection, await intake.ingestWacz(file, options, signal)),
       },
     };
   }
 
-  async #own<R extends UploadReceipt | WaczReceipt>(collection: string, receipt: R): Promise<R> {
+  async #own<R extends UploadReceipt | Pick<WaczReceipt, "files">>(collection: string, receipt: R): Promise<R> {
     const { store } = this.#parts;
     const files: readonly UploadReceipt[] = "files" in receipt ? receipt.files : [receipt];
     // Only files that already existed can be known to policies.

@@ -6,6 +6,8 @@ export interface SourceErrorDetails {
   readonly BAD_LIST: { readonly url: string; readonly reason: string };
   readonly NOT_FOR_HOST: { readonly host: string };
   readonly NOT_ALLOWED: { readonly reason: string };
+  readonly NO_RANGES: { readonly url: string; readonly reason: string };
+  readonly UNREACHABLE: { readonly location: string; readonly reason: string };
   readonly QUERY_MISSING: { readonly url: string };
   readonly TOO_MANY_REDIRECTS: { readonly url: string };
 }
@@ -17,6 +19,8 @@ const MESSAGES: { readonly [C in SourceErrorCode]: (details: SourceErrorDetails[
     `${url} did not return a file list (${reason}): check that it is the service's webdata endpoint`,
   NOT_FOR_HOST: ({ host }) => `the credentials are not for ${host}: set their key "host" to that host name`,
   NOT_ALLOWED: ({ reason }) => `not allowed for sources that are created in the browser: ${reason}`,
+  NO_RANGES: ({ url, reason }) => `${url} cannot be read in place, because ${reason}: use a source without inPlace`,
+  UNREACHABLE: ({ location, reason }) => `${location} cannot be read (${reason}): check that it is mounted or online`,
   QUERY_MISSING: ({ url }) =>
     `the saved query of ${url} is not available: edit the source, and enter the whole URL again`,
   TOO_MANY_REDIRECTS: ({ url }) => `${url} redirects too often: use the final URL of the file`,

@@ -1,6 +1,7 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
+import type { Readable } from "node:stream";
 import { getDomain } from "tldts";
-import type { HeaderField } from "../../archive/warc/record.ts";
+import type { HeaderField } from "../warc/record.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import {
   asciiLocation,
@@ -10,10 +11,15 @@ import {
   type WebResponse,
 } from "../../platform/outgoing/web-client.ts";
 import { SourceError } from "./errors.ts";
-import type { OpenedFile } from "./source-file.ts";
 
 const MAX_REDIRECTS = 5;
 const RANGE_NOT_SATISFIABLE = 416;
+
+export interface OpenedFile {
+  readonly stream: Readable;
+  /** Offset of the first byte: 0 if the source has no range support or the content has changed. */
+  readonly from: number;
+}
 
 export interface Downloaded {
   /** Names in their original case. */

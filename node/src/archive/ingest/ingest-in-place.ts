@@ -1,0 +1,54 @@
+/** Ingests a file of a source that stays where it is: an archive file, or a WACZ file with uncompressed entries. */
+import { sampleOf } from "../locations/in-place/folder-reader.ts";
+import type { InPlaceFiles } from "../locations/in-place/in-place-files.ts";
+import { type Place, type SiteFile, wholeOf } from "../locations/in-place/place.ts";
+import { isZip } from "../warc/foreign-file.ts";
+import { IngestError } from "./errors.ts";
+import type { ReadProgress } from "./hashing-source.ts";
+import type { IngestReceipt, IngestRequest, IngestService } from "./ingest-service.ts";
+import { type IngestWaczDeps, ingestPackage, type Package, type Unpacked } from "./ingest-wacz.ts";
+import { openWacz, type PackedFile } from "./wacz-file.ts";
+
+export interface InPlaceRequest extends Pick<IngestRequest, "collection" | "filename" | "origin"> {
+  /** Counts the bytes that were read, and cancels the reading. */
+  readonly progress: ReadProgress;
+  /** The archive file that had this name before. If the file begins with it, the file takes its place. */
+  readonly former?: { readonly hash: string; readonly size: number } | undefined;
+}
+
+export type InPlaceReceipt = (IngestReceipt & { readonly sample: string | undefined }) | Unpacked;
+
+export interface InPlaceDeps extends Pick<IngestWaczDeps, "ingest">, Pick<IngestService, "link"> {
+  readonly files: Pick<InPlaceFiles, "open">;
+}
+
+const MAGIC_BYTES = 4;
+
+/** @throws {IngestError} as for an upload; {StorageError}, such as `SOURCE_UNAVAILABLE` */
+export async function ingestInPlace(
+  deps: InPlaceDeps,
+  file: SiteFile,
+  { progress, former, ...named }: InPlaceRequest,
+  signal: AbortSignal,
+): Promise<InPlaceReceipt> {
+  const place = wholeOf(file);
+  const request = { ...named, sizeBytes: undefined, sha256: undefined, again: false };
+  await using source = await deps.files.open(place);
+  if (isZip(await source.read(0, MAGIC_BYTES)))
+    return await ingestPackage(deps, packageAt(deps, place, progress), request, signal);
+  const receipt = await deps.link({ place, progress, former }, request);
+  return { ...receipt, sample: await sampleOf(source) };
+}
+
+function packageAt(deps: InPlaceDeps, place: Place, progress: ReadProgress): Package {
+  const placeOf = async ({ storedAt, sizeBytes, filename }: PackedFile): Promise<Place> => {
+    const offset = await storedAt();
+    if (offset === undefined) throw new IngestError("COMPRESSED_IN_WACZ", { filename });
+    return { file: place.file, offset: place.offset + offset, size: sizeBytes };
+  };
+  return {
+    open: async () => openWacz(await deps.files.open(place)),
+    take: async (file, request) => deps.link({ place: await placeOf(file), progress }, request),
+    withInner: async (file, _request, work) => work(packageAt(deps, await placeOf(file), progress)),
+  };
+}

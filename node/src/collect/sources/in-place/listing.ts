@@ -1,0 +1,27 @@
+/** What a listing of a source yields, to be compared with what is known about it. */
+import type { SkippedEntry } from "../source-file.ts";
+
+export interface ListedFile {
+  /** Empty for the top folder, for objects and for URLs. */
+  readonly folder: string;
+  readonly name: string;
+  readonly size: number;
+  readonly version: string;
+  /** Stays the same when the file is renamed, and no other content has it. `null`: only reading the file tells. */
+  readonly identity: string | null;
+  readonly isGrowing: boolean;
+}
+
+/** A folder without new, renamed or removed files. They were not looked at. */
+interface UnchangedFolder {
+  readonly unchanged: string;
+  readonly hasFiles: boolean;
+}
+
+/** An empty folder that may be a mount point. */
+interface EmptyFolder {
+  readonly empty: string;
+}
+
+/** Files in or below a skipped entry do not count as missing, unless its server says that it is gone. */
+export type Listed = ListedFile | UnchangedFolder | EmptyFolder | (SkippedEntry & { readonly isGone?: boolean });

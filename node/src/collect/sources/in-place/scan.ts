@@ -1,0 +1,67 @@
+/** Lists the location of a source, and records in the database what has to be read and what is gone. */
+import { SourceError } from "../../../archive/locations/errors.ts";
+import type { Site } from "../../../archive/locations/in-place/place.ts";
+import { openPlaces, type PlacesDatabase } from "../../../archive/locations/in-place/schema.ts";
+import { inTransaction } from "../../../archive/storage/database.ts";
+import { Comparison, type Differences } from "./comparison.ts";
+import { type FolderNote, listFolder } from "./list-folder.ts";
+
+export interface ScanInput {
+  /** The path of the database. */
+  readonly file: string;
+  /** The id of the source in it. */
+  readonly source: number;
+  readonly site: Site;
+  readonly collection: string;
+  /** See `FolderListing`. */
+  readonly isThorough: boolean;
+}
+
+export type ScanCalls = { readonly scan: (input: ScanInput) => Promise<Differences> };
+
+/** @throws {SourceError} {BucketError} {PeerError} if the location cannot be read; errors of the database */
+export async function scan(input: ScanInput): Promise<Differences> {
+  const { from, allowance } = input.site;
+  using database = openPlaces(input.file);
+  followCollection(database, input);
+  const comparison = new Comparison(database, input.source);
+  if ("folder" in from) return scanFolder(database, comparison, from.folder, input);
+  const { listRemote } = await import("./list-remote.ts");
+  for await (const listed of listRemote(from, allowance)) comparison.add(listed);
+  return comparison.finish("urls" in from ? "the list of URLs" : `the bucket ${from.bucket}`);
+}
+
+/** Those who choose another collection expect the files there. */
+function followCollection(database: PlacesDatabase, { source, collection }: ScanInput): void {
+  if (database.prepare("SELECT collection FROM sources WHERE id = ?").get(source)?.["collection"] === collection) return;
+  inTransaction(database, () => {
+    database.prepare("UPDATE sources SET collection = :collection WHERE id = :source").run({ source, collection });
+    database.prepare("UPDATE files SET state = 'pending' WHERE source = ? AND state != 'growing'").run(source);
+  });
+}
+
+function scanFolder(
+  database: PlacesDatabase,
+  comparison: Comparison,
+  root: string,
+  { source, site, isThorough }: ScanInput,
+): Differences {
+  const stored = database.prepare("SELECT folders FROM listings WHERE source = ?").get(source)?.["folders"] ?? "[]";
+  const before = new Map(JSON.parse(String(stored)) as [string, FolderNote][]);
+  const after = new Map<string, FolderNote>();
+  const isConfined = site.allowance !== undefined;
+  try {
+    for (const listed of listFolder({ root, isConfined, isThorough, nowMs: Date.now, before, after }))
+      comparison.add(listed);
+  } catch (error) {
+    const { syscall, code = "" } = error as NodeJS.ErrnoException;
+    if (syscall === undefined) throw error;
+    const reason = { ENOENT: "there is no such folder", EACCES: "permission denied" }[code] ?? code;
+    throw new SourceError("UNREACHABLE", { location: root, reason });
+  }
+  const differences = comparison.finish(root);
+  const folders = JSON.stringify([...after]);
+  if (folders !== stored)
+    database.prepare("INSERT OR REPLACE INTO listings VALUES (:source, :folders)").run({ source, folders });
+  return differences;
+}
