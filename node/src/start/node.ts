@@ -540,6 +540,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ownCollections: () => publishing.ownCollections,
       issued: async () => invitations.issued,
       mirrors: () => mirrors.service,
+      sources: () => sources.service,
       mirrorFiles: sync.mirrors.filesOf,
       progress: sync.list,
       stoppedPeers: () => sync.stopped.all(),

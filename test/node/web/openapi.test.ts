@@ -65,6 +65,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "POST /api/v1/invitations/accept",
     // No schema can describe a list of sites.
     "POST /api/v1/coverage",
+    // No schema can describe an allowed location.
+    "PUT /api/v1/sources/{source}",
     // A generated node id is not that of a trusted peer.
     "GET /api/v1/campaign-offers",
     "GET /api/v1/campaign-offers/{owner}/{campaign}/seeds",

@@ -41,6 +41,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
       ),
       all: async function* () {},
       isLocal: unexpected,
+      sourceOf: unexpected,
       check: unexpected,
       onVerified: () => {},
       listLocal: async function* () {},

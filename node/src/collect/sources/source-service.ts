@@ -1,6 +1,7 @@
 /** What the web pages know of running sources. */
 import type { InPlaceStatus } from "../../contract/in-place-status.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
+import type { SourceView } from "../../contract/source-view.ts";
 
 export interface SourceStatus {
   /** `waiting`: its collection does not exist. `incomplete`: some files cannot be read, or were stored in part. */
@@ -18,6 +19,9 @@ export interface SourceStatus {
 export interface SourceService {
   /** `undefined` for a source that has not started. */
   readonly statusOf: (name: string) => SourceStatus | undefined;
+  readonly views: () => readonly SourceView[];
+  /** Saves a source that a user entered, if it is valid and allowed. @throws {SettingsError} */
+  readonly accept: (source: SourceConfig, author: string) => Promise<void>;
   /** Starts a check, after the current one if there is one. */
   readonly checkNow: (name: string) => void;
   /** Saves a source of users. The queries of its URLs are stored apart from it, encrypted. @throws {SettingsError} */

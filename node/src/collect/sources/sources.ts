@@ -16,6 +16,13 @@ import { retiredNotes, retireSources } from "./in-place/retired-sources.ts";
 import { removeOtherParts } from "./part-files.ts";
 import { savedQueryIds, withSavedQueries } from "./saved-queries.ts";
 import type { SourceService } from "./source-service.ts";
+import { viewOf } from "./source-view.ts";
+import { SettingsError } from "../../archive/errors.ts";
+import { entryProblem } from "../../contract/settings/accept-entries.ts";
+import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
+
+/** Of users. Each has a task. */
+const MAX_SOURCES = 256;
 
 interface Parts extends SourcesParts {
   readonly settings: SourcesParts["settings"] & Pick<Settings, "of" | "save" | "remove">;
@@ -65,6 +72,9 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
       await secrets.keepOnly(new Set([...(settings.of("user", "sources")?.values() ?? [])].flatMap(savedQueryIds)));
     }
   };
+  const save: SourceService["save"] = (source, author) =>
+    change(async () => settings.save("sources", await withSavedQueries(source, secrets), author));
+  const statusOf: SourceService["statusOf"] = (name) => running.get(name)?.status;
   state.noteOnDemand(() => {
     const notes = [...running].flatMap(([name, { status }]) =>
       status.problems.length === 0 ? [] : [`source ${name}: ${status.problems.join("; ")}`],
@@ -89,23 +99,40 @@ export function createSources(parts: Parts): Component & { readonly service: Sou
       await followed?.stop();
     },
     service: {
-      statusOf: (name) => running.get(name)?.status,
+      statusOf,
       checkNow: (name) => running.get(name)?.checkNow(),
-      save: (source, author) =>
-        change(async () => settings.save("sources", await withSavedQueries(source, secrets), author)),
-      remove: (name, author) => change(() => settings.remove("sources", name, author)),
-      refusalOf: async ({ from, schedule, inPlace }) => {
-        const { checkAllowed } = await import("./allowed-locations.ts");
-        try {
-          checkAllowed(from, allowanceOf(settings.entries("allowInBrowser")), inPlace);
-        } catch (error) {
-          if (error instanceof SourceError) return error.message;
-          throw error;
-        }
-        return scheduleProblem(schedule);
+      views: () => settings.entries("sources").map((entry) => viewOf(entry, statusOf(entry.key))),
+      save,
+      accept: async (source, author) => {
+        const problem = entryProblem("sources", source) ?? (await generalProblem(source, settings));
+        if (problem !== undefined) throw new SettingsError("INVALID", { kind: "sources", ...problem });
+        await save(source, author);
       },
+      remove: (name, author) => change(() => settings.remove("sources", name, author)),
+      refusalOf: (source) => refusalOf(source, settings),
     },
   };
+}
+
+async function generalProblem(source: SourceConfig, settings: Parts["settings"]): Promise<FieldProblem | undefined> {
+  const collection = settings.get("collections", source.collection)?.value;
+  if (collection === undefined || collection.mirror !== undefined)
+    return { path: "", problem: `there is no collection "${source.collection}"` };
+  if (settings.get("sources", source.name) === undefined && settings.list("sources").length >= MAX_SOURCES)
+    return { path: "", problem: `at most ${MAX_SOURCES} are allowed` };
+  const problem = await refusalOf(source, settings);
+  return problem === undefined ? undefined : { path: "", problem };
+}
+
+async function refusalOf({ from, schedule, inPlace }: SourceConfig, settings: Parts["settings"]): Promise<string | undefined> {
+  const { checkAllowed } = await import("./allowed-locations.ts");
+  try {
+    checkAllowed(from, allowanceOf(settings.entries("allowInBrowser")), inPlace);
+  } catch (error) {
+    if (error instanceof SourceError) return error.message;
+    throw error;
+  }
+  return scheduleProblem(schedule);
 }
 
 /** If it does not, the next check of the source finds out whether the rest is enough, and reads the location again. */

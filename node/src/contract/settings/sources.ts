@@ -102,3 +102,13 @@ function locationProblem({ from, inPlace }: SourceConfig): FieldProblem | undefi
   if ("azure" in from) return urlProblem("/from/azure", from.azure);
   return "wasapi" in from ? urlProblem("/from/wasapi/0", from.wasapi) : undefined;
 }
+
+/** Without queries, which may be signatures. */
+export function locationText({ from }: SourceConfig): string {
+  if ("folder" in from) return from.folder;
+  const plain = (url: string) => url.replace(/[?#].*/s, "");
+  if ("urls" in from) return `${plain(from.urls[0] ?? "")}${from.urls.length > 1 ? ` (+${from.urls.length - 1})` : ""}`;
+  if ("wasapi" in from) return plain(from.wasapi);
+  const service = plain("s3" in from ? from.s3 : from.azure).replace(/\/$/, "");
+  return `${service}/${from.bucket}/${from.prefix ?? ""}`;
+}

@@ -36,6 +36,8 @@ export interface ServeOptions extends OfferedFederationOptions {
   readonly replayHost?: string | undefined;
   /** Seed URLs of a crawl, in addition to the crawls in the file. */
   readonly crawl?: readonly string[] | undefined;
+  /** Folders whose files are served in place, in addition to the sources in the file. */
+  readonly inPlace?: readonly string[] | undefined;
   /** Files with the URL of Redis and with its CA. */
   readonly redis?: string | undefined;
   readonly redisCa?: string | undefined;
@@ -145,12 +147,30 @@ function coordinationOf({ redis, redisCa }: ServeOptions): Pick<NodeConfig, "coo
   throw new StartError("BAD_USAGE", { reason: "--redis-ca: give the file with the URL too, by --redis" });
 }
 
+/** Adds the entries of the command line. @throws {StartError} `BAD_USAGE` */
+export function resolveEntries({ crawl = [], inPlace = [] }: ServeOptions, entries: WrittenEntries): WrittenEntries {
+  return withFolders(inPlace, withCrawl(crawl, entries));
+}
+
+/** Each source is named after its folder, so that their order does not matter. */
+function withFolders(folders: readonly string[], entries: WrittenEntries): WrittenEntries {
+  if (folders.length === 0) return entries;
+  const collection = entryKey("collections", entries.collections?.[0] ?? DEFAULT_COLLECTION);
+  const sources = [...new Set(folders.map((folder) => resolve(folder)))].map((folder) => {
+    const words = folder.toLowerCase().slice(-63).match(/[a-z0-9]+/g) ?? ["folder"];
+    return { name: words.join("-"), collection, inPlace: true, from: { folder } };
+  });
+  if (new Set(sources.map(({ name }) => name)).size < sources.length)
+    throw new StartError("BAD_USAGE", { reason: "--in-place: two folders have similar paths; use the configuration file" });
+  return { ...entries, sources: [...(entries.sources ?? []), ...sources] };
+}
+
 /**
  * Adds the crawl of the command line, which runs once and stays below the paths of its seeds.
  *
  * @throws {StartError} `BAD_USAGE`
  */
-export function resolveEntries({ crawl: seeds = [] }: ServeOptions, entries: WrittenEntries): WrittenEntries {
+function withCrawl(seeds: readonly string[], entries: WrittenEntries): WrittenEntries {
   if (seeds.length === 0) return entries;
   const { urls, skipped, credentials } = readUrlFields(seeds, AS_SEEDS);
   if (skipped[0] !== undefined)

@@ -51,6 +51,7 @@ import {
 import { MIRROR_COMMANDS, MIRROR_SCHEMAS, type MirrorContext, type MirrorResults } from "./mirror-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
+import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
 
 export interface Elsewhere {
   /** Other collections that still have what was withdrawn. Absent from a node of an earlier release. */
@@ -64,6 +65,7 @@ export interface CommandContext
     CopyContext,
     CoverageContext,
     QualityContext,
+    SourceContext,
     FederationContext,
     InvitationContext,
     MirrorContext {
@@ -150,6 +152,7 @@ export const COMMAND_SCHEMAS = {
   ...FEDERATION_SCHEMAS,
   ...INVITATION_SCHEMAS,
   ...MIRROR_SCHEMAS,
+  ...SOURCE_SCHEMAS,
   ...CAMPAIGN_SCHEMAS,
   withdraw: FileParams,
   "withdraw-page": PageParams,
@@ -182,6 +185,7 @@ export interface CommandResults
     CopyResults,
     CoverageResults,
     QualityResults,
+    SourceResults,
     FederationResults,
     InvitationResults,
     MirrorResults {
@@ -216,6 +220,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...FEDERATION_COMMANDS,
   ...INVITATION_COMMANDS,
   ...MIRROR_COMMANDS,
+  ...SOURCE_COMMANDS,
   ...CAMPAIGN_COMMANDS,
   withdraw: async (context, { collection, hash }, signal) => {
     const withdrawn = await context.withdraw(collection, hash, signal);
@@ -279,6 +284,9 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "mirror-offers",
   "mirror-list",
   "mirror-show",
+  "source-list",
+  "source-show",
+  "source-check",
   "policy-list",
   "policy-show",
   "relay-status",

@@ -13,6 +13,7 @@ export interface ControlErrorDetails {
   readonly BAD_COLLECTION_CHANGE: { readonly problem: string };
   readonly BAD_ADDRESS: { readonly problem: string };
   readonly TOKEN_UNKNOWN: { readonly id: string };
+  readonly SOURCE_UNKNOWN: { readonly name: string };
   readonly CRAWL_UNKNOWN: { readonly id: string };
   /** No backup destination is configured. */
   readonly NO_BACKUPS: object;
@@ -46,6 +47,7 @@ const MESSAGES: { readonly [C in ControlErrorCode]: (details: ControlErrorDetail
   BAD_COLLECTION_CHANGE: ({ problem }) => `nothing was changed: ${problem}`,
   BAD_ADDRESS: ({ problem }) => problem,
   TOKEN_UNKNOWN: ({ id }) => `there is no token ${id}; see archive-node token list`,
+  SOURCE_UNKNOWN: ({ name }) => `there is no source "${name}": see archive-node source list`,
   CRAWL_UNKNOWN: ({ id }) => `there is no crawl ${id}, or it ended long ago`,
   NO_BACKUPS: () =>
     "no backup destination is configured: set `backup` in the configuration, or spec.backup of the ArchiveNode",

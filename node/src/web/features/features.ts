@@ -45,6 +45,7 @@ import { restorePageRoutes } from "./restore/routes.ts";
 import { searchRoutes } from "./search/api.ts";
 import { resultsFilesRoutes } from "./search/download-routes.ts";
 import { resultsRoutes } from "./search/routes.ts";
+import { sourceApiRoutes } from "./sources/api.ts";
 import { sourcePageRoutes } from "./sources/routes.ts";
 import { statePageRoutes } from "./status/routes.ts";
 import { tagPageRoutes } from "./tags/routes.ts";
@@ -114,6 +115,7 @@ const APIS: readonly Routes[] = [
   campaignApiRoutes,
   coverageRoutes,
   invitationApiRoutes,
+  sourceApiRoutes,
   searchRoutes,
   cdxRoutes,
   waybackCdxRoutes,

@@ -15,6 +15,7 @@ import { PEER_COMMANDS } from "./peer-commands.ts";
 import { QUALITY_COMMANDS } from "./quality-commands.ts";
 import { RELAY_COMMANDS } from "./relay-commands.ts";
 import { SERVE_COMMANDS } from "./serve-commands.ts";
+import { SOURCE_COMMANDS } from "./source-commands.ts";
 import { TOKEN_COMMANDS } from "./token-commands.ts";
 
 export const COMMANDS = {
@@ -28,6 +29,7 @@ export const COMMANDS = {
   ...INVITATION_COMMANDS,
   ...PEER_COMMANDS,
   ...MIRROR_COMMANDS,
+  ...SOURCE_COMMANDS,
   ...COLLECTION_COMMANDS,
   ...COPY_COMMANDS,
   ...RELAY_COMMANDS,

@@ -34,6 +34,8 @@ export const SERVE_COMMANDS = {
       "--redis FILE":
         "File with the `rediss://` URL of a Redis server that stores used signatures and cached search results.",
       "--redis-ca FILE": "CA certificates of that Redis server (PEM), if its CA is not public.",
+      "--in-place DIR...":
+        "Serve the archive files in this folder from where they are, in the first collection. May be repeated.",
       "--crawl URL...": "Fetch this page and everything below its folder, once. May be repeated.",
     },
   },

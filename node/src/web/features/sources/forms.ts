@@ -48,14 +48,3 @@ export function valuesOf(source: SourceConfig, allowance: Allowance): TypedValue
   const root = allowance.folders?.find(isRoot) ?? from.folder;
   return { ...common, root, subfolder: from.folder.slice(root.length).replace(/^\//, "") };
 }
-
-/** Without queries, which may be signatures. */
-export function locationText(source: SourceConfig): string {
-  const { from } = source;
-  if ("folder" in from) return from.folder;
-  const plain = (url: string) => url.replace(/[?#].*/s, "");
-  if ("urls" in from) return `${plain(from.urls[0] ?? "")}${from.urls.length > 1 ? ` (+${from.urls.length - 1})` : ""}`;
-  if ("wasapi" in from) return plain(from.wasapi);
-  const service = plain((from as TypedValues)[typeOf(source)] ?? "").replace(/\/$/, "");
-  return `${service}/${from.bucket}/${from.prefix ?? ""}`;
-}

@@ -2,7 +2,7 @@
 import type { Entry } from "../../../archive/settings/settings.ts";
 import type { SourceStatus } from "../../../collect/sources/source-service.ts";
 import type { Allowance } from "../../../contract/settings/allowances.ts";
-import type { SourceConfig } from "../../../contract/settings/sources.ts";
+import { locationText, type SourceConfig } from "../../../contract/settings/sources.ts";
 import { formTokenField, urlText } from "../../ui/elements.ts";
 import {
   ENTRY_TEXTS,
@@ -20,7 +20,7 @@ import { type Catalog, inEnglish, type Language } from "../../ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../ui/layout.ts";
 import type { TypedValues } from "../../ui/typed-values.ts";
 import { inputField, linesField, selectField } from "../crawls/forms.ts";
-import { locationText, SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
+import { SOURCE_TYPES, type SourceType, typeOf } from "./forms.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 

@@ -3,16 +3,15 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { authorOf } from "../../../archive/caller.ts";
-import { entryProblem } from "../../../contract/settings/accept-entries.ts";
 import { allowanceOf } from "../../../contract/settings/allowances.ts";
-import type { SourceConfig } from "../../../contract/settings/sources.ts";
+import { locationText, type SourceConfig } from "../../../contract/settings/sources.ts";
 import { ADMINISTRATION } from "../../requests/declarations.ts";
-import { checkNewEntry, invalidField, knownEntry, refusalOf, TypedFields } from "../../requests/entry-forms.ts";
+import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../requests/entry-forms.ts";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { shownOwner } from "../../ui/entries.ts";
 import type { FeatureOptions } from "../options.ts";
-import { locationText, SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
+import { SOURCE_TYPES, sourceOf, typeOf, valuesOf } from "./forms.ts";
 import { type SourceForm, sourcePage, sourcesPage, TEXTS } from "./pages.ts";
 
 const Action = Type.Object({ key: Type.String(), do: Type.Enum(["check", "remove"]) });
@@ -36,14 +35,9 @@ export const sourcePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async
       subject: `${source.name}: ${locationText(source)}`,
     });
   const save = async (source: SourceConfig, isNew: boolean, author: string): Promise<void> => {
-    const found = entryProblem("sources", source);
-    if (found !== undefined) throw invalidField("sources", found.path, found.problem);
-    const hasCollection = collections().includes(source.collection);
-    const refusal = hasCollection ? await sources.refusalOf(source) : `there is no collection "${source.collection}"`;
-    if (refusal !== undefined) throw invalidField("sources", "", refusal);
     if (isNew) checkNewEntry(settings, "sources", source.name);
     else knownEntry(settings, "sources", source.name);
-    await sources.save(source, author);
+    await sources.accept(source, author);
     await record(author, "save-source", source);
   };
 

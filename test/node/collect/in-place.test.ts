@@ -1,0 +1,172 @@
+/** A node serves the files of a folder from where they are, whatever happens to them there. */
+import { appendFile, chmod, copyFile, mkdir, readdir, rename, rm, symlink, utimes, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
+import { tempDir } from "../../testkit/temp-dir.ts";
+import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { waczFile } from "../../testkit/wacz-builder.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { arcHeader, arcRecord, gzipEach, httpResponse, pageRecord } from "../../testkit/warc-builder.ts";
+
+const SOON = { deadlineMs: 60_000 };
+const LONG_AGO = new Date("2020-01-01T00:00:00Z");
+const urlOf = (name: string) => `https://${name}.example/`;
+const plain = (name: string, text = name) => pageRecord(urlOf(name), `<html><p>${text}</p></html>`);
+const warc = (name: string) => gzipEach([plain(name)]);
+
+const cleanUp = new AsyncDisposableStack();
+let root: string;
+let node: InPlaceNode;
+
+beforeAll(async () => {
+  root = cleanUp.use(await tempDir("in-place")).path;
+  node = cleanUp.use(await inPlaceNode({ allowInBrowser: { folders: [root] } }));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+/** Writes files that count as complete, by their paths below the root. */
+async function put(files: Readonly<Record<string, Uint8Array | string>>): Promise<void> {
+  for (const [path, content] of Object.entries(files)) {
+    await mkdir(dirname(at(path)), { recursive: true });
+    await writeFile(at(path), content);
+    await utimes(at(path), LONG_AGO, LONG_AGO);
+  }
+}
+const at = (path: string) => join(root, path);
+const add = (name: string) => node.add(name, { folder: at(name) });
+const statusOf = async (name: string) => (await node.replay(urlOf(name))).status;
+
+test("WARC, ARC and WACZ files are replayed, searched and downloaded from a read-only folder", async () => {
+  const sample = sampleFile({ name: "kinds", pages: 3 });
+  const packed = plain("packed");
+  await put({
+    "kinds/2020/sample.warc.gz": sample.bytes,
+    "kinds/plain.warc": plain("plain"),
+    "kinds/old.arc": Buffer.concat([arcHeader(), arcRecord(urlOf("arc"), httpResponse({ body: "arc" }))]),
+    "kinds/crawl.wacz": await waczFile({ "archive/a.warc": packed, "archive/b.warc.gz": warc("second") }),
+    "kinds/outer.wacz": await waczFile({ "inner.wacz": await waczFile({ "archive/c.warc.gz": warc("nested") }) }),
+    "kinds/broken.warc.gz": "no archive",
+  });
+  await chmod(at("kinds"), 0o555);
+  cleanUp.defer(() => chmod(at("kinds"), 0o755));
+  const { inPlace, problems } = await add("kinds");
+  expect(inPlace).toMatchObject({ files: 5, pendingFiles: 0, missingFiles: 0 });
+  expect(problems).toEqual([expect.stringMatching(/^problems with broken.warc.gz \(not stored: no WARC/)]);
+  for (const name of ["plain", "arc", "packed", "second", "nested"])
+    expect((await node.replay(urlOf(name))).text).toContain(name);
+  await node.archive.searchable(sample.sha256);
+  expect(await node.archive.search(sample.word)).toHaveLength(3);
+  expect((await node.archive.content(sha256Of(plain("plain")))).text).toBe(plain("plain").toString());
+  expect((await node.archive.content(sha256Of(packed), "default", { range: "bytes=5-" })).text).toBe(packed.toString("utf8", 5));
+  expect(await node.ownFiles()).toEqual([]);
+
+  expect((await node.archive.withdraw(sample.sha256)).status).toBe(200);
+  expect((await node.check("kinds")).inPlace?.files).toBe(4);
+  expect(await node.archive.cdx(sample.urls[0] ?? "")).toEqual([]);
+  expect(await readdir(at("kinds/2020"))).toEqual(["sample.warc.gz"]);
+});
+
+test("moved and renamed files are recognised, and a reader who misses one starts the search", async () => {
+  await put({ "moves/a/renamed.warc.gz": warc("renamed"), "moves/b/copied.warc": plain("copied") });
+  await add("moves");
+  const hashes = await node.archive.hashes();
+  await rename(at("moves/a/renamed.warc.gz"), at("moves/other.warc.gz"));
+  await copyFile(at("moves/b/copied.warc"), at("moves/copy.warc"));
+  await utimes(at("moves/copy.warc"), LONG_AGO, LONG_AGO);
+  await rm(at("moves/b"), { recursive: true });
+  await waitUntil("both", async () => (await statusOf("renamed")) === 200 && (await statusOf("copied")) === 200, SOON);
+  expect(await node.check("moves")).toMatchObject({ state: "current", inPlace: { files: 2, missingFiles: 0 } });
+  expect(await node.archive.hashes()).toEqual(hashes);
+  expect(node.log()).not.toContain("a stored file is missing or damaged");
+});
+
+test("an unreachable folder and an empty mount point lose nothing", async () => {
+  await put({ "mounts/top.warc.gz": warc("top"), "mounts/disk/below.warc.gz": warc("below") });
+  await add("mounts");
+  await rename(at("mounts/disk"), at("unmounted"));
+  await mkdir(at("mounts/disk"));
+  await node.check("mounts");
+  expect((await node.check("mounts")).inPlace).toMatchObject({ missingFiles: 0, unreachable: expect.stringContaining("disk") });
+  expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 503]);
+  await rename(at("unmounted"), at("mounts/disk"));
+  expect((await node.check("mounts")).state).toBe("current");
+
+  await rename(at("mounts"), at("unmounted"));
+  expect(await node.check("mounts")).toMatchObject({ state: "failed", inPlace: { files: 2, unreachable: expect.any(String) } });
+  await mkdir(at("mounts"));
+  expect((await node.check("mounts")).inPlace).toMatchObject({ files: 2, unreachable: expect.stringContaining("no archive files") });
+  expect(await statusOf("top")).toBe(503);
+  await rename(at("unmounted"), at("mounts"));
+  expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 200]);
+  expect((await node.check("mounts")).inPlace?.unreachable).toBeUndefined();
+  expect(node.log()).not.toContain("a stored file is missing or damaged");
+});
+
+test("a growing file waits, then replaces its former self, and does not undo a withdrawal", async () => {
+  const grow = async (name: string) => {
+    await appendFile(at("growing/crawl.warc.gz"), warc(name));
+    expect((await node.check("growing")).inPlace).toMatchObject({ growingFiles: 1, changedFiles: 0, missingFiles: 0 });
+    expect(await statusOf(name)).toBe(404);
+    await utimes(at("growing/crawl.warc.gz"), LONG_AGO, LONG_AGO);
+    return node.check("growing");
+  };
+  await put({ "growing/crawl.warc.gz": warc("one") });
+  await add("growing");
+  expect(await grow("two")).toMatchObject({ state: "current", inPlace: { files: 1, growingFiles: 0 } });
+  expect(await node.archive.cdx(urlOf("one"))).toHaveLength(1);
+  expect([await statusOf("one"), await statusOf("two")]).toEqual([200, 200]);
+
+  await node.archive.withdraw(sha256Of(Buffer.concat([warc("one"), warc("two")])));
+  for (const name of ["three", "four"]) {
+    expect((await grow(name)).inPlace?.files).toBe(0);
+    expect(await node.archive.cdx(urlOf("one"))).toEqual([]);
+  }
+});
+
+test("a change of permissions does not interrupt a compressed file, and a link cannot leave the folder", async () => {
+  await put({ "modes/a.warc.gz": warc("mode"), "modes/b.warc.gz": warc("linked") });
+  await add("modes");
+  await chmod(at("modes/a.warc.gz"), 0o444);
+  expect(await statusOf("mode")).toBe(200);
+  await rename(at("modes/b.warc.gz"), at("outside.warc.gz"));
+  await symlink(at("outside.warc.gz"), at("modes/b.warc.gz"));
+  expect(await statusOf("linked")).toBe(503);
+});
+
+test("removing a source ends the reading, and adding it again serves its files at once", async () => {
+  await put({ "removed/a.warc.gz": warc("removed") });
+  await add("removed");
+  expect((await node.command("source", "remove", "removed")).exitCode).toBe(0);
+  expect(await statusOf("removed")).toBe(503);
+  expect(await node.message()).toContain("source removed was removed, so its 1 files are not served");
+  expect(await readdir(at("removed"))).toEqual(["a.warc.gz"]);
+  const added = await node.command("source", "add", "removed", "--folder", at("removed"), "--in-place", "--wait");
+  expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/in place: +1 files/) });
+  expect(await statusOf("removed")).toBe(200);
+  expect((await node.command("source", "list")).stdout).toMatch(/removed +default +current +yes +1/);
+  const refused = await node.command("source", "add", "other", "--folder", dirname(root), "--in-place");
+  expect(refused.stderr).toContain("allowInBrowser.folders");
+});
+
+test("changed and missing files are reported and never served as something else", async () => {
+  const before = plain("changed", "original");
+  await put({ "losses/changed.warc": before, "losses/in/missing.warc.gz": warc("missing") });
+  await add("losses");
+  // The same size and modification time.
+  await put({ "losses/changed.warc": plain("altered", "imposter") });
+  expect(await statusOf("changed")).toBe(503);
+  expect((await node.archive.content(sha256Of(before))).status).toBe(503);
+  await rm(at("losses/in/missing.warc.gz"));
+  const { inPlace, problems } = await node.check("losses");
+  expect(inPlace).toMatchObject({ files: 1, changedFiles: 1, missingFiles: 1 });
+  expect(problems).toEqual(["missing: in/missing.warc.gz", "changed: changed.warc"]);
+  expect(await node.archive.state(sha256Of(before))).toBe("failed");
+  expect([await statusOf("changed"), await statusOf("altered")]).toEqual([503, 200]);
+
+  await put({ "losses/found.warc.gz": warc("missing") });
+  await node.archive.withdraw(sha256Of(before));
+  expect(await node.check("losses")).toMatchObject({ state: "current", inPlace: { files: 2 } });
+  expect(await statusOf("missing")).toBe(200);
+  expect(await node.archive.state(sha256Of(warc("missing")))).not.toBe("failed");
+});
