@@ -58,10 +58,12 @@ test("WARC, ARC and WACZ files are replayed, searched and downloaded from a read
   await node.archive.searchable(sample.sha256);
   expect(await node.archive.search(sample.word)).toHaveLength(3);
   expect((await node.archive.content(sha256Of(plain("plain")))).text).toBe(plain("plain").toString());
-  expect((await node.archive.content(sha256Of(packed), "default", { range: "bytes=5-" })).text).toBe(packed.toString("utf8", 5));
+  expect((await node.archive.content(sha256Of(packed), "default", { range: "bytes=5-" })).text).toBe(
+    packed.toString("utf8", 5),
+  );
   expect(await node.ownFiles()).toEqual([]);
 
-  expect((await node.archive.withdraw(sample.sha256)).status).toBe(200);
+  expect((await node.archive.withdraw(sample.sha256)).status).toBe(204);
   expect((await node.check("kinds")).inPlace?.files).toBe(4);
   expect(await node.archive.cdx(sample.urls[0] ?? "")).toEqual([]);
   expect(await readdir(at("kinds/2020"))).toEqual(["sample.warc.gz"]);
@@ -87,15 +89,24 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
   await rename(at("mounts/disk"), at("unmounted"));
   await mkdir(at("mounts/disk"));
   await node.check("mounts");
-  expect((await node.check("mounts")).inPlace).toMatchObject({ missingFiles: 0, unreachable: expect.stringContaining("disk") });
+  expect((await node.check("mounts")).inPlace).toMatchObject({
+    missingFiles: 0,
+    unreachable: expect.stringContaining("disk"),
+  });
   expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 503]);
   await rename(at("unmounted"), at("mounts/disk"));
   expect((await node.check("mounts")).state).toBe("current");
 
   await rename(at("mounts"), at("unmounted"));
-  expect(await node.check("mounts")).toMatchObject({ state: "failed", inPlace: { files: 2, unreachable: expect.any(String) } });
+  expect(await node.check("mounts")).toMatchObject({
+    state: "failed",
+    inPlace: { files: 2, unreachable: expect.any(String) },
+  });
   await mkdir(at("mounts"));
-  expect((await node.check("mounts")).inPlace).toMatchObject({ files: 2, unreachable: expect.stringContaining("no archive files") });
+  expect((await node.check("mounts")).inPlace).toMatchObject({
+    files: 2,
+    unreachable: expect.stringContaining("no archive files"),
+  });
   expect(await statusOf("top")).toBe(503);
   await rename(at("unmounted"), at("mounts"));
   expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 200]);

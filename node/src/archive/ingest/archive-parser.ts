@@ -133,7 +133,13 @@ export class ArchiveParser {
 }
 
 /** Errors that affect only a single stored file. */
-const LOST: ReadonlySet<StorageErrorCode> = new Set(["BLOB_MISSING", "BUCKET_LOST", "DISK_FAILED", "SOURCE_LOST", "SOURCE_UNAVAILABLE"]);
+const LOST: ReadonlySet<StorageErrorCode> = new Set([
+  "BLOB_MISSING",
+  "BUCKET_LOST",
+  "DISK_FAILED",
+  "SOURCE_LOST",
+  "SOURCE_UNAVAILABLE",
+]);
 
 /** The reason, if the error was caused by the file; otherwise `undefined`. */
 function reasonOf(error: unknown): string | undefined {

@@ -82,7 +82,9 @@ interface PlacedFile {
 /** A complete file that is not in the catalog yet. */
 interface Arrival extends Omit<ReceivedBlob, "path"> {
   /** Calls `work` with what the file holds, and the spool with its captures. */
-  readonly withCaptures: (work: (parsed: ParseOutcome, spool: string) => Promise<IngestReceipt>) => Promise<IngestReceipt>;
+  readonly withCaptures: (
+    work: (parsed: ParseOutcome, spool: string) => Promise<IngestReceipt>,
+  ) => Promise<IngestReceipt>;
 }
 
 export interface IngestService {
@@ -258,7 +260,8 @@ function onVolume(deps: IngestDeps, received: ReceivedBlob): Arrival {
   const { path, size, hash } = received;
   return {
     ...received,
-    withCaptures: (work) => withSpool(deps, async (spool) => work(await deps.parser.parse({ path, spool }, size), spool)),
+    withCaptures: (work) =>
+      withSpool(deps, async (spool) => work(await deps.parser.parse({ path, spool }, size), spool)),
     settle: async () => {
       await received.settle();
       deps.blobs.locations.inPlace.release(hash);
@@ -267,7 +270,12 @@ function onVolume(deps: IngestDeps, received: ReceivedBlob): Arrival {
   };
 }
 
-async function link(deps: IngestDeps, locks: Semaphore, file: PlacedFile, request: IngestRequest): Promise<IngestReceipt> {
+async function link(
+  deps: IngestDeps,
+  locks: Semaphore,
+  file: PlacedFile,
+  request: IngestRequest,
+): Promise<IngestReceipt> {
   const { parser, blobs, integrity } = deps;
   const { place } = file;
   const input = { place, progress: file.progress.memory };
@@ -316,7 +324,8 @@ async function outgrownBy(
   const file = { collection, hash };
   const isHeld = (await index.read("blob", file)) !== undefined;
   // A node that was killed after its own withdrawal has the whole already.
-  const hasWhole = async () => index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
+  const hasWhole = async () =>
+    index.read("blob", { collection, hash: await parser.hash({ place, progress: progress.memory }) });
   if (!isHeld && (await hasWhole()) === undefined) await checkWithdrawn(index, file);
   // Other collections may hold it.
   if ((await blobs.locations.stateOf(hash))?.source !== undefined) blobs.locations.inPlace.add(hash, start);

@@ -62,7 +62,10 @@ async function parse(source: ByteSource, spool: string): ReturnType<ParseCalls["
   return { reading: readingOf(report), captures: rows.rows, advice };
 }
 
-async function withHashing<T>({ place, progress }: PlaceInput, work: (source: HashingSource) => Promise<T>): Promise<T> {
+async function withHashing<T>(
+  { place, progress }: PlaceInput,
+  work: (source: HashingSource) => Promise<T>,
+): Promise<T> {
   await using opened = await files.inPlace.open(place);
   const interrupted = () =>
     new StorageError("SOURCE_UNAVAILABLE", { source: place.file.source, reason: "reading it was interrupted" });

@@ -1,7 +1,6 @@
 /** HTTP requests of sources. Redirects are followed, and credentials are sent only to permitted hosts. */
 import type { Readable } from "node:stream";
 import { getDomain } from "tldts";
-import type { HeaderField } from "../warc/record.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import {
   asciiLocation,
@@ -10,6 +9,7 @@ import {
   WebClient,
   type WebResponse,
 } from "../../platform/outgoing/web-client.ts";
+import type { HeaderField } from "../warc/record.ts";
 import { SourceError } from "./errors.ts";
 
 const MAX_REDIRECTS = 5;

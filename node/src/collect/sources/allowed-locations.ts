@@ -1,10 +1,10 @@
 /** Restricts the sources of users to what the configuration allows. */
 import { realpath } from "node:fs/promises";
+import { SourceError } from "../../archive/locations/errors.ts";
 import { type Allowance, allowsSite } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { siteOf } from "../../platform/outgoing/web-client.ts";
 import { checkCredentialsHost } from "./credentials.ts";
-import { SourceError } from "../../archive/locations/errors.ts";
 import { isInside } from "./folder-source.ts";
 
 type Location = SourceConfig["from"];

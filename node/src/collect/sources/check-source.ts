@@ -113,7 +113,12 @@ async function* newFiles(files: ReturnType<FileSource["list"]>, { imported, fail
 async function importFile(
   file: SourceFile,
   { name, collection }: SourceConfig,
-  { intake, imported, fetched, ...parts }: CheckParts & { readonly imported: ImportedFiles; readonly fetched: PartFiles },
+  {
+    intake,
+    imported,
+    fetched,
+    ...parts
+  }: CheckParts & { readonly imported: ImportedFiles; readonly fetched: PartFiles },
   signal: AbortSignal,
 ): Promise<void> {
   const { filename, sizeBytes, sha256 } = file;

@@ -38,7 +38,9 @@ export function folderSource(root: string, { nowMs, isConfined }: FolderOptions)
       filename: entry.name,
       sizeBytes: size,
       open: async (from) => ({
-        stream: isConfined ? (await openConfined(path)).createReadStream({ start: from }) : createReadStream(path, { start: from }),
+        stream: isConfined
+          ? (await openConfined(path)).createReadStream({ start: from })
+          : createReadStream(path, { start: from }),
         from,
       }),
     };

@@ -168,7 +168,9 @@ export class FollowedSource {
       this.#importedBefore = this.status.importedFiles;
       this.#findings = undefined;
     }
-    const skips = findings.skipped.map(({ skipped, reason }) => `${withoutSecrets(skipped)} (${withoutSecrets(reason)})`);
+    const skips = findings.skipped.map(
+      ({ skipped, reason }) => `${withoutSecrets(skipped)} (${withoutSecrets(reason)})`,
+    );
     const omitted = listText("skipped", skips);
     if (omitted !== undefined && omitted !== this.#loggedSkips) logger.warn({ source: name }, omitted);
     this.#loggedSkips = omitted;
@@ -178,7 +180,10 @@ export class FollowedSource {
     const problems = texts.filter((text) => text !== undefined);
     const state = problems.length === 0 ? "current" : "incomplete";
     this.#result = { state: failure === undefined ? state : "failed", checkedMs: Date.now(), problems };
-    metrics.polled(name, (failure ?? unreachable) === undefined && findings.skipped.every((one) => one.skipped === LOST_AND_FOUND));
+    metrics.polled(
+      name,
+      (failure ?? unreachable) === undefined && findings.skipped.every((one) => one.skipped === LOST_AND_FOUND),
+    );
     return failure;
   }
 

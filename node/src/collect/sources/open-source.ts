@@ -1,10 +1,11 @@
 /** Opens the location of a source for one check. */
+
+import { Downloads } from "../../archive/locations/download.ts";
 import { type Allowance, allowsSite } from "../../contract/settings/allowances.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { readUrlFields } from "../../platform/url-lists/url-list.ts";
 import { allowedRealPath, checkAllowed, checkAllowedHost } from "./allowed-locations.ts";
 import { bucketSource } from "./bucket-source.ts";
-import { Downloads } from "../../archive/locations/download.ts";
 import { folderSource } from "./folder-source.ts";
 import type { FileSource } from "./source-file.ts";
 import { urlSource } from "./url-source.ts";

@@ -3,9 +3,9 @@
  * reference instead, which is valid only for the same URL.
  */
 import { SettingsError } from "../../archive/errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
-import { SourceError } from "../../archive/locations/errors.ts";
 
 const REFERENCE = /^([^?]*)\?saved-query=([0-9a-f]{32})$/;
 const SERVICES = ["wasapi", "s3", "azure"];

@@ -1,8 +1,12 @@
 /** The component that imports archive files from the sources of the settings model. */
 import { once } from "node:events";
+import { SettingsError } from "../../archive/errors.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import { type FollowedEntries, followEntries } from "../../archive/settings/follow-entries.ts";
 import type { Entry, Settings } from "../../archive/settings/settings.ts";
+import { entryProblem } from "../../contract/settings/accept-entries.ts";
 import { type Allowance, allowanceOf } from "../../contract/settings/allowances.ts";
+import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 import type { SourceConfig } from "../../contract/settings/sources.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -10,16 +14,12 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { scheduleProblem } from "../../platform/scheduling/schedule.ts";
 import type { SavedSecrets } from "../sessions/saved-secrets.ts";
-import { SourceError } from "../../archive/locations/errors.ts";
 import type { FollowedSource, SourcesParts } from "./follow-source.ts";
 import { retiredNotes, retireSources } from "./in-place/retired-sources.ts";
 import { removeOtherParts } from "./part-files.ts";
 import { savedQueryIds, withSavedQueries } from "./saved-queries.ts";
 import type { SourceService } from "./source-service.ts";
 import { viewOf } from "./source-view.ts";
-import { SettingsError } from "../../archive/errors.ts";
-import { entryProblem } from "../../contract/settings/accept-entries.ts";
-import type { FieldProblem } from "../../contract/settings/entry-kind.ts";
 
 /** Of users. Each has a task. */
 const MAX_SOURCES = 256;
@@ -124,7 +124,10 @@ async function generalProblem(source: SourceConfig, settings: Parts["settings"])
   return problem === undefined ? undefined : { path: "", problem };
 }
 
-async function refusalOf({ from, schedule, inPlace }: SourceConfig, settings: Parts["settings"]): Promise<string | undefined> {
+async function refusalOf(
+  { from, schedule, inPlace }: SourceConfig,
+  settings: Parts["settings"],
+): Promise<string | undefined> {
   const { checkAllowed } = await import("./allowed-locations.ts");
   try {
     checkAllowed(from, allowanceOf(settings.entries("allowInBrowser")), inPlace);

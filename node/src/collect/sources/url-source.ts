@@ -1,11 +1,11 @@
 /** Archive files at URLs that a user specified. */
 import { basename } from "node:path";
+import type { Downloads } from "../../archive/locations/download.ts";
+import { SourceError } from "../../archive/locations/errors.ts";
 import { parseLength } from "../../archive/warc/headers.ts";
 import { fieldOf } from "../../contract/header-field.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { candidatesOf, type ListedUrl, SKIP_REASONS, type UrlList } from "../../platform/url-lists/url-list.ts";
-import type { Downloads } from "../../archive/locations/download.ts";
-import { SourceError } from "../../archive/locations/errors.ts";
 import type { FileSource } from "./source-file.ts";
 
 /** Statuses of servers that allow GET but not HEAD, as with URLs signed for one method. */

@@ -4,10 +4,10 @@
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { SourceConfig } from "../../contract/settings/sources.ts";
-import { checkCredentialsHost } from "./credentials.ts";
 import type { Downloads } from "../../archive/locations/download.ts";
 import { SourceError } from "../../archive/locations/errors.ts";
+import type { SourceConfig } from "../../contract/settings/sources.ts";
+import { checkCredentialsHost } from "./credentials.ts";
 import { type FileSource, isArchiveFile, type SourceFile } from "./source-file.ts";
 
 export type WasapiConfig = Extract<SourceConfig["from"], { readonly wasapi: string }>;

@@ -157,11 +157,16 @@ function withFolders(folders: readonly string[], entries: WrittenEntries): Writt
   if (folders.length === 0) return entries;
   const collection = entryKey("collections", entries.collections?.[0] ?? DEFAULT_COLLECTION);
   const sources = [...new Set(folders.map((folder) => resolve(folder)))].map((folder) => {
-    const words = folder.toLowerCase().slice(-63).match(/[a-z0-9]+/g) ?? ["folder"];
+    const words = folder
+      .toLowerCase()
+      .slice(-63)
+      .match(/[a-z0-9]+/g) ?? ["folder"];
     return { name: words.join("-"), collection, inPlace: true, from: { folder } };
   });
   if (new Set(sources.map(({ name }) => name)).size < sources.length)
-    throw new StartError("BAD_USAGE", { reason: "--in-place: two folders have similar paths; use the configuration file" });
+    throw new StartError("BAD_USAGE", {
+      reason: "--in-place: two folders have similar paths; use the configuration file",
+    });
   return { ...entries, sources: [...(entries.sources ?? []), ...sources] };
 }
 

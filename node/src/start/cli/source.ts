@@ -61,7 +61,8 @@ export async function sourceRemove({ data, name }: Input<"source remove">): Prom
   const dataDir = dataFolderOf(data);
   const { files = 0 } = (await commandOn(dataDir, "source-show", { name })).inPlace ?? {};
   await commandOn(dataDir, "source-remove", { name });
-  const note = files === 0 ? "" : `; its ${files} files stay where they are, and are not served until it is added again`;
+  const note =
+    files === 0 ? "" : `; its ${files} files stay where they are, and are not served until it is added again`;
   return printed(`source ${name} removed${note}\n`);
 }
 

@@ -51,7 +51,9 @@ export const SOURCE_COMMANDS: { readonly [C in keyof SourceResults]: Run<C> } = 
 };
 
 function known({ sources }: SourceContext, name: string): SourceView {
-  const found = sources().views().find((source) => source.name === name);
+  const found = sources()
+    .views()
+    .find((source) => source.name === name);
   if (found === undefined) throw new ControlError("SOURCE_UNKNOWN", { name });
   return found;
 }

@@ -48,7 +48,9 @@ export class InPlaceFiles implements AsyncDisposable {
 
   /** Whether a source is being read for its captures. A node that was killed stops counting after a while. */
   isLoading(nowMs: number): boolean {
-    return this.exists && prepared(this.database, "SELECT 1 FROM sources WHERE loading_until > ?").get(nowMs) !== undefined;
+    return (
+      this.exists && prepared(this.database, "SELECT 1 FROM sources WHERE loading_until > ?").get(nowMs) !== undefined
+    );
   }
 
   /** The listener gets the name of a source whenever this thread cannot read a stored file there. */
@@ -167,7 +169,8 @@ export class InPlaceFiles implements AsyncDisposable {
 
   #readerOf(source: string): Promise<SiteReader> {
     const row = prepared(this.database, "SELECT site, closed FROM sources WHERE name = ?").get(source);
-    if (row?.["closed"] !== null) throw new StorageError("SOURCE_UNAVAILABLE", { source, reason: "the source is not in use" });
+    if (row?.["closed"] !== null)
+      throw new StorageError("SOURCE_UNAVAILABLE", { source, reason: "the source is not in use" });
     const site = String(row["site"]);
     const known = this.#readers.get(source);
     if (known?.site === site) return known.reader;

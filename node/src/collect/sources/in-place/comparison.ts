@@ -109,9 +109,16 @@ export class Comparison {
     const present = `SELECT sum(files) AS files FROM totals WHERE source = ? AND kind NOT IN ('gone', 'missing', 'changed')`;
     if (prepared(this.#database, present).get(source)?.["files"] === this.#seen.size) return [];
     const next = prepared(this.#database, "SELECT min(folder) AS folder FROM files WHERE source = ? AND folder > ?");
-    const inFolder = prepared(this.#database, "SELECT id FROM files WHERE source = ? AND folder = ? AND absence IS NULL");
+    const inFolder = prepared(
+      this.#database,
+      "SELECT id FROM files WHERE source = ? AND folder = ? AND absence IS NULL",
+    );
     const unseen: number[] = [];
-    for (let folder: string | undefined = ""; folder !== undefined; folder = next.get(source, folder)?.["folder"]?.toString()) {
+    for (
+      let folder: string | undefined = "";
+      folder !== undefined;
+      folder = next.get(source, folder)?.["folder"]?.toString()
+    ) {
       if (this.#unchanged.has(folder)) continue;
       for (const { id } of inFolder.iterate(source, folder)) if (!this.#seen.has(Number(id))) unseen.push(Number(id));
     }
@@ -126,7 +133,8 @@ export class Comparison {
       if (taken.has(old) || taken.has(id)) return;
       taken.add(old).add(id);
       this.#run("DELETE FROM files WHERE id = :id", { id });
-      const move = "UPDATE files SET folder = :folder, name = :name, version = :version, absence = NULL WHERE id = :old";
+      const move =
+        "UPDATE files SET folder = :folder, name = :name, version = :version, absence = NULL WHERE id = :old";
       this.#run(move, { folder, name, version, old });
     });
   }

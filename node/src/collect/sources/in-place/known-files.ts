@@ -53,7 +53,15 @@ export class KnownFiles {
   get totals(): Totals {
     const rows = this.#statement("SELECT kind, files, bytes FROM totals WHERE source = ?").all(this.id);
     const counted = rows.map(({ kind, files, bytes }) => [kind, { files: Number(files), bytes: Number(bytes) }]);
-    const none = { growing: NONE, pending: NONE, indexed: NONE, omitted: NONE, gone: NONE, missing: NONE, changed: NONE };
+    const none = {
+      growing: NONE,
+      pending: NONE,
+      indexed: NONE,
+      omitted: NONE,
+      gone: NONE,
+      missing: NONE,
+      changed: NONE,
+    };
     return { ...none, ...Object.fromEntries(counted) };
   }
 
@@ -97,8 +105,12 @@ export class KnownFiles {
   }
 
   examples(kind: "missing" | "changed" | "growing"): Examples {
-    const from = kind === "growing" ? `${WAITING} AND absence IS NULL AND state = :kind` : `${ABSENT} AND absence = :kind`;
-    const rows = this.#statement(`SELECT ${PATH} AS path FROM ${from} LIMIT ${EXAMPLES}`).all({ source: this.id, kind });
+    const from =
+      kind === "growing" ? `${WAITING} AND absence IS NULL AND state = :kind` : `${ABSENT} AND absence = :kind`;
+    const rows = this.#statement(`SELECT ${PATH} AS path FROM ${from} LIMIT ${EXAMPLES}`).all({
+      source: this.id,
+      kind,
+    });
     return { names: rows.map(({ path }) => String(path)), count: this.totals[kind].files };
   }
 

@@ -100,7 +100,11 @@ function look(listing: FolderListing, folder: string, entry: Dirent, note: Folde
   }
 }
 
-function fileOf({ folder, name }: { readonly folder: string; readonly name: string }, stats: Stats, nowMs: number): Listed {
+function fileOf(
+  { folder, name }: { readonly folder: string; readonly name: string },
+  stats: Stats,
+  nowMs: number,
+): Listed {
   if (!stats.isFile()) return { skipped: below(folder, name), reason: "not a regular file" };
   const { size, ino, mtimeMs, birthtimeMs } = stats;
   return {

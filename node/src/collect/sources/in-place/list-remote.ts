@@ -39,7 +39,12 @@ async function* listUrls(written: readonly string[], allowance: Site["allowance"
 
 async function look(downloads: Downloads, url: string): Promise<Listed> {
   try {
-    const { size, version, ageMs } = await readUrlRange(downloads, url, { start: 0, end: 0 }, AbortSignal.timeout(URL_MS));
+    const { size, version, ageMs } = await readUrlRange(
+      downloads,
+      url,
+      { start: 0, end: 0 },
+      AbortSignal.timeout(URL_MS),
+    );
     return { folder: "", name: url, size, version, identity: null, isGrowing: Math.abs(ageMs) < SETTLED_MS };
   } catch (error) {
     const isGone = error instanceof SourceError && error.code === "REFUSED" && GONE.includes(error.details.status);

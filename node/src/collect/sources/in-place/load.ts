@@ -5,7 +5,7 @@ import { ReadProgress } from "../../../archive/ingest/hashing-source.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
 import type { Semaphore } from "../../../platform/limits/semaphore.ts";
-import { outcomeOf, type OutcomeParts } from "../file-outcome.ts";
+import { type OutcomeParts, outcomeOf } from "../file-outcome.ts";
 import type { SkippedEntry } from "../source-file.ts";
 import { nameOf } from "../url-source.ts";
 import type { KnownFiles, PendingFile, ReadFile } from "./known-files.ts";
@@ -116,7 +116,8 @@ export class Load implements Disposable {
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== "SOURCE_UNAVAILABLE") throw error;
       this.#failures += 1;
-      if (this.failed.length < MAX_LISTED_FAILURES) this.failed.push({ skipped: file.path, reason: error.details.reason });
+      if (this.failed.length < MAX_LISTED_FAILURES)
+        this.failed.push({ skipped: file.path, reason: error.details.reason });
     } finally {
       signal.removeEventListener("abort", cancel);
       this.#reading.delete(file);

@@ -14,7 +14,10 @@ export function retireSources(files: Files, reasonOf: (name: string, site: Site)
   for (const { name, site } of prepared(files.database, "SELECT name, site FROM sources WHERE closed IS NULL").all()) {
     const reason = reasonOf(String(name), JSON.parse(String(site)) as Site);
     if (reason === undefined) continue;
-    prepared(files.database, "UPDATE sources SET closed = :reason WHERE name = :name").run({ name: String(name), reason });
+    prepared(files.database, "UPDATE sources SET closed = :reason WHERE name = :name").run({
+      name: String(name),
+      reason,
+    });
   }
 }
 
@@ -25,5 +28,8 @@ export function retiredNotes(files: Files): readonly string[] {
     WHERE closed IS NOT NULL AND kind = 'indexed' AND files > 0`;
   return prepared(files.database, retired)
     .all()
-    .map(({ name, closed, files }) => `source ${name} ${closed}, so its ${files} files are not served: restore the source, or withdraw them`);
+    .map(
+      ({ name, closed, files }) =>
+        `source ${name} ${closed}, so its ${files} files are not served: restore the source, or withdraw them`,
+    );
 }

@@ -33,7 +33,8 @@ export async function scan(input: ScanInput): Promise<Differences> {
 
 /** Those who choose another collection expect the files there. */
 function followCollection(database: PlacesDatabase, { source, collection }: ScanInput): void {
-  if (database.prepare("SELECT collection FROM sources WHERE id = ?").get(source)?.["collection"] === collection) return;
+  if (database.prepare("SELECT collection FROM sources WHERE id = ?").get(source)?.["collection"] === collection)
+    return;
   inTransaction(database, () => {
     database.prepare("UPDATE sources SET collection = :collection WHERE id = :source").run({ source, collection });
     database.prepare("UPDATE files SET state = 'pending' WHERE source = ? AND state != 'growing'").run(source);

@@ -33,7 +33,11 @@ export const sourceApiRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async 
     return view;
   };
   const record = (author: string, action: "save-source" | "remove-source", source: SourceConfig) =>
-    changes.record(author, { action, collection: source.collection, subject: `${source.name}: ${locationText(source)}` });
+    changes.record(author, {
+      action,
+      collection: source.collection,
+      subject: `${source.name}: ${locationText(source)}`,
+    });
 
   const list = { 200: Type.Object({ sources: Type.Array(SourceViewSchema) }), ...ProblemReplies };
   app.get(PATH, { config, schema: { summary: "Sources with their status", security, response: list } }, async () => ({
