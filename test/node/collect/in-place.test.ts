@@ -91,7 +91,7 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
   await node.check("mounts");
   expect((await node.check("mounts")).inPlace).toMatchObject({
     missingFiles: 0,
-    unreachable: expect.stringContaining("disk"),
+    unreachable: expect.stringContaining("disk") as unknown,
   });
   expect([await statusOf("top"), await statusOf("below")]).toEqual([200, 503]);
   await rename(at("unmounted"), at("mounts/disk"));
@@ -100,12 +100,12 @@ test("an unreachable folder and an empty mount point lose nothing", async () => 
   await rename(at("mounts"), at("unmounted"));
   expect(await node.check("mounts")).toMatchObject({
     state: "failed",
-    inPlace: { files: 2, unreachable: expect.any(String) },
+    inPlace: { files: 2, unreachable: expect.any(String) as unknown },
   });
   await mkdir(at("mounts"));
   expect((await node.check("mounts")).inPlace).toMatchObject({
     files: 2,
-    unreachable: expect.stringContaining("no archive files"),
+    unreachable: expect.stringContaining("no archive files") as unknown,
   });
   expect(await statusOf("top")).toBe(503);
   await rename(at("unmounted"), at("mounts"));
@@ -153,7 +153,7 @@ test("removing a source ends the reading, and adding it again serves its files a
   expect(await node.message()).toContain("source removed was removed, so its 1 files are not served");
   expect(await readdir(at("removed"))).toEqual(["a.warc.gz"]);
   const added = await node.command("source", "add", "removed", "--folder", at("removed"), "--in-place", "--wait");
-  expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/in place: +1 files/) });
+  expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/in place: +1 files/) as unknown });
   expect(await statusOf("removed")).toBe(200);
   expect((await node.command("source", "list")).stdout).toMatch(/removed +default +current +yes +1/);
   const refused = await node.command("source", "add", "other", "--folder", dirname(root), "--in-place");
@@ -175,9 +175,26 @@ test("changed and missing files are reported and never served as something else"
   expect(await node.archive.state(sha256Of(before))).toBe("failed");
   expect([await statusOf("changed"), await statusOf("altered")]).toEqual([503, 200]);
 
+  // A lost file does not hide the same capture in another one.
+  await put({ "losses/compressed.warc.gz": gzipEach([before]) });
+  await node.check("losses");
+  expect((await node.replay(urlOf("changed"))).text).toContain("original");
+
   await put({ "losses/found.warc.gz": warc("missing") });
   await node.archive.withdraw(sha256Of(before));
-  expect(await node.check("losses")).toMatchObject({ state: "current", inPlace: { files: 2 } });
+  expect(await node.check("losses")).toMatchObject({ state: "current", inPlace: { files: 3 } });
   expect(await statusOf("missing")).toBe(200);
   expect(await node.archive.state(sha256Of(warc("missing")))).not.toBe("failed");
+});
+
+test("a rebuild while the folder is away is completed when it is back", async () => {
+  await node.restart(async () => {
+    await rename(at("moves"), at("away"));
+    await node.command("rebuild", "--config", node.configFile);
+  });
+  expect([await statusOf("top"), await statusOf("renamed")]).toEqual([200, 404]);
+  await rename(at("away"), at("moves"));
+  expect((await node.check("moves")).inPlace).toMatchObject({ files: 2, pendingFiles: 0 });
+  expect(await statusOf("renamed")).toBe(200);
+  expect(await node.archive.cdx(urlOf("one"))).toEqual([]);
 });

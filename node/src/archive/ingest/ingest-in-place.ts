@@ -1,5 +1,4 @@
 /** Ingests a file of a source that stays where it is: an archive file, or a WACZ file with uncompressed entries. */
-import { sampleOf } from "../locations/in-place/folder-reader.ts";
 import type { InPlaceFiles } from "../locations/in-place/in-place-files.ts";
 import { type Place, type SiteFile, wholeOf } from "../locations/in-place/place.ts";
 import { isZip } from "../warc/foreign-file.ts";
@@ -19,7 +18,7 @@ export interface InPlaceRequest extends Pick<IngestRequest, "collection" | "file
 export type InPlaceReceipt = (IngestReceipt & { readonly sample: string | undefined }) | Unpacked;
 
 export interface InPlaceDeps extends Pick<IngestWaczDeps, "ingest">, Pick<IngestService, "link"> {
-  readonly files: Pick<InPlaceFiles, "open">;
+  readonly files: Pick<InPlaceFiles, "open" | "sampleOf">;
 }
 
 const MAGIC_BYTES = 4;
@@ -33,11 +32,17 @@ export async function ingestInPlace(
 ): Promise<InPlaceReceipt> {
   const place = wholeOf(file);
   const request = { ...named, sizeBytes: undefined, sha256: undefined, again: false };
-  await using source = await deps.files.open(place);
-  if (isZip(await source.read(0, MAGIC_BYTES)))
-    return await ingestPackage(deps, packageAt(deps, place, progress), request, signal);
-  const receipt = await deps.link({ place, progress, former }, request);
-  return { ...receipt, sample: await sampleOf(source) };
+  if (await isPackage(deps, place, named.filename))
+    return ingestPackage(deps, packageAt(deps, place, progress), request, signal);
+  const sample = await deps.files.sampleOf(file);
+  return { ...(await deps.link({ place, progress, former }, request)), sample };
+}
+
+/** The usual names are trusted, which saves a request for each file. */
+async function isPackage({ files }: InPlaceDeps, place: Place, filename = ""): Promise<boolean> {
+  if (/\.w?arc(?:\.gz|\.zst)?$/i.test(filename)) return false;
+  await using source = await files.open(place);
+  return isZip(await source.read(0, MAGIC_BYTES));
 }
 
 function packageAt(deps: InPlaceDeps, place: Place, progress: ReadProgress): Package {

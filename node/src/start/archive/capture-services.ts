@@ -8,6 +8,7 @@ import { type AccessScope, isVisible } from "../../archive/catalog/access.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { FileIntegrity } from "../../archive/integrity/file-integrity.ts";
+import { preferringIntact } from "../../archive/integrity/intact-captures.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type {
   CaptureListService,
@@ -30,7 +31,7 @@ import { findResource } from "../../web/responses/find-requested-capture.ts";
 interface Parts {
   readonly index: CaptureIndex;
   readonly integrity: Pick<FileIntegrity, "open" | "suspect"> & {
-    readonly damaged: Pick<FileIntegrity["damaged"], "has">;
+    readonly damaged: Pick<FileIntegrity["damaged"], "has" | "size">;
   };
 }
 
@@ -205,7 +206,7 @@ function captureService({ integrity }: Parts, reading: (where: string | View) =>
         return named;
       };
       try {
-        const deps = { captures, scopeOf: () => scope, open };
+        const deps = { captures: preferringIntact(captures, integrity.damaged), scopeOf: () => scope, open };
         const capture = await nearestCapture(deps, scope.name, { url, timestamp, use }, signal);
         return capture && { ...capture, body: withErrors(capture.body, reported) };
       } catch (error) {

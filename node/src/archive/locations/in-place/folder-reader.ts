@@ -24,7 +24,7 @@ const contentPart = (version: string): string => version.slice(0, version.lastIn
  *
  * @returns `undefined` if the file is not compressed
  */
-export async function sampleOf(file: ByteSource): Promise<string | undefined> {
+async function sampleOf(file: ByteSource): Promise<string | undefined> {
   const start = await file.read(0, SAMPLE_BYTES);
   if (!isCompressed(start.subarray(0, 4))) return undefined;
   const end = await file.read(Math.max(0, file.size - SAMPLE_BYTES), SAMPLE_BYTES);
@@ -33,7 +33,7 @@ export async function sampleOf(file: ByteSource): Promise<string | undefined> {
 
 /** @param isConfined - see {@link openConfined} */
 export function folderReader(root: string, isConfined: boolean): SiteReader {
-  return {
+  const reader: SiteReader = {
     open: async (file) => {
       const path = join(root, file.path);
       // Opening a named pipe would block.
@@ -46,8 +46,13 @@ export function folderReader(root: string, isConfined: boolean): SiteReader {
         throw error;
       }
     },
+    sampleOf: async (file) => {
+      await using source = await reader.open(file);
+      return await sampleOf(source);
+    },
     [Symbol.asyncDispose]: async () => undefined,
   };
+  return reader;
 }
 
 /** @throws {SourceError} `NOT_ALLOWED` if a part of the path is a symbolic link */

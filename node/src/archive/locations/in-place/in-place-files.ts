@@ -6,7 +6,7 @@ import { StorageError } from "../../storage/errors.ts";
 import type { FileSource } from "../../warc/byte-source.ts";
 import type { FileLocation } from "../file-location.ts";
 import { folderReader } from "./folder-reader.ts";
-import { type Place, partOf, type Site, type SiteReader } from "./place.ts";
+import { type Place, partOf, type Site, type SiteFile, type SiteReader } from "./place.ts";
 import { openPlaces, PATH, type PlacesDatabase } from "./schema.ts";
 
 interface KnownPlace extends Place {
@@ -63,6 +63,11 @@ export class InPlaceFiles implements AsyncDisposable {
   async open(place: Place): Promise<FileSource> {
     const reader = await this.#readerOf(place.file.source);
     return partOf(await reader.open(place.file), place);
+  }
+
+  /** The value for `SiteFile.sample`. @throws as `open` */
+  async sampleOf(file: SiteFile): Promise<string | undefined> {
+    return (await this.#readerOf(file.source)).sampleOf?.(file);
   }
 
   /** Records that the bytes of this hash are at this place. */

@@ -22,7 +22,7 @@ export interface SiteFile {
   readonly size: number;
   /** Changes whenever the file is written or replaced. */
   readonly version: string;
-  /** See `sampleOf`. Absent until the file was read. */
+  /** See `folder-reader.ts`. Absent until the file was read. */
   readonly sample?: string | undefined;
 }
 
@@ -36,6 +36,8 @@ export interface Place {
 export interface SiteReader extends AsyncDisposable {
   /** It and its reads throw {StorageError} `SOURCE_UNAVAILABLE`, so that they never return bytes of another version. */
   readonly open: (file: SiteFile) => Promise<FileSource>;
+  /** Only of folders. @throws as `open` */
+  readonly sampleOf?: (file: SiteFile) => Promise<string | undefined>;
 }
 
 export const wholeOf = (file: SiteFile): Place => ({ file, offset: 0, size: file.size });

@@ -31,13 +31,16 @@ const ADD = `INSERT INTO files (source, folder, name, size, version, identity, s
 const MOVED = `SELECT new.id AS new, old.id AS old, new.folder, new.name, new.version FROM (${WAITING}) AS new
   CROSS JOIN files AS old ON old.source = :source AND old.identity = new.identity AND old.absence IS NOT NULL
   WHERE old.size = new.size AND (old.folder != new.folder OR old.name != new.name) AND new.hash IS NULL`;
-/** Absent files that nothing is served from, or whose content is elsewhere too. */
+/** Whether something is served from an absent file, and from nowhere else. */
 const HAS_OWN_CONTENT = `EXISTS (SELECT 1 FROM places AS own WHERE own.file = files.id AND NOT EXISTS (
   SELECT 1 FROM places AS other JOIN files AS holder ON holder.id = other.file JOIN sources ON sources.id = holder.source
   WHERE other.hash = own.hash AND holder.absence IS NULL AND closed IS NULL))`;
+const SERVED = `SELECT 1 FROM files WHERE source = ? AND coalesce(absence, 'gone') = 'gone'
+  AND EXISTS (SELECT 1 FROM places WHERE file = files.id)`;
 const SAME_NAME = `SELECT 1 FROM files AS new
   WHERE new.source = :source AND new.folder = files.folder AND new.name = files.name AND new.absence IS NULL`;
 const ABSENT = `SELECT id, ${PATH} AS path, absence, ${HAS_OWN_CONTENT} AS isNeeded, EXISTS (${SAME_NAME}) AS isReplaced,
+    hash IS NULL AND state IN ('growing', 'pending') AS isUnread,
     EXISTS (${SAME_NAME} AND new.state IN ('growing', 'pending')) OR size IN (SELECT size FROM (${WAITING})) AS mayReturn
   FROM files INDEXED BY absent_files WHERE source = :source AND absence IS NOT NULL`;
 
@@ -76,8 +79,7 @@ export class Comparison {
   /** Call after a complete listing. @throws {SourceError} `UNREACHABLE` if none of the indexed files can be there */
   finish(location: string): Differences {
     this.#flush();
-    const indexed = "SELECT 1 FROM totals WHERE source = ? AND kind IN ('indexed', 'gone') AND files > 0";
-    if (!this.#hasFiles && prepared(this.#database, indexed).get(this.#source) !== undefined)
+    if (!this.#hasFiles && prepared(this.#database, SERVED).get(this.#source) !== undefined)
       throw new SourceError("UNREACHABLE", { location, reason: this.#skipped[0]?.reason ?? "it has no archive files" });
     const gone = this.#unseen();
     this.#inBatches(gone, (id) => this.#run("UPDATE files SET absence = 'gone' WHERE id = :id", { id }));
@@ -146,14 +148,12 @@ export class Comparison {
     const changes: { readonly id: number; readonly absence: string | undefined }[] = [];
     for (const row of prepared(this.#database, ABSENT).iterate({ source: this.#source })) {
       const id = Number(row["id"]);
-      const absence = row["isReplaced"] === 1 ? "changed" : "missing";
-      const isNeeded = row["isNeeded"] === 1;
       const cover = row["absence"] === "gone" ? this.#unreadableAbove(String(row["path"])) : undefined;
-      if (isNeeded) unreachable ??= cover;
-      if (cover !== undefined || row["mayReturn"] === 1) continue;
-      if (!isNeeded) changes.push({ id, absence: undefined });
-      else if (fresh.has(id)) hasDoubts = true;
-      else if (row["absence"] !== absence) changes.push({ id, absence });
+      if (row["isNeeded"] === 1) unreachable ??= cover;
+      const fate = fateOf(row, cover !== undefined);
+      if (fate === "forgotten") changes.push({ id, absence: undefined });
+      else if (fate !== "gone" && fresh.has(id)) hasDoubts = true;
+      else if (fate !== "gone" && row["absence"] !== fate) changes.push({ id, absence: fate });
     }
     this.#inBatches(changes, ({ id, absence }) =>
       absence === undefined
@@ -182,4 +182,13 @@ export class Comparison {
   #run(sql: string, values: NonNullable<ReturnType<ReturnType<typeof prepared>["get"]>>): void {
     prepared(this.#database, sql).run(values);
   }
+}
+
+/** @param row - of `ABSENT` */
+function fateOf(row: Readonly<Record<string, unknown>>, isCovered: boolean): "forgotten" | "gone" | "changed" | "missing" {
+  const isNeeded = row["isNeeded"] === 1;
+  if (!isNeeded && row["isUnread"] === 1) return "forgotten";
+  if (isCovered || row["mayReturn"] === 1) return "gone";
+  if (!isNeeded) return "forgotten";
+  return row["isReplaced"] === 1 ? "changed" : "missing";
 }

@@ -29,6 +29,7 @@ const LOAD_MS = 5 * 60_000;
 /** Multiples of the time that a thorough listing takes: until the next is due, and until a reader can cause one. */
 const PAUSE_FACTORS = { routine: 500, forReader: 10 };
 const MIN_READER_PAUSE_MS = 2_000;
+const UNREACHABLE_PAUSE_MS = 30_000;
 
 /** Limits of the process, whatever the number of sources. */
 const lanes = new Semaphore(LANES);
@@ -71,8 +72,11 @@ export class InPlaceSource {
   get againInMs(): number | undefined {
     if (this.#doubtedMs !== Number.POSITIVE_INFINITY && this.#unreachable === undefined)
       return Math.max(MIN_READER_PAUSE_MS, this.#doubtedMs - Date.now());
-    const { growingFiles, unreachable } = this.status;
-    return growingFiles > 0 || unreachable !== undefined ? Math.max(SETTLED_MS, this.#readerPauseMs) : undefined;
+    const { growingFiles, pendingFiles } = this.status;
+    // Requests with wrong credentials could lock an account.
+    if (this.#unreachable !== undefined && !("folder" in this.#config.from)) return undefined;
+    const isUnsettled = growingFiles + pendingFiles > 0 || this.#unreachable !== undefined;
+    return isUnsettled ? Math.max(SETTLED_MS, this.#readerPauseMs) : undefined;
   }
 
   /** Makes the next listing look at every file. */
@@ -82,7 +86,9 @@ export class InPlaceSource {
 
   /** Call when a reader could not get a file. @returns when to check, epoch milliseconds */
   doubt(): number {
-    this.#doubtedMs = Math.min(this.#doubtedMs, this.#thorough.endedMs + this.#readerPauseMs);
+    // Its files are served again as soon as it is back, without a check.
+    const pauseMs = Math.max(this.#readerPauseMs, this.#unreachable === undefined ? 0 : UNREACHABLE_PAUSE_MS);
+    this.#doubtedMs = Math.min(this.#doubtedMs, this.#thorough.endedMs + pauseMs);
     return this.#doubtedMs;
   }
 

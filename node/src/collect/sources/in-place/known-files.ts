@@ -119,7 +119,7 @@ export class KnownFiles {
     const source = this.id;
     const rows = this.#statement(`SELECT ${PATH} AS path, problem FROM ${FLAWED} LIMIT ${EXAMPLES}`).all({ source });
     const count = Number(this.#statement(`SELECT count(*) AS files FROM ${FLAWED}`).get({ source })?.["files"]);
-    return { names: rows.map(({ path, problem }) => `${path} (${problem})`), count };
+    return { names: rows.map(({ path, problem }) => `${String(path)} (${String(problem)})`), count };
   }
 
   #statement(sql: string): ReturnType<typeof prepared> {

@@ -104,15 +104,17 @@ function fileOf(
   { folder, name }: { readonly folder: string; readonly name: string },
   stats: Stats,
   nowMs: number,
-): Listed {
+): Listed | undefined {
   if (!stats.isFile()) return { skipped: below(folder, name), reason: "not a regular file" };
   const { size, ino, mtimeMs, birthtimeMs } = stats;
+  const isRecent = Math.abs(nowMs - mtimeMs) < SETTLED_MS;
+  if (size === 0 && !isRecent) return undefined;
   return {
     folder,
     name,
     size,
     version: versionOf(stats),
     identity: ino === 0 ? null : `${ino} ${mtimeMs} ${birthtimeMs}`,
-    isGrowing: size === 0 || OPEN.test(name) || Math.abs(nowMs - mtimeMs) < SETTLED_MS,
+    isGrowing: isRecent || OPEN.test(name),
   };
 }

@@ -3,6 +3,7 @@ import type { IntakeService } from "../../../archive/archive.ts";
 import { IngestError } from "../../../archive/ingest/errors.ts";
 import { ReadProgress } from "../../../archive/ingest/hashing-source.ts";
 import { StorageError } from "../../../archive/storage/errors.ts";
+import { messageOf } from "../../../contract/coded-error.ts";
 import type { SourceConfig } from "../../../contract/settings/sources.ts";
 import type { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type OutcomeParts, outcomeOf } from "../file-outcome.ts";
@@ -24,6 +25,7 @@ const MAX_FAILURES = 20;
 const MAX_LISTED_FAILURES = 1_000;
 /** A load that ends sooner does not delay the full text, and one that makes no progress delays it only so long. */
 const LOADING = { everyMs: 1_000, validMs: 30_000 };
+const TICKS_PER_LOG = 60;
 
 export class Load implements Disposable {
   /** Files that could not be read. The next check tries them again. */
@@ -68,7 +70,8 @@ export class Load implements Disposable {
     const running = new Set<Promise<void>>();
     const failure = new AbortController();
     const ended = AbortSignal.any([signal, failure.signal]);
-    this.#failures = 0;
+    // If a listing finds nothing wrong, the next one is due after twice as many.
+    const maxFailures = Math.max(MAX_FAILURES, 2 * this.#failures);
     try {
       for (let file = this.#next(); file !== undefined; file = this.#next()) {
         const permit = await this.#parts.lanes.acquire("", ended);
@@ -80,7 +83,7 @@ export class Load implements Disposable {
           });
         running.add(reading);
         this.#lastId = file.id;
-        if (shouldPause() || this.#failures >= MAX_FAILURES) break;
+        if (shouldPause() || this.#failures >= maxFailures) break;
       }
     } finally {
       await Promise.all(running);
@@ -114,10 +117,12 @@ export class Load implements Disposable {
       this.#done.bytes += file.size;
       this.#failures = 0;
     } catch (error) {
-      if (!(error instanceof StorageError) || error.code !== "SOURCE_UNAVAILABLE") throw error;
+      const isOfSource = error instanceof StorageError && error.code === "SOURCE_UNAVAILABLE";
+      if (error instanceof StorageError && !isOfSource) throw error;
+      const reason = isOfSource ? error.details.reason : messageOf(error);
       this.#failures += 1;
       if (this.failed.length < MAX_LISTED_FAILURES)
-        this.failed.push({ skipped: file.path, reason: error.details.reason });
+        this.failed.push({ skipped: file.path, reason });
     } finally {
       signal.removeEventListener("abort", cancel);
       this.#reading.delete(file);
@@ -140,11 +145,20 @@ export class Load implements Disposable {
   #begin(): void {
     this.#beganMs ??= performance.now();
     let reported = 0;
+    let ticks = 0;
     this.#timer ??= setInterval(() => {
       const bytes = this.#done.bytes + this.#bytesBeingRead;
       if (bytes !== reported) this.#setLoading(Date.now() + LOADING.validMs);
       reported = bytes;
+      ticks += 1;
+      if (ticks % TICKS_PER_LOG === 0) this.#log();
     }, LOADING.everyMs);
+  }
+
+  #log(): void {
+    const { indexed, pending } = this.#known.totals;
+    const progress = { files: indexed.files, pendingFiles: pending.files, ...this.progress(pending) };
+    this.#parts.logger.info({ source: this.#config.name, ...progress }, "indexing the files of a source in place");
   }
 
   #setLoading(untilMs: number): void {

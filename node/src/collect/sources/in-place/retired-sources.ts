@@ -30,6 +30,6 @@ export function retiredNotes(files: Files): readonly string[] {
     .all()
     .map(
       ({ name, closed, files }) =>
-        `source ${name} ${closed}, so its ${files} files are not served: restore the source, or withdraw them`,
+        `source ${String(name)} ${String(closed)}, so its ${Number(files)} files are not served: restore the source, or withdraw them`,
     );
 }

@@ -1,0 +1,130 @@
+/** A node serves files from a real bucket and from a web server by ranges, and a load resumes after a kill. */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type InPlaceNode, inPlaceNode } from "../../testkit/in-place-node.ts";
+import { type S3Bucket, s3Bucket } from "../../testkit/s3-bucket.ts";
+import { S3_PROGRAM } from "../../testkit/s3-service.ts";
+import { sampleFile, sha256Of } from "../../testkit/uploads.ts";
+import { waczFile } from "../../testkit/wacz-builder.ts";
+import { waitUntil } from "../../testkit/wait-until.ts";
+import { gzipEach, pageRecord } from "../../testkit/warc-builder.ts";
+
+const SOON = { deadlineMs: 60_000 };
+const urlOf = (name: string) => `https://${name}.example/`;
+const warc = (name: string) => gzipEach([pageRecord(urlOf(name))]);
+const large = (name: string) => sampleFile({ name, pages: 8, padding: randomBytes(100_000) });
+
+const cleanUp = new AsyncDisposableStack();
+let node: InPlaceNode;
+let s3: S3Bucket | undefined;
+let origin: string;
+
+/** By path. Those that begin with `/whole` have no ranges. */
+const files = new Map<string, Buffer>();
+/** Paths of which the server delivers only the first byte. */
+const stalled = new Set<string>();
+const sentBytes = new Map<string, number>();
+const methods = new Set<unknown>();
+let isDown = false;
+
+beforeAll(async () => {
+  const server = createServer(({ url = "", method, headers }, response) => {
+    methods.add(method);
+    const bytes = files.get(url);
+    if (isDown || bytes === undefined) return void response.writeHead(isDown ? 502 : 404).end();
+    if (url.startsWith("/whole")) return void response.end(bytes);
+    const [start = 0, end = 0] = (headers.range?.match(/\d+/g) ?? []).map(Number);
+    if (stalled.has(url) && end > 0) return;
+    const part = bytes.subarray(start, end + 1);
+    sentBytes.set(url, (sentBytes.get(url) ?? 0) + part.length);
+    const range = `bytes ${start}-${start + part.length - 1}/${bytes.length}`;
+    response.writeHead(206, { etag: `"${sha256Of(bytes)}"`, "content-range": range }).end(part);
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  cleanUp.defer(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+  origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const sources = [];
+  if (S3_PROGRAM !== undefined) {
+    s3 = cleanUp.use(await s3Bucket());
+    const from = { s3: s3.endpoint, bucket: s3.name, prefix: "warcs/", credentials: s3.secrets.reading };
+    sources.push({ name: "bucket", collection: "default", inPlace: true, from });
+  }
+  node = cleanUp.use(await inPlaceNode({ sources, allowInBrowser: { hosts: [new URL(origin).host] } }));
+});
+afterAll(() => cleanUp.disposeAsync());
+
+const statusOf = async (url: string) => (await node.replay(url)).status;
+const add = (name: string, paths: readonly string[]) => node.add(name, { urls: paths.map((path) => origin + path) });
+
+test.skipIf(S3_PROGRAM === undefined)("objects are served with a read-only key, moved and replaced", async () => {
+  const sample = large("object");
+  await s3?.put("warcs/a.warc.gz", sample.bytes);
+  await s3?.put("warcs/b.wacz", await waczFile({ "archive/data.warc.gz": warc("package") }));
+  await s3?.put("warcs/c.warc.gz", warc("replaced"));
+  expect(await node.check("bucket")).toMatchObject({ state: "current", inPlace: { files: 3 } });
+  expect(await statusOf(urlOf("package"))).toBe(200);
+  await node.archive.searchable(sample.sha256);
+  expect(await node.archive.search(sample.word)).toHaveLength(8);
+
+  await s3?.put("warcs/moved/a.warc.gz", sample.bytes);
+  await s3?.remove("warcs/a.warc.gz");
+  await s3?.put("warcs/c.warc.gz", warc("imposter"));
+  expect(await statusOf(urlOf("replaced"))).toBe(503);
+  expect((await node.check("bucket")).inPlace).toMatchObject({ files: 3, missingFiles: 0, changedFiles: 1 });
+  expect([await statusOf(sample.urls[7] ?? ""), await statusOf(urlOf("imposter"))]).toEqual([200, 200]);
+  expect(await node.ownFiles()).toEqual([]);
+});
+
+test("files at URLs need ranges; an outage loses nothing, and a replaced file is refused", async () => {
+  for (const name of ["kept", "swapped", "deleted", "whole"]) files.set(`/${name}.warc.gz`, warc(name));
+  const { inPlace, problems } = await add("web", [...files.keys()]);
+  expect(inPlace?.files).toBe(3);
+  expect(problems.join()).toMatch(/whole.warc.gz .*does not support range requests/);
+
+  isDown = true;
+  expect(await statusOf(urlOf("kept"))).toBe(503);
+  const during = await node.check("web");
+  expect(during.inPlace).toMatchObject({ files: 3, missingFiles: 0 });
+  expect(during.inPlace?.unreachable).toContain("502");
+  isDown = false;
+  expect(await statusOf(urlOf("kept"))).toBe(200);
+
+  files.set("/swapped.warc.gz", warc("swappee"));
+  files.delete("/deleted.warc.gz");
+  expect(await statusOf(urlOf("swapped"))).toBe(503);
+  expect((await node.check("web")).inPlace).toMatchObject({ files: 2, changedFiles: 1, missingFiles: 1 });
+  expect([...methods]).toEqual(["GET"]);
+  await expect(add("signed", ["/kept.warc.gz?signature=1"])).rejects.toThrow("a URL with a query");
+});
+
+test("a load shows its progress, reads each file once, and resumes after a kill", async () => {
+  const [first, slow] = [large("first"), large("slow")];
+  files.set("/first.warc.gz", first.bytes).set("/slow.warc.gz", slow.bytes);
+  stalled.add("/slow.warc.gz");
+  const from = { urls: [`${origin}/first.warc.gz`, `${origin}/slow.warc.gz`] };
+  await node.archive.send("PUT", "/api/v1/sources/load", { collection: "default", inPlace: true, from });
+  const during = await waitUntil(
+    "an estimate",
+    async () => {
+      const { inPlace } = await node.status("load");
+      return inPlace?.files === 1 && inPlace.remainingSeconds !== undefined && inPlace;
+    },
+    SOON,
+  );
+  expect(during).toMatchObject({ bytes: first.bytes.length, pendingFiles: 1, pendingBytes: slow.bytes.length });
+  expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);
+
+  await node.restart(async () => stalled.clear());
+  expect((await node.checked("load")).inPlace).toMatchObject({ files: 2, pendingFiles: 0 });
+  await node.archive.searchable(slow.sha256);
+  // Once for the hash and the captures, and once for the text.
+  expect(sentBytes.get("/slow.warc.gz")).toBeLessThan(2.1 * slow.bytes.length);
+  expect(await node.archive.cdx(first.urls[0] ?? "")).toHaveLength(1);
+  expect(await statusOf(slow.urls[7] ?? "")).toBe(200);
+});
