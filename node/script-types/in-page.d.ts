@@ -12,6 +12,7 @@ interface RewrittenPage {
   readonly flash: { readonly path: string; readonly hasPlugin: boolean };
   /** Set in workers and frames that a script has created. */
   readonly archiveOrigin?: string;
+  readonly clockShiftMs?: number;
 }
 
 declare const page: RewrittenPage;

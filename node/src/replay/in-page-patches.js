@@ -103,3 +103,27 @@ const requestNow = (address) => {
     return undefined;
   }
 };
+
+/**
+ * Milliseconds from now to a time.
+ * @param {string} timestamp - 14 digits
+ */
+const distanceTo = (timestamp) => {
+  const [year = 0, month = 0, ...ofDay] = timestamp.match(/^\d{4}|\d\d/g)?.map(Number) ?? [];
+  return Date.UTC(year, month - 1, ...ofDay) - Date.now();
+};
+/**
+ * Moves the time that scripts see.
+ * @param {number} byMs
+ */
+const shiftClock = (byMs) => {
+  if (!Number.isFinite(byMs) || byMs === 0) return;
+  const Native = Date;
+  const { now } = Native;
+  Native.now = () => now() + byMs;
+  globalThis.Date = new Proxy(Native, {
+    construct: (_target, parts, made) => Reflect.construct(Native, parts.length === 0 ? [Native.now()] : parts, made),
+    apply: () => new Native(Native.now()).toString(),
+  });
+  Native.prototype.constructor = globalThis.Date;
+};

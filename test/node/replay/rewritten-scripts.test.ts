@@ -64,6 +64,11 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
      return [written, a.origin, String(a)]`,
     ["//cdn.example/a", OTHER, `${OTHER}/a?q`],
   ],
+  "the clock": [
+    `const worker = new Worker(URL.createObjectURL(new Blob(["postMessage(Date.now())"])));
+     return [new Date(), new Date((await event(worker, "message")).data)].map((date) => date.toISOString().slice(0, 10))`,
+    ["2026-01-02", "2026-01-02"],
+  ],
   "the current script": ["return ownAddress", `${OTHER}/classic.js`],
   modules: [
     `const [a, b, c] = await Promise.all([import("/lib/module.js"), import("mapped"), import("/lib/" + "importer.js")]);
@@ -130,8 +135,8 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
      add("<style></style>").sheet.insertRule("#r { background: url(/rule.png) }");
      add("<style></style>").append(document.createTextNode("#e { background: url(/element.png) }"));
      const sheet = new CSSStyleSheet(); sheet.replaceSync("#d { background: url(/adopted.png) }"); document.adoptedStyleSheets = [sheet];
-     return [style.backgroundImage, document.querySelector("link").sheet.cssRules.length]`,
-    [`url("${SITE}/property.png")`, 1],
+     return [style.backgroundImage, getComputedStyle(r).backgroundImage, document.querySelector("link").sheet.cssRules.length]`,
+    [`url("${SITE}/property.png")`, `url("${SITE}/rule.png")`, 1],
   ],
   "an image on a canvas": [
     `const image = new Image(); image.src = "/canvas.png"; await image.decode();
@@ -173,10 +178,29 @@ const ROUTER_PAGE = `<!doctype html><h1></h1><a id=route href=/app/second?x=1>a<
   onpopstate = onhashchange = show; show();
 </script>`;
 
+/** One editor in each of the ways in which editors fill their frame. */
+const EDITORS_PAGE = `<!doctype html><button>bold</button><iframe id=design></iframe><iframe id=scripted></iframe>
+<iframe id=given srcdoc="<body><p>given " onload="given.contentDocument.body.contentEditable = true; edit(given.contentDocument)"></iframe>
+<h1></h1><script>
+  function edit(inner) {
+    inner.addEventListener("input", () => { document.querySelector("h1").textContent = inner.body.innerHTML.replaceAll("&nbsp;", " ") });
+  }
+  const write = ({ contentDocument: inner }, markup) => { inner.open(); inner.write(markup); inner.close() };
+  write(design, "<body>"); design.contentDocument.designMode = "on"; edit(design.contentDocument);
+  write(scripted, "<script>document.addEventListener('DOMContentLoaded', () => parent.start(window))<\\/script><body>");
+  function start({ document }) { document.body.contentEditable = true; edit(document) }
+  document.querySelector("button").onclick = () => {
+    design.contentWindow.focus();
+    design.contentWindow.getSelection().selectAllChildren(design.contentDocument.body);
+    design.contentDocument.execCommand("bold");
+  };
+</script>`;
+
 const BODIES: Readonly<Record<string, string>> = {
   "/docs/?a=1&b=2": CASES_PAGE,
   "/docs/part.html": '<img src="a.png">',
   "/start": ROUTER_PAGE,
+  "/editors": EDITORS_PAGE,
   "/app/third": "<h1>third</h1>",
   "/style.css": 'a[href^="../"] { order: 7 }',
   "/lib/module.js": "export const url = import.meta.url, token = {};",
@@ -274,6 +298,24 @@ describe.skipIf(!hasBrowser())("a page with rewritten URLs", () => {
     await shows("/app/second?x=1 2");
     await frame.click("#relative");
     await shows("third");
+  });
+
+  test("lets readers type into the frames of editors", async () => {
+    await read("/editors");
+    const type = async (id: string, text: string) => {
+      await frame.locator(`#${id} + archive-frame [contenteditable]`).waitFor();
+      const { x, y } = (await frame.locator(`#${id}`).boundingBox())!;
+      await tab.mouse.click(x + 200, y + 60);
+      await tab.keyboard.type(text);
+    };
+    await type("design", "fern");
+    await shows("fern");
+    await frame.click("button");
+    await shows("<b>fern</b>");
+    await type("scripted", "moss");
+    await shows("moss");
+    await type("given", "s");
+    await shows("<p>givens</p>");
   });
 
   test("sends a form to the response that was recorded for it", async () => {

@@ -22,7 +22,7 @@ settings.remove();
 (function runInPage(page) {
 const { ${BUILT_IN} } = globalThis;
 ${sourceOf([PATCHES])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
-${partsOf("styles markup elements late place frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
+${partsOf("styles markup elements late place editors frames windows memory")}${sourceOf([FLASH])}})(JSON.parse(settings.dataset.page));
 `);
 
 /** The same as {@link inPageScript}, for scripts that patch the browser. They can play Flash movies. */

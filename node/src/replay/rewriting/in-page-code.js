@@ -78,11 +78,15 @@ for (const name of ["setTimeout", "setInterval"]) {
   );
 }
 
+// Requests that depend on the date match those of the crawl. Workers and written frames have the clock of their page.
+const { clockShiftMs = distanceTo(page.timestamp) } = page;
+shiftClock(clockShiftMs);
+
 /**
  * The settings for these scripts in a worker or frame.
  * @param {string} url
  */
-const innerSettings = (url) => JSON.stringify({ ...page, url, archiveOrigin, isOutermost: false });
+const innerSettings = (url) => JSON.stringify({ ...page, url, archiveOrigin, clockShiftMs, isOutermost: false });
 /** @param {string} code */
 const dataUrl = (code) => `data:text/javascript;charset=utf-8,${encodeURIComponent(code)}`;
 

@@ -1,7 +1,7 @@
 /**
  * Lets scripts write into blank frames. Every frame of a sandboxed page has an origin of its own, so scripts get a
  * stand-in for its document, and the frame shows a copy of that as its `srcdoc`. Runs in the browser after
- * `in-page-place.js`.
+ * `in-page-editors.js`.
  */
 
 const realFrameWindow = nativeGetter(HTMLIFrameElement, "contentWindow");
@@ -13,20 +13,41 @@ const standIns = new WeakMap();
  */
 const loadingCopies = new WeakMap();
 
+/**
+ * Ends the updates of a frame from its stand-in.
+ * @type {WeakMap<Element, () => void>}
+ */
+const detachers = new WeakMap();
+const setRealSource = /** @type {PatchedMethod} */ (
+  Object.getOwnPropertyDescriptor(HTMLIFrameElement.prototype, "srcdoc")?.set
+);
+
 /** @param {HTMLIFrameElement} frame */
 const standInDocument = (frame) => {
   const inner = document.implementation.createHTMLDocument();
+  const editable = editableDocument(frame, inner);
+  if (frame.hasAttribute("srcdoc")) {
+    inner.write(`<!doctype html>${frame.srcdoc}`);
+    inner.close();
+  }
   let copied = "";
   let isClosed = false;
   const copy = () => {
-    const markup = inner.documentElement?.outerHTML ?? "";
-    if (markup === copied) return;
+    // A covered frame stays empty, but still loads.
+    const markup = editable.update() ? "" : (inner.documentElement?.outerHTML ?? "");
+    if (markup === copied && !isClosed && (markup !== "" || frame.srcdoc === "")) return;
     copied = markup;
-    loadingCopies.set(frame, isClosed);
+    // Loading the frame again must not cancel a `load` event that is due.
+    loadingCopies.set(frame, isClosed || loadingCopies.get(frame) === true);
     isClosed = false;
-    frame.srcdoc = markup;
+    setRealSource.call(frame, markup);
   };
-  new MutationObserver(copy).observe(inner, { subtree: true, childList: true, attributes: true, characterData: true });
+  const observer = new MutationObserver(copy);
+  observer.observe(inner, { subtree: true, childList: true, attributes: true, characterData: true });
+  detachers.set(frame, () => {
+    observer.disconnect();
+    editable.remove();
+  });
   replaceMethod(inner, "close", (native) => () => {
     isClosed = true;
     native.call(inner);
@@ -37,7 +58,9 @@ const standInDocument = (frame) => {
 document.addEventListener(
   "load",
   (event) => {
-    if (event.target !== null && loadingCopies.get(event.target) === false) event.stopImmediatePropagation();
+    if (event.target === null || !loadingCopies.has(event.target)) return;
+    if (loadingCopies.get(event.target) === false) event.stopImmediatePropagation();
+    loadingCopies.set(event.target, false);
   },
   true,
 );
@@ -58,6 +81,8 @@ const standInWindow = (frame) => {
     location: placeFor(go),
     frameElement: frame,
     parent: window,
+    getSelection: () => own.document.getSelection(),
+    focus: () => own.document.body?.focus(),
     postMessage: sendTo(() => realFrameWindow(frame)),
     addEventListener: frame.addEventListener.bind(frame),
     removeEventListener: frame.removeEventListener.bind(frame),
@@ -77,23 +102,26 @@ const standInWindow = (frame) => {
 
 /**
  * @param {HTMLIFrameElement | undefined} frame
- * @returns {Window | undefined} `undefined` unless the frame is blank
+ * @returns {Window | undefined} `undefined` unless the frame is blank, or has a `srcdoc` without scripts
  */
 const standInOf = (frame) => {
   if (!frame?.isConnected || !/^(?:$|about:blank|javascript:)/i.test(getAttribute.call(frame, "src") ?? "")) return;
-  if (!standIns.has(frame) && !frame.hasAttribute("srcdoc")) standIns.set(frame, standInWindow(frame));
+  if (!standIns.has(frame) && !/<script/i.test(frame.srcdoc)) standIns.set(frame, standInWindow(frame));
   return standIns.get(frame);
 };
 replaceProperty(HTMLIFrameElement, "contentWindow", { get: (real, frame) => standInOf(frame) ?? real });
 replaceProperty(HTMLIFrameElement, "contentDocument", { get: (real, frame) => standInOf(frame)?.document ?? real });
-// `srcdoc` would take precedence over the page that a script loads into the frame later.
-replaceProperty(HTMLIFrameElement, "src", {
-  set: (address, frame) => {
-    loadingCopies.delete(frame);
-    if (standIns.delete(frame)) removeAttribute.call(frame, "srcdoc");
-    return address;
-  },
-});
+// A script loads another page into the frame. The copy in `srcdoc` would take precedence over `src`.
+for (const name of ["src", "srcdoc"]) {
+  replaceProperty(HTMLIFrameElement, name, {
+    set: (value, frame) => {
+      detachers.get(frame)?.();
+      standIns.delete(frame);
+      if (loadingCopies.delete(frame) && name === "src") removeAttribute.call(frame, "srcdoc");
+      return value;
+    },
+  });
+}
 
 /** @param {unknown} other - a window */
 const frameOf = (other) =>

@@ -70,6 +70,10 @@ const watchedStyle = (style) => {
 };
 for (const owner of [HTMLElement, SVGElement, CSSStyleRule, CSSFontFaceRule, CSSKeyframeRule])
   replaceProperty(owner, "style", { get: watchedStyle, set: (css) => archivedStyle(css) });
+replaceMethod(window, "getComputedStyle", (native) => (...parts) => {
+  const style = native(...parts);
+  return style && watchedStyle(style);
+});
 for (const name of ["setProperty", "getPropertyValue", "getPropertyPriority", "removeProperty", "item"]) {
   replaceMethod(
     CSSStyleDeclaration.prototype,

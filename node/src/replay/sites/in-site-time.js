@@ -4,20 +4,8 @@
  * and keep their original lifetime. Runs in the browser after `in-site-frames.js`.
  */
 const isAtPresent = /(?:^|; )archivestream-clock=present(?:;|$)/.test(document.cookie);
-const [year, month, ...ofDay] = /** @type {[number, number, ...number[]]} */ (
-  /** @type {string[]} */ (page.capturedAt.match(/^\d{4}|\d\d/g)).map(Number)
-);
-const now = Date.now;
-const shiftMs = isAtPresent ? 0 : Date.UTC(year, month - 1, ...ofDay) - now();
-if (Number.isFinite(shiftMs) && shiftMs !== 0) {
-  const Native = Date;
-  Native.now = () => now() + shiftMs;
-  window.Date = new Proxy(Native, {
-    construct: (_target, parts, made) => Reflect.construct(Native, parts.length === 0 ? [Native.now()] : parts, made),
-    apply: () => new Native(Native.now()).toString(),
-  });
-  Native.prototype.constructor = window.Date;
-}
+const shiftMs = isAtPresent ? 0 : distanceTo(page.capturedAt);
+shiftClock(shiftMs);
 
 /** @param {string} line */
 const keptHere = (line) =>
