@@ -39,6 +39,17 @@ if (document.cookie.includes("kind=moss") && localStorage.getItem("kind") === "m
 new Worker("/worker.js").onmessage = ({ data }) => report(data);
 </script><iframe src="${live}/frame"></iframe>
 <iframe srcdoc="<img src='https://other.example/leaf.svg' onload='parent.postMessage(&quot;inner&quot;, &quot;*&quot;)'><img src='${live}/lost.png'>"></iframe>`,
+  [`${live}/editor`]: `<!doctype html>${REPORT}<iframe id="text"></iframe><script>
+const view = document.getElementById("text").contentWindow;
+view.document.write("<body contenteditable>fern");
+view.document.close();
+setTimeout(() => {
+  view.document.addEventListener("input", () => report(view.document.body.innerHTML));
+  view.getSelection().selectAllChildren(view.document.body);
+  view.focus();
+  view.document.execCommand("bold");
+});
+</script>`,
   [`${live}/style.css`]: "body { color: green }",
   [`${live}/data.txt`]: "fetch",
   [`${live}/request.txt`]: "request",
@@ -148,6 +159,10 @@ describe.skipIf(!hasFirefox())("in Firefox", { timeout: 3 * WAIT_MS }, () => {
         expect(leaked).toEqual([]);
       },
     );
+
+    test("an editor works in a frame that it has written", { tags: "full" }, async () => {
+      await expectText(await open("/editor"), "done", "<b>fern</b>");
+    });
 
     test("Flash movies play", { tags: "full" }, async () => {
       await expectText(await open("/games/"), "played", PLAYED);

@@ -54,6 +54,14 @@ const CASES: Readonly<Record<string, readonly [string, unknown]>> = {
        Function("data", "with (data) return location")({ location: "data" }), (() => {}).constructor === Function]`,
     [...Array<string>(4).fill("www.town.example"), "parameter", "data", true],
   ],
+  "the data of templates": [
+    `const seen = [], data = { location: "hall", event: { location: "park" } };
+     with (data) { seen.push(location); location = "town" }
+     with (new Proxy({ ...data, seen }, { has: () => true })) seen.push(event.location);
+     with (Math) seen.push(location.host);
+     return [...seen, data.location, new (class { with(a) { return a } })().with(1), { with(a) { return a } }.with(2)]`,
+    ["hall", "park", "www.town.example", "town", 1, 2],
+  ],
   "a link of the source": [
     `const a = document.querySelector('a[href^="../news"]');
      return [a.getAttribute("href"), a.href, a.hostname, a.pathname, a.cloneNode(true).outerHTML, getComputedStyle(a).order]`,

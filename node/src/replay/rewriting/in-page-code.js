@@ -49,20 +49,33 @@ const originalMeta = (base, meta) => {
   meta.resolve = (specifier) => recorded(resolve(String(moduleAddress(base, specifier))));
   return meta;
 };
+/** @param {string | symbol} name */
+const nameInScope = (name) => (name === "archivedLocation" ? "location" : name);
+/** @type {ProxyHandler<{ scope: Patched }>} */
+const SCOPE_TRAPS = {
+  has: ({ scope }, name) =>
+    !/^archived(?:Owner|Top|Script|Scope|Module)$/.test(String(name)) && nameInScope(name) in scope,
+  get: ({ scope }, name) => scope[nameInScope(name)],
+  set: ({ scope }, name, value) => Reflect.set(scope, nameInScope(name), value),
+};
+/**
+ * Templates look up the names of their data by `with`. One of these may be `location`, and some scopes claim every name.
+ * @param {Patched} scope
+ */
+const archivedScope = (scope) => {
+  const isData = typeof scope === "object" && scope !== null && scope !== globalThis && !(scope instanceof EventTarget);
+  return isData && ("location" in scope || "archivedOwner" in scope) ? new Proxy({ scope }, SCOPE_TRAPS) : scope;
+};
+replaceValue(globalThis, "archivedScope", archivedScope);
 replaceValue(globalThis, "archivedScript", (/** @type {unknown} */ code) => archivedCode(code));
 replaceValue(globalThis, "archivedModule", moduleAddress);
 replaceValue(globalThis, "archivedMeta", originalMeta);
 
-/** Template engines look up the names of their data by `with`, and one of these may be `location`. */
-const HAS_DATA_SCOPE = /\bwith\s*\(/;
 /**
  * The parameters are rewritten like the body, so that their names still match.
  * @param {unknown[]} parts
  */
-const functionParts = (...parts) => {
-  const texts = parts.map(String);
-  return texts.some((text) => HAS_DATA_SCOPE.test(text)) ? texts : texts.map((text) => archivedCode(text));
-};
+const functionParts = (...parts) => parts.map((part) => archivedCode(String(part)));
 for (const example of [() => {}, async () => {}, function* () {}, async function* () {}]) {
   const prototype = Object.getPrototypeOf(example);
   replaceValue(prototype, "constructor", withArguments(prototype.constructor, functionParts));

@@ -4,11 +4,14 @@
  * `in-page-place.js`.
  */
 
-const COVER_STYLE = "all: initial; position: absolute; left: 0; top: 0; display: block; overflow: auto; contain: strict";
+const COVER_STYLE =
+  "all: initial; position: absolute; left: 0; top: 0; display: block; overflow: auto; contain: strict";
 const COVER_DEFAULTS = ":where(html) { height: 100% } :where(body) { min-height: calc(100% - 2em); outline: 0 }";
 /** Events in a frame do not reach the page around it. */
 const CONTAINED_EVENTS =
-  `keydown keypress keyup beforeinput input mousedown mouseup click dblclick contextmenu focusin focusout cut copy paste`.split(" ");
+  `keydown keypress keyup beforeinput input mousedown mouseup click dblclick contextmenu focusin focusout cut copy paste`.split(
+    " ",
+  );
 /** A script that needs more of its parent than messages can only run here. */
 const USES_PARENT = /\bparent\.(?!postMessage|location)\w/;
 

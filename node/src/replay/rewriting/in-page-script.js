@@ -8,6 +8,7 @@
  *     location            archivedLocation, in declarations too
  *     top === self        archivedTop(top) === self
  *     eval(a)             eval(archivedScript(a))
+ *     with (a)            with (archivedScope(a))
  *     import(a)           import(archivedModule("URL of the script", a))
  */
 
@@ -33,6 +34,7 @@
  * @property {{ opening: string, from: number, to: number } | undefined} argument - the first one, if it is to be wrapped
  */
 
+const SCOPE_OPENING = "archivedScope(";
 const RENAMED = "archivedLocation";
 const WINDOW_NAMES = setOf("window self globalThis top parent");
 const COMPARISONS = setOf("== != === !==");
@@ -263,11 +265,11 @@ class ScriptRewriter {
 
   #open() {
     const tokens = this.#tokens;
-    const { type, to, bracket, previousType, followsValue } = tokens;
+    const { type, to, previousType, followsValue } = tokens;
     if (type === "{") this.#level.chain = -1;
     else if (!followsValue && previousType !== "?.") this.#startChain(this.#beginsOperand());
     else if (type === "[") this.#readQuotedMember();
-    const opening = type === "(" && bracket.kind === "group" ? this.#argumentOpening() : undefined;
+    const opening = type === "(" ? this.#argumentOpening() : undefined;
     this.#enter();
     if (opening !== undefined && !tokens.isBefore(/\)|\.\.\./y)) this.#level.argument = { opening, from: to, to: -1 };
   }
@@ -288,9 +290,12 @@ class ScriptRewriter {
 
   /** What the first argument of this call is wrapped in. */
   #argumentOpening() {
-    const { previousType, previousWord, from } = this.#tokens;
+    const { previousType, previousWord, from, bracket, outer } = this.#tokens;
     const { modules } = this.#rules;
     if (modules === undefined) return undefined;
+    // In an object or a class, `with` is the name of a method.
+    if (bracket.kind !== "group")
+      return previousType === "with" && outer.at(-1)?.kind === "block" ? SCOPE_OPENING : undefined;
     if (previousType === "import") return `archivedModule(${literalOf(modules.base)},`;
     // The second form is `(0,eval)(code)`.
     const isEval = previousWord === "eval" ? from - this.#evalEnd < 3 : from - this.#evalEnd === 1;
@@ -303,7 +308,7 @@ class ScriptRewriter {
     this.#level = this.#outer.pop() ?? this.#level;
     if (!tokens.endsValue) this.#level.chain = -1;
     // Before a brace, these were the parameters of a method.
-    if (argument !== undefined && !tokens.isBefore(/\{/y))
+    if (argument !== undefined && (argument.opening === SCOPE_OPENING || !tokens.isBefore(/\{/y)))
       this.#wrap(argument.opening, argument.from, argument.to < 0 ? tokens.from : argument.to);
     if (member === undefined || !tokens.endsValue) return;
     DESTRUCTURED.lastIndex = tokens.afterGap(tokens.to);
