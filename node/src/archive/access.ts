@@ -8,7 +8,7 @@
 import { BlockList, isIP, isIPv6 } from "node:net";
 import { areAsStrict, hidesCaptures } from "../contract/collection-rules.ts";
 import type { FileOrigin } from "../contract/file-origin.ts";
-import { ALL_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
+import { ALL_ARCHIVES, isViewOfArchives, PEER_ARCHIVES, WAYBACK } from "../contract/replay-path.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
 import { type Caller, hasRole, hasRoleInAnyCollection, type Role } from "./caller.ts";
 import { AccessError } from "./errors.ts";
@@ -133,10 +133,19 @@ export class AccessPolicy {
    * @throws {AccessError} `AUTH_REQUIRED`, `COLLECTION_UNKNOWN`
    */
   view(caller: Caller, name: string): View {
-    if (name !== ALL_ARCHIVES && name !== this.waybackName) {
-      return { ...viewOf([this.readable(caller, name)]), name, ...holdersFor(caller) };
+    if (!this.spansArchives(name)) return { ...viewOf([this.readable(caller, name)]), name, ...holdersFor(caller) };
+    const audience = audienceOf(caller);
+    const all = { ...viewOf(this.allReadable(caller)), audience };
+    if (name === PEER_ARCHIVES) return { ...all, name };
+    if (name === ALL_ARCHIVES || name === WAYBACK) {
+      return { ...all, name: ALL_ARCHIVES, ...(audience && { otherArchives: "all" }) };
     }
-    return { ...viewOf(this.allReadable(caller)), name: ALL_ARCHIVES, audience: audienceOf(caller) };
+    return { ...viewOf([]), name, ...(audience && { otherArchives: "named" }) };
+  }
+
+  /** Whether a name in a path stands for archives instead of a collection. */
+  spansArchives(name: string): boolean {
+    return name === ALL_ARCHIVES || ((name === WAYBACK || isViewOfArchives(name)) && !this.has(name));
   }
 
   /** Whether this IP address is in the reading room networks of any collection. */

@@ -15,6 +15,26 @@ export const ALL_ARCHIVES = "memento";
  */
 export const WAYBACK = "web";
 
+/** All archives without those that speak Memento or CDX, unless a collection has this name. */
+export const PEER_ARCHIVES = "memento_peers";
+
+const OTHER_ARCHIVE_PREFIX = "memento--";
+
+/** Used in place of a collection name for the captures of one Memento or CDX archive, unless a collection has this name. */
+export function otherArchiveView(id: string): string {
+  return `${OTHER_ARCHIVE_PREFIX}${id.replaceAll(".", "_")}`.slice(0, 63).replace(/[-_]+$/, "");
+}
+
+/** The part of the name of such a view that stands for the archive; `undefined` for other names. */
+export function otherArchiveIn(name: string): string | undefined {
+  return name.startsWith(OTHER_ARCHIVE_PREFIX) ? name.slice(OTHER_ARCHIVE_PREFIX.length) : undefined;
+}
+
+/** Whether a name has the form of a view that needs other archives. */
+export function isViewOfArchives(name: string): boolean {
+  return name === ALL_ARCHIVES || name === PEER_ARCHIVES || otherArchiveIn(name) !== undefined;
+}
+
 /** An IndexedDB in memory, which rewritten pages load when they use one. */
 export const MEMORY_DATABASE_PATH = "/.archivestream/indexeddb.js";
 

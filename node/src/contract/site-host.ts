@@ -19,7 +19,7 @@
  *     /.archivestream/open/default/20240506070809/https://my-site.example
  */
 import { hash } from "node:crypto";
-import { ALL_ARCHIVES, archivedPath } from "./replay-path.ts";
+import { archivedPath, isViewOfArchives } from "./replay-path.ts";
 
 export interface ArchivedSite {
   readonly collection: string;
@@ -73,7 +73,7 @@ export function siteDigest(collection: string, origin: string): string {
 
 function shortenedLabel({ collection, timestamp }: ArchivedSite, { hostname, origin }: URL): string | undefined {
   // A site that only peers have could not be found again.
-  if (collection === ALL_ARCHIVES) return undefined;
+  if (isViewOfArchives(collection)) return undefined;
   const parts = hostname.replace(/^www\d*\.|^\[/, "").split(".");
   const [key = ""] = PLAIN_START.exec(parts.reverse().join(".")) ?? [];
   const prefix = plainName(key)?.slice(0, KEY_PREFIX_LENGTH).replace(/-+$/, "");

@@ -28,6 +28,8 @@ import { PeerCaptureQueries } from "./captures/query-peers.ts";
 import type { NodeIdentity } from "./identity/node-identity.ts";
 import { OtherArchiveClients } from "./other-archives/clients.ts";
 import type { OtherArchives } from "./other-archives/other-archive.ts";
+import { nearestOfOtherArchives, withOtherArchives } from "./other-archives/other-captures.ts";
+import { ReaderLookups } from "./other-archives/reader-lookups.ts";
 import type { PeerCalls, PeerDirectory } from "./peers/peer-calls.ts";
 import { createFederatedSearch } from "./search/federated-search.ts";
 import { createFederatedMetrics } from "./search/metrics.ts";
@@ -75,6 +77,11 @@ export interface SearchComponents {
   readonly mementos: CaptureSearchService;
   /** The archives that speak Memento or CDX. */
   readonly otherArchives: OtherArchives;
+  /** Opens their capture of a resource of a public page, for copying it into this archive. */
+  readonly ofOtherArchives: (
+    wanted: { readonly url: string; readonly timestamp: string },
+    signal: AbortSignal,
+  ) => Promise<RawCapture | undefined>;
   /** Opens a trusted peer's capture of a URL, for copying it into this archive. */
   readonly ofTrustedPeers: OfTrustedPeers;
   /** Reads a range of the index at each other holder of a collection. */
@@ -137,10 +144,18 @@ export function createSearch(parts: SearchParts): SearchComponents {
     random: Math.random,
     queryId: () => randomBytes(16).toString("hex"),
   });
+  const ofPeers = createCaptureSearch(parts, { profiles, withheld, reads });
+  const others = {
+    clients: otherArchives,
+    lookups: new ReaderLookups(otherArchives.metrics, clock.monotonicMs),
+    rules: { collections: parts.collections, lists: services.captureLists, withheld },
+  };
   return {
     service,
     otherArchives,
-    ...createCaptureSearch(parts, { profiles, withheld, reads }),
+    ...ofPeers,
+    mementos: withOtherArchives(ofPeers.mementos, others),
+    ofOtherArchives: (wanted, signal) => nearestOfOtherArchives(others, wanted, signal),
     component: { name: "peer summaries and spot checks", start: async () => {}, stop },
   };
 }

@@ -341,6 +341,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       return (await crawls.service.all()).find(({ settings }) => settings.name === name)?.settings.exclude ?? [];
     },
     ofTrustedPeers: search.ofTrustedPeers,
+    ofOtherArchives: search.ofOtherArchives,
     nowMs: () => Date.now(),
   });
   const sources = createSources({
@@ -422,7 +423,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       cdx: cdxWithHolders(services, dividedOf, search.scanHolders),
       withdrawals: { ...services.withdrawals, withdraw: sync.keeping.withdraw },
     },
-    peerName: peers.names.forReaders,
+    peerName: (id) => search.otherArchives.get(id)?.address.name ?? peers.names.forReaders(id),
     federated: search.service,
     mementos: search.mementos,
     siteSummaries: coverage.summaries,

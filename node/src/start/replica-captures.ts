@@ -1,5 +1,7 @@
 /** Creates the capture services of a read replica, which reaches peers only through its primary. */
-import type { ArchiveServices } from "../archive/archive.ts";
+import type { ArchiveServices, View } from "../archive/archive.ts";
+import { otherArchivesIn } from "../archive/services/other-archive-views.ts";
+import { activeOtherArchives } from "../contract/settings/other-archives.ts";
 import { createFederatedCaptures } from "../federation/captures/federated-captures.ts";
 import {
   type Primary,
@@ -45,12 +47,14 @@ export function replicaCaptures(
     peers: { ask: () => [], shown: async () => [], served: () => {}, outcomes: () => [] },
     remote: { open: async () => undefined },
   });
+  const otherArchives = (view: View) => otherArchivesIn(view, activeOtherArchives(settings.list("otherArchives")));
   return {
     isDividedMirror,
-    siteCaptures: shared,
+    siteCaptures: { ...shared, otherArchives },
     // Requests for all archives, and most for divided mirrors, arrive here only if forwarding them failed.
     mementos: {
       ...alone,
+      otherArchives,
       nearest: (where, ...wanted) =>
         (typeof where === "string" || where.holders === undefined ? alone : shared).nearest(where, ...wanted),
       holderOutcomes: (view) => unknownHolders(view, divisionOf),

@@ -2,7 +2,7 @@
 
 import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { CaptureRange, StoredCapture } from "../catalog/stored-capture.ts";
-import type { View } from "./view.ts";
+import type { ShownArchive, View } from "./view.ts";
 
 /**
  * The archived response as it was recorded, transfer encoding removed, content encoding kept. It holds an open file until
@@ -17,8 +17,10 @@ export interface RawCapture extends AsyncDisposable {
   /** Length of the body in bytes; `undefined` if it is only known after reading. */
   readonly length: number | undefined;
   readonly body: AsyncIterable<Uint8Array>;
-  /** Id of the node that it comes from; absent: this one. */
+  /** Id of the node or other archive that it comes from; absent: this one. */
   readonly heldBy?: string;
+  /** The address from which it is read, if it comes from a Memento or CDX archive. */
+  readonly source?: string;
   /** Bytes of the body that stay in memory until it is sent; absent: the body is streamed. */
   readonly bytesInMemory?: number;
 }
@@ -52,6 +54,8 @@ export interface ListedCapture {
   readonly file?: string | undefined;
   /** Node id of the peer that listed it, in a list of several archives; absent for a capture of this archive. */
   readonly heldBy?: string;
+  /** Set if that is a Memento or CDX archive. Only its own view is sure to show this capture. */
+  readonly otherArchive?: ShownArchive;
 }
 
 export interface CaptureListService {
@@ -87,12 +91,16 @@ export interface CaptureQueryOutcome {
   /** Absent: this node. */
   readonly nodeId: string | undefined;
   readonly hasAnswered: boolean;
+  /** It has captures for which the list has no room. */
+  readonly hasMore?: boolean;
 }
 
 /** Opens captures in this archive and, if the view says so, in others. */
 export interface SharedCaptureService extends RawCaptureService {
   /** After a look-up in a view: whether each other holder of its divided mirrors answered. Empty if it has none. */
   readonly holderOutcomes: (view: View) => readonly CaptureQueryOutcome[];
+  /** The Memento and CDX archives that the view includes. Absent: none. */
+  readonly otherArchives?: (view: View) => readonly ShownArchive[];
 }
 
 export interface CaptureSearchService extends SharedCaptureService {

@@ -12,6 +12,17 @@ export interface View {
    * those that policies name. Absent: none, as for requests of peers.
    */
   readonly holders?: "of-mirrors" | "of-all";
+  /** Which Memento and CDX archives are also queried: all, or the one that `name` stands for. Absent: none. */
+  readonly otherArchives?: "all" | "named";
+}
+
+/** A Memento or CDX archive, as readers know it. */
+export interface ShownArchive {
+  /** The `heldBy` of its captures. */
+  readonly id: string;
+  readonly name: string;
+  /** Name of the view that has only its captures. */
+  readonly view: string;
 }
 
 /** `member`: a user who may see Federation collections; `public`: anyone. */

@@ -29,7 +29,7 @@ export async function copyCapture(
   copiedAt: Date,
 ): Promise<CopiedCapture> {
   await using held = capture;
-  const { url, timestamp, status, heldBy = "" } = held;
+  const { url, timestamp, status, heldBy = "", source } = held;
   const headers = held.headers.filter(([name]) => !/^(?:transfer-encoding|warc-truncated)$/i.test(name));
   const head = headOf({ status, statusText: STATUS_CODES[status] ?? "" }, headers);
   const path = join(folder, `${randomUUID()}.body`);
@@ -44,7 +44,7 @@ export async function copyCapture(
       fields: {
         "WARC-Payload-Digest": sha1Field(payloadSha1),
         [TRUNCATED_FIELD]: isTruncated(held) ? "unspecified" : undefined,
-        "WARC-Source-URI": `asfp://${heldBy}${replayPath("memento", timestamp, url)}`,
+        "WARC-Source-URI": source ?? `asfp://${heldBy}${replayPath("memento", timestamp, url)}`,
         "WARC-Creation-Date": copiedAt.toISOString(),
       },
       block: { head, body: { path, size }, sha1: blockSha1 },

@@ -1,6 +1,6 @@
 /**
- * Fetches the missing resources of archived pages on request, from trusted peers or else from the live sites. The
- * results are added to the page's collection as a WARC file.
+ * Fetches the missing resources of archived pages on request, from trusted peers, from Memento and CDX archives, or
+ * else from the live sites. The results are added to the page's collection as a WARC file.
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
@@ -68,6 +68,11 @@ export interface MissingFetchesParts {
   /** Opens the nearest capture that a trusted peer has. */
   readonly ofTrustedPeers: (
     audience: Audience,
+    wanted: { readonly url: string; readonly timestamp: string },
+    signal: AbortSignal,
+  ) => Promise<RawCapture | undefined>;
+  /** The same at Memento and CDX archives, which learn the URL. */
+  readonly ofOtherArchives: (
     wanted: { readonly url: string; readonly timestamp: string },
     signal: AbortSignal,
   ) => Promise<RawCapture | undefined>;
@@ -228,11 +233,11 @@ class Fetching {
         if (reason !== undefined) this.#settle(url, { kind: "not-found", reason });
         return reason === undefined;
       });
-      const left = shown.map(({ url }) => url);
+      const left = [...shown];
       const notAtPeers: string[] = [];
       const askPeers = async () => {
-        for (let url = left.shift(); url !== undefined; url = left.shift()) {
-          if (!(await this.#copy(url, signal))) notAtPeers.push(url);
+        for (let resource = left.shift(); resource !== undefined; resource = left.shift()) {
+          if (!(await this.#copyFromArchives(resource, signal))) notAtPeers.push(resource.url);
         }
       };
       await Promise.all(Array.from({ length: CONCURRENT_PEER_REQUESTS }, askPeers));
@@ -250,14 +255,23 @@ class Fetching {
     return isWithdrawn ? "it was withdrawn from this archive" : undefined;
   }
 
-  /** @returns whether a trusted peer had it */
-  async #copy(url: string, signal: AbortSignal): Promise<boolean> {
+  /** @returns whether another archive had it */
+  async #copyFromArchives({ url, status }: MissingResource, signal: AbortSignal): Promise<boolean> {
     signal.throwIfAborted();
-    const { ofTrustedPeers, nowMs } = this.#parts;
+    const { ofTrustedPeers, ofOtherArchives, collections } = this.#parts;
     const { page, collection } = this.#task;
     // What a peer shows to members only must not become public here.
     const audience = collection.access === "Public" ? "public" : "member";
-    const capture = await ofTrustedPeers(audience, { url, timestamp: page.timestamp }, signal);
+    const wanted = { url, timestamp: page.timestamp };
+    if (await this.#copy(url, await ofTrustedPeers(audience, wanted, signal), signal)) return true;
+    const isPublic = collections().some(({ name, access }) => name === collection.name && access === "Public");
+    // What is not verified does not replace a capture, not even one of an error.
+    return isPublic && status === undefined && this.#copy(url, await ofOtherArchives(wanted, signal), signal);
+  }
+
+  /** @returns whether it was stored */
+  async #copy(url: string, capture: RawCapture | undefined, signal: AbortSignal): Promise<boolean> {
+    const { nowMs } = this.#parts;
     if (capture === undefined) return false;
     const { heldBy, timestamp, status } = capture;
     if (status < 200 || status >= 400) {

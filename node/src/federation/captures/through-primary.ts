@@ -13,7 +13,7 @@ import type {
 import { type CaptureUse, isAvoidableError, isError, replacesError } from "../../archive/captures/capture-choice.ts";
 import type { DividedCollection } from "../../archive/services/divided-collections.ts";
 import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../contract/member-api.ts";
-import { ALL_ARCHIVES, replayPath } from "../../contract/replay-path.ts";
+import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/replay-path.ts";
 import { includesHolders, isFinal } from "./divided-view.ts";
 import { recordedResponse } from "./recorded-response.ts";
 
@@ -55,7 +55,8 @@ export function throughPrimary(deps: ReplicaCapturesDeps): SharedCaptureService 
       if (typeof where === "string" || primary.isUnreachable()) return here;
       const wanted = { timestamp, url, use };
       if (kind !== undefined) return ofHolders(deps, { view: where, kind, here }, wanted, signal);
-      return where.audience === undefined ? here : ofAllArchives(primary, await here, wanted, signal);
+      const isLocal = where.audience === undefined && where.otherArchives === undefined;
+      return isLocal ? here : ofAllArchives(primary, { view: where, own: await here }, wanted, signal);
     },
     holderOutcomes: (view) => (primary.isUnreachable() ? unknownHolders(view, deps.divisionOf) : []),
   };
@@ -105,13 +106,15 @@ async function ofHolders(
 
 async function ofAllArchives(
   primary: Primary,
-  own: RawCapture | undefined,
+  { view, own }: { readonly view: View; readonly own: RawCapture | undefined },
   wanted: Wanted,
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { timestamp, use } = wanted;
   if (own !== undefined && !isAvoidableError(own, timestamp, use)) return own;
-  const other = await ofPrimary(primary, { ...wanted, collection: ALL_ARCHIVES }, signal).catch(
+  // Memento and CDX archives do not replace even an error.
+  const headers = view.otherArchives === undefined || own !== undefined ? { [FORWARDED_LOOKUP_HEADER]: "1" } : {};
+  const other = await ofPrimary(primary, { ...wanted, collection: view.name, headers }, signal).catch(
     async (error: unknown) => {
       await own?.[Symbol.asyncDispose]();
       throw error;

@@ -4,7 +4,7 @@ import { earliestTimestamp, timestampOf } from "../../contract/timestamp.ts";
 import type { OtherCapture } from "./other-archive.ts";
 
 /** Servers reject longer request lines. */
-export const MAX_URL_CHARS = 4_096;
+const MAX_URL_CHARS = 4_096;
 const WEB_URL = /^https?:\/\/[^\s\p{Cc}]+$/iu;
 
 export function isWebUrl(url: string): boolean {
@@ -24,7 +24,7 @@ export function sameKeyAs(url: string): (other: string) => boolean {
 
 function isTimestamp(text: string): boolean {
   // The second comparison rejects impossible dates, such as 30 February.
-  return /^(?:19|2\d)\d{11}\d$/.test(text) && earliestTimestamp(text.slice(0, 13)).startsWith(text.slice(0, 13));
+  return /^(?:19|2\d)\d{12}$/.test(text) && earliestTimestamp(text.slice(0, 13)).startsWith(text.slice(0, 13));
 }
 
 /** @param date - an HTTP date */

@@ -23,6 +23,17 @@ export function withSlash(url: string): string {
   return url.endsWith("/") ? url : `${url}/`;
 }
 
+/** The URL is normalised first, so that `..` in it cannot reach other paths of the archive's host. */
+export function appended(base: string, url: string): string {
+  const parsed = URL.parse(url) ?? URL.parse(`http://${url}`);
+  return base + (parsed?.href ?? encodeURIComponent(url)).replace(/^[^?]*/, withoutEscapedParents);
+}
+
+/** Some proxies decode slashes before they resolve a path. */
+function withoutEscapedParents(path: string): string {
+  return /(?:\.|%2e){2}/i.test(path) ? path.replace(/%(2f|5c)/gi, "%25$1") : path;
+}
+
 function replayBaseOf({ protocol, url, replayUrl }: ArchiveAddress): string | undefined {
   if (replayUrl !== undefined) return withSlash(replayUrl);
   if (protocol === "memento") return withSlash(url);
@@ -39,7 +50,7 @@ export function unchangedCaptureUrl(
 ): string | undefined {
   if (location !== undefined && address.replayUrl === undefined) return unchanged(location);
   const base = replayBaseOf(address);
-  return base && `${base}${timestamp}id_/${url}`;
+  return base && appended(`${base}${timestamp}id_/`, url);
 }
 
 /** Replaces the modifier in the address of a capture. */

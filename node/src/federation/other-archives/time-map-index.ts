@@ -3,7 +3,7 @@ import { earliestTimestamp, latestTimestamp } from "../../contract/timestamp.ts"
 import { type ArchiveIndex, inParts } from "./archive-index.ts";
 import type { ArchiveRequests, Asking, IndexResponse } from "./archive-requests.ts";
 import { isWebUrl, timestampOfDate } from "./capture-fields.ts";
-import { archivedUrlIn, withSlash } from "./conventions.ts";
+import { appended, archivedUrlIn, withSlash } from "./conventions.ts";
 import { OtherArchiveError } from "./errors.ts";
 import { type Link, linksIn } from "./link-format.ts";
 import type { ListQuery, OtherCapture } from "./other-archive.ts";
@@ -23,7 +23,7 @@ export class TimeMapIndex implements ArchiveIndex {
     if (query.match === "prefix") throw new OtherArchiveError("PREFIX_UNSUPPORTED", {});
     const maxPages = asking.isForReader ? MAX_PAGES.reader : MAX_PAGES.background;
     // It grows while it is iterated, and a page that is linked again is not read again.
-    const pages = new Set([new URL(`${this.#base}timemap/link/${query.url}`).href]);
+    const pages = new Set([appended(`${this.#base}timemap/link/`, query.url)]);
     let count = 0;
     for (const page of pages) {
       count += 1;

@@ -1,7 +1,7 @@
 /** What every route declares in its `config`: who may call it, and which member of the archive handles it. */
 import type { FastifyRequest } from "fastify";
 import type { Role } from "../../archive/caller.ts";
-import { ALL_ARCHIVES, WAYBACK } from "../../contract/replay-path.ts";
+import { isViewOfArchives, WAYBACK } from "../../contract/replay-path.ts";
 import type { Catalog } from "../ui/language.ts";
 
 /**
@@ -55,8 +55,8 @@ export const ADMINISTRATION = { role: "administrator", runsOn: "primary" } as co
 export const PUBLIC_VIEW = {
   role: "anyone",
   runsOn: ({ params }: FastifyRequest): Member => {
-    const { collection } = params as { readonly collection?: string };
-    return collection === ALL_ARCHIVES || collection === WAYBACK ? "primary-if-reachable" : "primary-if-divided";
+    const { collection = "" } = params as { readonly collection?: string };
+    return isViewOfArchives(collection) || collection === WAYBACK ? "primary-if-reachable" : "primary-if-divided";
   },
 } as const;
 

@@ -13,6 +13,7 @@ import type { MementoErrorCode } from "../../federation/captures/errors.ts";
 import type { CoverageErrorCode } from "../../federation/coverage/errors.ts";
 import type { IdentityErrorCode } from "../../federation/identity/errors.ts";
 import { InvitationError, isTemporary } from "../../federation/invitations/errors.ts";
+import type { OtherArchiveError } from "../../federation/other-archives/errors.ts";
 import {
   HandshakeError,
   type HandshakeErrorCode,
@@ -40,6 +41,7 @@ interface Codes {
   readonly IngestError: IngestErrorCode;
   readonly KeyExportError: KeyExportError["code"];
   readonly MementoError: MementoErrorCode;
+  readonly OtherArchiveError: OtherArchiveError["code"];
   readonly ReplayError: ReplayErrorCode;
   readonly SearchError: SearchErrorCode;
   readonly SettingsError: SettingsErrorCode;
@@ -120,6 +122,16 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
   },
   KeyExportError: { WEAK_PASSPHRASE: "bad-request", BAD_EXPORT: "bad-request" },
   MementoError: { OVERLOADED: "overloaded", HOLDER_FAILED: "overloaded", TOO_LARGE: "peer-answer-too-large" },
+  OtherArchiveError: {
+    UNREACHABLE: "archive-unavailable",
+    BUSY: "archive-unavailable",
+    REFUSED: "archive-unavailable",
+    FAILED: "archive-unavailable",
+    BAD_RESPONSE: "archive-unavailable",
+    TOO_LARGE: "peer-answer-too-large",
+    PREFIX_UNSUPPORTED: "feature-unsupported",
+    NO_REPLAY: "feature-unsupported",
+  },
   ReplayError: { ORIGINAL_MISSING: "capture-unknown" },
   SearchError: { BAD_QUERY: "bad-query", DEADLINE_EXCEEDED: "deadline-exceeded", OVERLOADED: "overloaded" },
   SignatureRefusal: { BAD_SIGNATURE: "bad-signature", CLOCK_SKEW: "clock-skew", CANNOT_TELL: "overloaded" },

@@ -7,9 +7,14 @@ import type { FastifyRequest } from "fastify";
 import type { CaptureUse } from "../../archive/captures/capture-choice.ts";
 import type { CdxService } from "../../archive/services/cdx-service.ts";
 import type { PageRequest, PageService } from "../../archive/services/page-service.ts";
-import type { RawCapture, RawCaptureService } from "../../archive/services/raw-capture-service.ts";
+import type {
+  RawCapture,
+  RawCaptureService,
+  SharedCaptureService,
+} from "../../archive/services/raw-capture-service.ts";
 import type { View } from "../../archive/services/view.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../contract/timestamp.ts";
+import { withoutOtherArchives } from "../requests/requested-view.ts";
 import { isEquivalent, mayBeVolatile, plainUrl } from "./equivalent-urls.ts";
 import { allCaptures, type CaptureQuery, capturesOf } from "./listed-captures.ts";
 import { isStaticPage, type ListedResponse, staticPageUrl, timesOfSameFile, variesWithQuery } from "./static-pages.ts";
@@ -22,7 +27,7 @@ interface Wanted {
 }
 
 export interface CaptureLookupServices {
-  readonly captures: RawCaptureService;
+  readonly captures: RawCaptureService & Pick<SharedCaptureService, "otherArchives">;
   readonly cdx: CdxService;
 }
 
@@ -42,15 +47,30 @@ const MAX_CANDIDATES = "1000";
 const MAX_TOTAL_CHARS = 1_000_000;
 
 export function findRequestedCapture(
-  { captures, cdx }: CaptureLookupServices,
+  services: CaptureLookupServices,
   requested: View,
   wanted: Wanted & { readonly use: CaptureUse },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const view: View = requested.holders === undefined ? requested : { ...requested, holders: "of-all" };
-  const find = (url: string) => captures.nearest(view, wanted.timestamp, url, signal, wanted.use);
-  if (wanted.use === "page") return findPage({ cdx, find }, view, wanted.url, signal);
-  return findResource({ cdx, find }, view, wanted, signal);
+  return findInView(services, view, wanted, signal);
+}
+
+/** The same without asking further holders. Memento and CDX archives come last, after all similar URLs. */
+export async function findInView(
+  { captures, cdx }: CaptureLookupServices,
+  view: View,
+  wanted: Wanted & { readonly use: CaptureUse },
+  signal: AbortSignal,
+): Promise<RawCapture | undefined> {
+  const { timestamp, use } = wanted;
+  const hasOthers = (captures.otherArchives?.(view).length ?? 0) > 0;
+  const trusted = hasOthers ? withoutOtherArchives(view) : view;
+  const find = (url: string) => captures.nearest(trusted, timestamp, url, signal, use);
+  const found = await (use === "page"
+    ? findPage({ cdx, find }, trusted, wanted.url, signal)
+    : findResource({ cdx, find }, trusted, wanted, signal));
+  return found ?? (hasOthers ? captures.nearest(view, timestamp, wanted.url, signal, use) : undefined);
 }
 
 /** The same for a request with any method, whose body is part of what identifies the response. */
@@ -74,7 +94,7 @@ export function sentIn({ method, headers, body }: FastifyRequest): PageRequest {
 }
 
 /** Looks up the URL of a page, and then the static file at its path. */
-export async function findPage<T extends RawCapture>(
+async function findPage<T extends RawCapture>(
   { cdx, find }: Finder<T>,
   view: View,
   url: string,

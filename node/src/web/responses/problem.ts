@@ -364,6 +364,14 @@ export const PROBLEMS = {
     retryable: true,
     retryAfterMs: 30_000,
   },
+  "archive-unavailable": {
+    status: 503,
+    title: "The Memento or CDX archive did not answer",
+    advice: "Retry after the time in `Retry-After`. `detail` says what went wrong.",
+    retryable: true,
+    retryAfterMs: 30_000,
+    intended: "always",
+  },
   "peer-answer-too-large": {
     status: 502,
     title: "The peer's response is too large for this node to forward",

@@ -13,7 +13,7 @@ export const TIME_MAP_TYPES = {
 } as const;
 export type TimeMapFormat = keyof typeof TIME_MAP_TYPES;
 
-type Capture = Pick<ListedCapture, "timestamp" | "url">;
+type Capture = Pick<ListedCapture, "timestamp" | "url" | "otherArchive">;
 
 export interface TimeMapParts {
   /** Links are absolute, because clients store them without the URL of the list. */
@@ -47,8 +47,13 @@ function timeGate({ origin, view, url }: TimeMapParts): string {
   return `${origin}/${view}/timegate/${url}`;
 }
 
-function uriOf({ origin, view }: TimeMapParts, { timestamp, url }: Capture): string {
-  return origin + replayPath(view, timestamp, url);
+function uriOf({ origin, view }: TimeMapParts, { timestamp, url, otherArchive }: Capture): string {
+  return origin + replayPath(otherArchive?.view ?? view, timestamp, url);
+}
+
+/** Names the Memento or CDX archive that has a capture. */
+function sourceOf({ otherArchive }: Capture): { readonly archive?: string } {
+  return otherArchive === undefined ? {} : { archive: otherArchive.name };
 }
 
 function relationOf({ captures }: TimeMapParts, at: number): string {
@@ -73,7 +78,10 @@ function links(parts: TimeMapParts): string {
     `<${timeGate(parts)}>; rel="timegate"`,
     ...captures.map((capture, at) => {
       const date = mementoDate(capture.timestamp);
-      return `<${uriOf(parts, capture)}>; rel="${relationOf(parts, at)}"; datetime="${date}"`;
+      // Simple clients split the list at these characters, even within quotes.
+      const name = capture.otherArchive?.name.replace(/["\\<>,;]/g, "");
+      const source = name === undefined ? "" : `; archive="${name}"`;
+      return `<${uriOf(parts, capture)}>; rel="${relationOf(parts, at)}"; datetime="${date}"${source}`;
     }),
   ];
   return `${all.join(",\n")}\n`;
@@ -91,6 +99,7 @@ function json(parts: TimeMapParts): object {
   const list = parts.captures.map((capture) => ({
     datetime: new Date(mementoDate(capture.timestamp)).toISOString().replace(".000", ""),
     uri: uriOf(parts, capture),
+    ...sourceOf(capture),
   }));
   return {
     original_uri: parts.url,
@@ -118,6 +127,7 @@ function lines(parts: TimeMapParts): string {
       uri: uriOf(parts, capture),
       rel: relationOf(parts, at),
       datetime: mementoDate(capture.timestamp),
+      ...sourceOf(capture),
     }),
   );
   return [...head, ...rows].join("");

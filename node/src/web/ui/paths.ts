@@ -1,5 +1,5 @@
 /** The paths of the web pages. Pure. */
-import { ALL_ARCHIVES, archivedPath } from "../../contract/replay-path.ts";
+import { ALL_ARCHIVES, archivedPath, PEER_ARCHIVES } from "../../contract/replay-path.ts";
 import { type Html, html } from "./html.ts";
 import type { Language } from "./language.ts";
 import { LAYOUT_TEXTS } from "./layout.ts";
@@ -37,7 +37,7 @@ export function collectionImagePath(collection: string, hash: string): string {
 
 /** A link to a collection, or to the home page for all archives. */
 export function viewLink(collection: string, language: Language = "en"): Html {
-  return collection === ALL_ARCHIVES
+  return collection === ALL_ARCHIVES || collection === PEER_ARCHIVES
     ? html`<a href="/">${LAYOUT_TEXTS[language].allArchives}</a>`
     : html`<a href="${collectionPath(collection)}">${collection}</a>`;
 }

@@ -1,4 +1,5 @@
 /** Error pages, and the notices shown in place of a missing or hidden capture. Pure. */
+import type { ShownArchive } from "../../archive/services/view.ts";
 import { ALL_ARCHIVES } from "../../contract/replay-path.ts";
 import { urlText } from "./elements.ts";
 import { FORMATS } from "./formats.ts";
@@ -56,26 +57,37 @@ export interface NotArchivedPage {
   readonly elsewhere: readonly string[];
   /** Minimum age of visible captures; absent: there is no embargo. */
   readonly embargoDays?: number | undefined;
+  /** The Memento and CDX archives of the view. Slow ones may not have answered yet. */
+  readonly archives?: readonly ShownArchive[];
 }
 
 export function notArchivedPage(
-  { collection, url, elsewhere, embargoDays, isIncomplete }: NotArchivedPage,
+  { collection, url, elsewhere, embargoDays, isIncomplete, archives = [] }: NotArchivedPage,
   language: Language,
 ): string {
   const t = PROBLEM_TEXTS[language].notArchived;
   const { host = "", protocol = "" } = URL.parse(url) ?? {};
   const links = [
     ...elsewhere.map((name) => html`<a href="${calendarPath(name, url)}">${t.elsewhere(name)}</a>`),
+    ...archives
+      .filter(({ view }) => view !== collection)
+      .map(({ name, view }) => html`<a href="${calendarPath(view, url)}">${t.ask(html`<bdi>${name}</bdi>`)}</a>`),
     collection === ALL_ARCHIVES ? undefined : html`<a href="${calendarPath(ALL_ARCHIVES, url)}">${t.everywhere}</a>`,
     host === "" ? undefined : html`<a href="${calendarPath(collection, `${host}/*`)}">${t.host(host)}</a>`,
     // Other schemes, such as `javascript:`, must not become links.
     /^https?:$/.test(protocol) ? html`<a href="${url}" rel="noreferrer nofollow">${t.live}</a>` : undefined,
   ];
   const main = html`<h1>${t.heading}</h1>
-<p>${t.text(urlText(url), viewLink(collection, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
+<p>${t.text(urlText(url), placeName(collection, archives, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
 ${holdersNotice(isIncomplete, language)}
 <ul>${links.map((link) => link && html`<li>${link}</li>`)}</ul>`;
   return pageOf({ language, title: t.title, main, query: url });
+}
+
+/** The name of the Memento or CDX archive that a view stands for, or else a link to the view. */
+export function placeName(collection: string, archives: readonly ShownArchive[], language: Language): Html {
+  const named = archives.find(({ view }) => view === collection);
+  return named === undefined ? viewLink(collection, language) : html`<bdi>${named.name}</bdi>`;
 }
 
 /** For pages of a divided mirror. @param isIncomplete - whether one of its other holders did not answer */

@@ -1,12 +1,13 @@
 /** The page of an address: a calendar of its captures by year, and a list of those in the selected period. Pure. */
 
+import type { ShownArchive } from "../../../archive/services/view.ts";
 import { table, urlText } from "../../ui/elements.ts";
 import { clockOf, FORMATS } from "../../ui/formats.ts";
 import { type Html, html } from "../../ui/html.ts";
 import type { Catalog, Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
-import { calendarPath, pagePath, viewLink } from "../../ui/paths.ts";
-import { holdersNotice } from "../../ui/problem-page.ts";
+import { calendarPath, pagePath } from "../../ui/paths.ts";
+import { holdersNotice, placeName } from "../../ui/problem-page.ts";
 import { tagList, tagsPath } from "../tags/pages.ts";
 import { withdrawnPagesPath } from "../withdrawn-pages/pages.ts";
 import { de } from "./texts.de.ts";
@@ -26,7 +27,18 @@ export interface ListedCapture {
   readonly holder?: string | undefined;
 }
 
+/** What Memento and CDX archives have contributed. */
+export interface OtherArchivesPart {
+  readonly archives: readonly ShownArchive[];
+  readonly unanswered: readonly ShownArchive[];
+  /** Those with more captures than are shown. */
+  readonly shortened: readonly ShownArchive[];
+  /** The views that show their captures, by timestamp. */
+  readonly views: ReadonlyMap<string, string>;
+}
+
 export interface CalendarPage {
+  readonly others?: OtherArchivesPart | undefined;
   readonly collection: string;
   readonly url: string;
   /** Timestamps of all captures, oldest first. */
@@ -53,7 +65,7 @@ export function calendarPage(page: CalendarPage, language: Language): string {
   const days = countBy(timestamps, 8);
   const year = period.slice(0, 4);
   const links = [
-    html`<a href="${pagePath(collection, timestamps.at(-1) ?? "", url)}">${t.latest}</a>`,
+    html`<a href="${capturePath(page, timestamps.at(-1) ?? "", url)}">${t.latest}</a>`,
     html`<a href="${calendarPath(collection, folderOf(url))}">${t.siblings}</a>`,
     page.isWritable ? html`<a href="${tagsPath(collection, { url })}">${t.editTags}</a>` : undefined,
     page.isManageable ? html`<a href="${withdrawnPagesPath(collection, url)}">${t.withdraw}</a>` : undefined,
@@ -62,6 +74,7 @@ export function calendarPage(page: CalendarPage, language: Language): string {
   const main = html`<h1>${t.heading(urlText(url))}</h1>
 <p>${summary(page, language)}</p>
 ${holdersNotice(page.isIncomplete, language)}
+${otherArchivesNotices(page, language)}
 ${tagList(collection, page.tags, language)}
 <p class="actions">${links}</p>
 ${years(page, year, language)}
@@ -70,13 +83,27 @@ ${list(page, language)}`;
   return pageOf({ language, title: t.title(url), main, query: url });
 }
 
-function summary({ collection, timestamps, isCut }: CalendarPage, language: Language): Html {
+function capturePath({ collection, others }: CalendarPage, timestamp: string, url: string): string {
+  return pagePath(others?.views.get(timestamp) ?? collection, timestamp, url);
+}
+
+function otherArchivesNotices({ others, url }: CalendarPage, language: Language): readonly Html[] {
+  const t = TEXTS[language];
+  const notices = (archives: readonly ShownArchive[] = [], text: (archive: Html) => Html) =>
+    archives.map(({ name, view }) => {
+      const link = html`<a href="${calendarPath(view, url)}"><bdi>${name}</bdi></a>`;
+      return html`<p class="notice" role="status">${text(link)}</p>`;
+    });
+  return [...notices(others?.unanswered, t.unanswered), ...notices(others?.shortened, t.shortened)];
+}
+
+function summary({ collection, timestamps, isCut, others }: CalendarPage, language: Language): Html {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
   const first = timestamps[0] ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
-  const place = viewLink(collection, language);
+  const place = placeName(collection, others?.archives ?? [], language);
   if (first.slice(0, 8) === last.slice(0, 8)) return t.onDay(captures, place, date(first));
   return t.between(captures, place, date(first), date(last));
 }
@@ -131,31 +158,30 @@ function monthTable(page: CalendarPage, month: number, days: ReadonlyMap<string,
 <tbody>${weeks.map((week) => html`<tr>${week}</tr>`)}</tbody></table>`;
 }
 
-function dayCell(
-  { collection, url, timestamps, period }: CalendarPage,
-  day: string,
-  days: ReadonlyMap<string, number>,
-  language: Language,
-): Html {
+function dayCell(page: CalendarPage, day: string, days: ReadonlyMap<string, number>, language: Language): Html {
   const t = TEXTS[language];
+  const { collection, url, timestamps, period } = page;
   const count = days.get(day) ?? 0;
   const number = Number(day.slice(6));
   if (count === 0) return html`<td>${number}</td>`;
   const only = count === 1 ? timestamps.find((timestamp) => timestamp.startsWith(day)) : undefined;
-  const path = only === undefined ? `${calendarPath(collection, url, day)}#list` : pagePath(collection, only, url);
+  const path = only === undefined ? `${calendarPath(collection, url, day)}#list` : capturePath(page, only, url);
   const current = day === period ? html` aria-current="true"` : undefined;
   return html`<td><a class="${count === 1 ? "day" : "day several"}" href="${path}"${current} aria-label="${FORMATS[language].day(day)}, ${t.captures(count)}" title="${t.captures(count)}">${number}</a></td>`;
 }
 
-function list({ collection, period, listed, timestamps }: CalendarPage, language: Language): Html {
+function list(page: CalendarPage, language: Language): Html {
+  const { period, listed, timestamps } = page;
   const t = TEXTS[language];
   const { day } = FORMATS[language];
   const inPeriod = timestamps.reduce((count, timestamp) => count + (timestamp.startsWith(period) ? 1 : 0), 0);
   const hasPeers = listed.some(({ holder }) => holder !== undefined);
   const rows = listed.map((capture, at) => {
     const isSame = capture.digest !== undefined && capture.digest === listed[at - 1]?.digest;
-    return html`<tr><td><a href="${pagePath(collection, capture.timestamp, capture.url)}">${day(capture.timestamp)}, ${clockOf(capture.timestamp)}</a></td>
-<td>${statusOf(capture, language)}</td><td>${capture.mime ?? ""}</td><td>${at === 0 ? "" : isSame ? t.unchanged : t.changed}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
+    // TimeMaps have no digests.
+    const isUnknown = at === 0 || capture.digest === "" || listed[at - 1]?.digest === "";
+    return html`<tr><td><a href="${capturePath(page, capture.timestamp, capture.url)}">${day(capture.timestamp)}, ${clockOf(capture.timestamp)}</a></td>
+<td>${statusOf(capture, language)}</td><td>${capture.mime ?? ""}</td><td>${isUnknown ? "" : isSame ? t.unchanged : t.changed}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
   });
   const title = period.length === 8 ? day(period) : period;
   const { captured, status, type, content, archive } = t.columns;

@@ -8,7 +8,7 @@ import { sendPage } from "../../responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../options.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
 import { addressesPage } from "./addresses-page.ts";
-import { calendarPage, type ListedCapture } from "./pages.ts";
+import { calendarPage, type ListedCapture, type OtherArchivesPart } from "./pages.ts";
 
 export interface CalendarRequest {
   readonly view: View;
@@ -47,10 +47,10 @@ async function sendCalendar(
   signal: AbortSignal,
 ): Promise<FastifyReply> {
   const found =
-    view.audience === undefined && options.mementos.holderOutcomes(view).length === 0
+    !options.access.spansArchives(view.name) && options.mementos.holderOutcomes(view).length === 0
       ? await listHere(view, url, options, signal)
       : await listAll(view, url, options, signal);
-  const { timestamps, isCut } = found;
+  const { timestamps, isCut, others } = found;
   const latest = timestamps.at(-1);
   if (latest === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
@@ -64,7 +64,7 @@ async function sendCalendar(
     isManageable: access.isManageable(callerOf(reply.request), view.name),
   };
   const isIncomplete = reportHolders(reply, options.mementos, view);
-  const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete };
+  const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete, others };
   return sendPage(reply, (language) => calendarPage({ ...shown, ...own }, language));
 }
 
@@ -72,6 +72,7 @@ interface FoundCaptures {
   /** Oldest first. */
   readonly timestamps: readonly string[];
   readonly isCut: boolean;
+  readonly others?: OtherArchivesPart;
   /** The first captures of a year or a day. */
   readonly during: (period: string) => Promise<readonly ListedCapture[]>;
 }
@@ -99,8 +100,20 @@ async function listAll(
   { mementos, peerName }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FoundCaptures> {
-  const { captures, next } = await mementos.listAll(view, url, { from: undefined, limit: COUNTED_OF_ALL }, signal);
+  const found = await mementos.listAll(view, url, { from: undefined, limit: COUNTED_OF_ALL }, signal);
+  const { captures, next } = found;
+  const outcomes = new Map(found.archives.map((outcome) => [outcome.nodeId, outcome]));
+  const archives = mementos.otherArchives?.(view) ?? [];
+  const others = {
+    archives,
+    unanswered: archives.filter(({ id }) => outcomes.get(id)?.hasAnswered === false),
+    shortened: archives.filter(({ id, view: own }) => outcomes.get(id)?.hasMore === true && own !== view.name),
+    views: new Map(
+      captures.flatMap(({ timestamp, otherArchive }) => (otherArchive ? [[timestamp, otherArchive.view]] : [])),
+    ),
+  };
   return {
+    others,
     timestamps: captures.map(({ timestamp }) => timestamp),
     isCut: next !== undefined,
     during: async (period) =>

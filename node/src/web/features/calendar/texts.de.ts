@@ -25,6 +25,8 @@ export const de: typeof en = {
     content: "Inhalt",
     archive: "Archiv",
   },
+  unanswered: (archive) => html`${archive} hat noch nicht geantwortet. Die dortigen Aufnahmen fehlen hier.`,
+  shortened: (archive) => html`${archive} besitzt mehr Aufnahmen, als hier gezeigt werden.`,
   thisArchive: "Dieses Archiv",
   unchanged: "unverändert",
   changed: "geändert",

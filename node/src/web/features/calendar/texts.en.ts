@@ -25,6 +25,8 @@ export const en = {
     content: "Content",
     archive: "Archive",
   },
+  unanswered: (archive: Html) => html`${archive} has not answered yet. Its captures are missing here.`,
+  shortened: (archive: Html) => html`${archive} has more captures than are shown here.`,
   thisArchive: "This archive",
   unchanged: "unchanged",
   changed: "changed",

@@ -5,7 +5,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { originFor } from "../../../archive/access.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { isViewOfArchives } from "../../../contract/replay-path.ts";
 import { linkTo } from "../../links.ts";
 import { withScheme } from "../../requests/archived-url.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
@@ -72,7 +72,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       }
       const { name } = access.view(caller, asked);
       if (url !== undefined) return sendRedirect(reply, placeOf(name, url.trim(), at));
-      if (name === ALL_ARCHIVES) return reply.redirect("/");
+      if (access.spansArchives(name)) return reply.redirect("/");
       const collection = access.readable(caller, name);
       const isWritable = access.isWritable(caller, name);
       const isManageable = access.isManageable(caller, name);
@@ -116,7 +116,7 @@ const NOTHING = { files: 0, lostFiles: 0, captures: 0, bytes: 0, from: undefined
 /** The target for the input: a search for words, or a URL at the timestamp that the reader was viewing. */
 function placeOf(collection: string, typed: string, at: string | undefined): string {
   if (/\s/.test(typed) || typed === "") {
-    return searchPath({ q: typed, collection: collection === ALL_ARCHIVES ? undefined : [collection] });
+    return searchPath({ q: typed, collection: isViewOfArchives(collection) ? undefined : [collection] });
   }
   const url = withScheme(typed);
   return at === undefined || url.endsWith("*") ? calendarPath(collection, url) : pagePath(collection, at, url);

@@ -13,13 +13,14 @@ import type { AccessPolicy } from "../../../archive/access.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
 import type { CaptureSearchService } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { ALL_ARCHIVES, isViewOfArchives } from "../../../contract/replay-path.ts";
 import { COSTLY } from "../../limits/limit-untrusted.ts";
 import { keepLocation, originOf } from "../../links.ts";
 import { archivedUrl } from "../../requests/archived-url.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { PUBLIC_VIEW } from "../../requests/declarations.ts";
 import { deadlineSignal } from "../../requests/request-signal.ts";
+import { requestedView } from "../../requests/requested-view.ts";
 import { isDated, timeGateHeaders } from "../../responses/capture-headers.ts";
 import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../responses/holder-coverage.ts";
 import { HttpProblem } from "../../responses/problem.ts";
@@ -53,7 +54,7 @@ const MAP = {
 };
 
 export const mementoRoutes: FastifyPluginAsyncTypebox<MementoRoutesOptions> = async (app, options) => {
-  const viewOf = (request: FastifyRequest, name: string) => options.access.view(options.callerOf(request), name);
+  const viewOf = (request: FastifyRequest, name: string) => requestedView(request, name, options);
   app.get(
     "/:collection/timegate/*",
     {
@@ -175,8 +176,9 @@ async function sendTimeMap(
   const parts = { origin: originOf(request), view: view.name, url, captures: dated, next: found.next };
   reply.type(TIME_MAP_TYPES[format]).header("X-Memento-Count", dated.length);
   if (found.next !== undefined) reply.header("Link", `<${timeMapPath(parts, format, found.next)}>; rel="next"`);
-  if (view.name === ALL_ARCHIVES) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
-  if (format !== "cdxj" || view.name === ALL_ARCHIVES) return reply.send(writeTimeMap(format, parts));
+  const spansArchives = access.spansArchives(view.name);
+  if (spansArchives) reply.header(ARCHIVES_HEADER, coverageText(found.archives));
+  if (format !== "cdxj" || spansArchives) return reply.send(writeTimeMap(format, parts));
   // For a single collection, pywb returns index lines, so this does too.
   const lines = new URLSearchParams({ url, matchType: "exact", limit: String(found.captures.length) });
   if (from !== undefined) lines.set("from", from);
@@ -187,6 +189,6 @@ async function sendTimeMap(
 
 function notHeld({ name }: View, isIncomplete: boolean): HttpProblem {
   const where =
-    name === ALL_ARCHIVES || isIncomplete ? "in none of the archives that responded" : "not in the collection";
+    isViewOfArchives(name) || isIncomplete ? "in none of the archives that responded" : "not in the collection";
   return new HttpProblem("capture-unknown", `this URL is ${where}`);
 }

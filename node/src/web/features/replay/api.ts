@@ -18,7 +18,7 @@ import type { RawCapture, SharedCaptureService } from "../../../archive/services
 import type { View } from "../../../archive/services/view.ts";
 import { fieldOf } from "../../../contract/header-field.ts";
 import { CAPTURE_PUBLIC_HEADER, CAPTURE_REPLAY_HEADER, CAPTURE_USE_HEADER } from "../../../contract/member-api.ts";
-import type { Purpose } from "../../../contract/replay-path.ts";
+import { archivedPath, PEER_ARCHIVES, type Purpose } from "../../../contract/replay-path.ts";
 import { takeSlot } from "../../limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../limits/untrusted-slots.ts";
 import { keepLocation } from "../../links.ts";
@@ -27,13 +27,15 @@ import { PRIVATE } from "../../login/private-responses.ts";
 import { archivedUrl } from "../../requests/archived-url.ts";
 import type { CallerOf } from "../../requests/authenticate.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../requests/declarations.ts";
-import { deadlineSignal } from "../../requests/request-signal.ts";
+import { deadlineSignal, requestSignal } from "../../requests/request-signal.ts";
+import { requestedView } from "../../requests/requested-view.ts";
 import type { SiteHosts } from "../../requests/site-request.ts";
 import { replayHeaders } from "../../responses/capture-headers.ts";
 import { findRequestedCapture, findResponse, sentIn } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { sendMissingPage } from "../../responses/missing-page.ts";
 import { HttpProblem } from "../../responses/problem.ts";
+import { needsPeerView } from "../../responses/restricted-page.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../responses/schemas.ts";
 import { sendCaptureBody, whileCaptureAllowed } from "../../responses/send-capture.ts";
 import { needsRefreshPage, sendRedirect } from "../../responses/send-redirect.ts";
@@ -73,6 +75,8 @@ export const TICKET_PATH = "/~:ticket/:stamp/*";
 const SHORT_BYTES = 1024 ** 2;
 /** Bytes per slot for a larger body. Rewriting all URLs can triple the size of a page. */
 const BYTES_PER_SLOT = 16 * 1024 ** 2;
+/** The redirect that keeps method and body. */
+const SAME_REQUEST = 307;
 const STAMP = /^(\d{1,14})([a-z]{2,3})_$/;
 /** The stamps of requests that may have a body. The router tells this from other patterns by the `_` after the parameter. */
 const SENT_STAMP = ":stamp(^\\d{1,14}(?:mp|if|xhr))_";
@@ -102,7 +106,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     const isBareUrl = /^https?:$/i.test(stamp);
     if (purpose === undefined && !isBareUrl) return refuseStamp(reply, stamp);
     const callerOf = request.headers[CAPTURE_PUBLIC_HEADER] === undefined ? options.callerOf : () => ANONYMOUS;
-    const view = options.access.view(callerOf(request), collection);
+    const view = requestedView(request, collection, { ...options, callerOf });
     if (purpose === undefined) return redirectToNearest(request, reply, { view, slashes: slashes + 1 }, options);
     // A top-level navigation is redirected to the reader's view of the page. Programs and frames get the page itself.
     if (purpose === "mp" && request.body === undefined && options.sites?.areFor(request) === true) {
@@ -246,6 +250,10 @@ async function sendCapture(
     if (use === "page") return sendMissingPage(reply, { collection, timestamp, url, isIncomplete });
     throw notFound(isIncomplete);
   }
+  if (await leavesView(request, capture, { view, purpose }, options)) {
+    const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
+    return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
+  }
   const headers = replayHeaders(capture, { collection: view.name, purpose, pathPrefix }, options.headerBudgetBytes);
   const isPageRedirect = use === "page" && capture.status >= 300 && capture.status < 400;
   const target = isPageRedirect ? fieldOf(headers, "location") : undefined;
@@ -259,6 +267,22 @@ async function sendCapture(
   for (const [name, value] of headers) appendHeader(reply, name, value);
   whileCaptureAllowed(request, capture, open, { access, callerOf, collections: view.collections });
   return sendCaptureBody(request, reply, capture, open);
+}
+
+/** Whether a browser would make further requests for a restricted capture. The capture is then disposed of. */
+async function leavesView(
+  request: FastifyRequest,
+  capture: RawCapture,
+  { view, purpose }: Pick<CaptureRequest, "view" | "purpose">,
+  options: CaptureRoutesOptions,
+): Promise<boolean> {
+  const isForProgram = purpose === "id" && request.headers.accept?.includes("text/html") !== true;
+  if (view.otherArchives === undefined || isForProgram) return false;
+  await using unused = new AsyncDisposableStack();
+  unused.use(capture);
+  if (await needsPeerView(view, capture, options, requestSignal(request))) return true;
+  unused.move();
+  return false;
 }
 
 interface RecordedChoice {

@@ -3,12 +3,14 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { hasRole } from "../../../archive/caller.ts";
 import { isTruncated } from "../../../archive/captures/capture-choice.ts";
 import type { CdxService } from "../../../archive/services/cdx-service.ts";
+import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { View } from "../../../archive/services/view.ts";
-import { ALL_ARCHIVES } from "../../../contract/replay-path.ts";
+import { PEER_ARCHIVES } from "../../../contract/replay-path.ts";
 import { policySource } from "../../../contract/site-host.ts";
-import { findPage } from "../../responses/find-requested-capture.ts";
+import { findInView } from "../../responses/find-requested-capture.ts";
 import { reportHolders } from "../../responses/holder-coverage.ts";
 import { allCaptures } from "../../responses/listed-captures.ts";
+import { needsPeerView } from "../../responses/restricted-page.ts";
 import { sendPage } from "../../responses/send-page.ts";
 import { sendRedirect } from "../../responses/send-redirect.ts";
 import { pagePath } from "../../ui/paths.ts";
@@ -22,14 +24,15 @@ const NEIGHBOURS = "10";
 
 export async function sendFramed(
   reply: FastifyReply,
-  { view, url, asked }: CalendarRequest,
+  { view: requested, url, asked }: CalendarRequest,
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const find = (wanted: string) => options.mementos.nearest(view, asked, wanted, signal);
-  const capture = await findPage({ cdx: options.services.cdx, find }, view, url, signal);
-  if (capture === undefined) return sendNotArchived(reply, { view, url }, options, signal);
+  const services = { captures: options.mementos, cdx: options.services.cdx };
+  const capture = await findInView(services, requested, { url, timestamp: asked, use: "page" }, signal);
+  if (capture === undefined) return sendNotArchived(reply, { view: requested, url }, options, signal);
   await capture[Symbol.asyncDispose]();
+  const view = await viewOfPage(reply.request, requested, capture, options, signal);
   const { timestamp, heldBy } = capture;
   // The index ignores the order and case of parameters, but the page's scripts may not.
   const address = url.includes("?") ? capture.url.replace(/\?.*/s, "") + url.slice(url.indexOf("?")) : capture.url;
@@ -72,6 +75,25 @@ export async function sendFramed(
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
 }
 
+/** The view for its resources and links. Those of a page of a Memento or CDX archive come from the same archive. */
+async function viewOfPage(
+  request: FastifyRequest,
+  requested: View,
+  capture: RawCapture,
+  { access, callerOf, mementos, services }: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<View> {
+  const other = mementos.otherArchives?.(requested).find(({ id }) => id === capture.heldBy);
+  if (other !== undefined) return access.view(callerOf(request), other.view);
+  const isRestricted = await needsPeerView(
+    requested,
+    capture,
+    { access, cdx: services.cdx, captures: mementos },
+    signal,
+  );
+  return isRestricted ? access.view(callerOf(request), PEER_ARCHIVES) : requested;
+}
+
 /**
  * Scripts of an archived page can read the collection that its images come from. So it is the one that has the page,
  * also for a reader who sees all archives.
@@ -85,7 +107,7 @@ async function restrictedCollection(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   if (access.isPublic(view)) return undefined;
-  if (view.name !== ALL_ARCHIVES) return view.name;
+  if (!access.spansArchives(view.name)) return view.name;
   const held = await services.captureLists.best(view, url, timestamp, signal);
   return held === undefined || access.isPublic({ collections: [held.collection] }) ? undefined : held.collection;
 }

@@ -37,7 +37,7 @@ export async function sendNotArchived(
   const found = await Promise.all(
     others.map(async ({ name }) => ((await allCaptures(services.cdx, name, query, signal)).length > 0 ? [name] : [])),
   );
-  return sendPage(reply.code(404), (language) =>
-    notArchivedPage({ collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete }, language),
-  );
+  const archives = mementos.otherArchives?.(view) ?? [];
+  const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete, archives };
+  return sendPage(reply.code(404), (language) => notArchivedPage(shown, language));
 }

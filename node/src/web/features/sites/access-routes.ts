@@ -12,7 +12,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import { ANONYMOUS, grantsOf } from "../../../archive/caller.ts";
-import { ALL_ARCHIVES, archivedPath } from "../../../contract/replay-path.ts";
+import { archivedPath } from "../../../contract/replay-path.ts";
 import { archiveUrl, labelOrigin } from "../../../contract/site-host.ts";
 import { PRIVATE } from "../../login/private-responses.ts";
 import type { SiteAccess } from "../../login/site-access.ts";
@@ -107,8 +107,7 @@ export function needsCode(
   { site }: ShownSite,
   { access, callerOf }: Pick<SiteAccessOptions, "access" | "callerOf">,
 ): boolean {
-  const isOneCollection = site.collection !== ALL_ARCHIVES && site.collection !== access.waybackName;
-  return isOneCollection && access.isRefused(callerOf(request), site.collection);
+  return !access.spansArchives(site.collection) && access.isRefused(callerOf(request), site.collection);
 }
 
 /** @param path - of the page that the browser wants on this host */
@@ -145,7 +144,7 @@ export function refuseForeignFrame({ headers }: FastifyRequest, own: ShownSite, 
  */
 export function refuseForeignParent(own: ShownSite, parent: string, { access, sites }: FrameOptions): void {
   const { collection } = own.site;
-  if (collection === ALL_ARCHIVES || collection === access.waybackName) return;
+  if (access.spansArchives(collection)) return;
   if (!access.isRefused(ANONYMOUS, collection)) return;
   const from = sites.requested(URL.parse(parent)?.host);
   if (from !== undefined && isSameCollection(own, from)) return;
