@@ -10,7 +10,7 @@ import { crawlHeaders } from "../../../node/src/collect/crawl/fetch/request-head
 import { FreeSpace } from "../../../node/src/collect/crawl/run/free-space.ts";
 import { hasBrowser } from "../../testkit/browser.ts";
 import { type TempDir, tempDir } from "../../testkit/temp-dir.ts";
-import { startWebsite, type Website } from "../../testkit/website.ts";
+import { type SiteHandler, startWebsite, type Website } from "../../testkit/website.ts";
 
 const MAX_BYTES = 64 * 1024 ** 2;
 const TEST_MS = 150_000;
@@ -118,7 +118,22 @@ const PROMPTS = `<!doctype html><title>prompts</title>
 const FORGING = `<script>window["archive-node"].observer.read = () => ({
   title: 7, text: "Forged", links: [7, location.origin + "/#/a\\r\\nWARC-Type: response"], resources: 7 })</script>`;
 
-const PAGES: Readonly<Record<string, string>> = {
+const SESSIONS = { first: "a".repeat(32), renewed: "b".repeat(32) };
+const setting =
+  (cookies: readonly string[], body = ""): SiteHandler =>
+  (_request, response) => {
+    const headers = { "content-type": "text/html", "set-cookie": cookies.map((one) => `${one}; Path=/; HttpOnly`) };
+    response.writeHead(200, headers).end(body);
+  };
+const LANGUAGES = `<button aria-expanded="false" onclick="fetch('/got/korean')">Language</button>`;
+
+const PAGES: Readonly<Record<string, string | SiteHandler>> = {
+  "/languages": setting(["lang=en", `session=${SESSIONS.first}`], LANGUAGES),
+  "/got/korean": setting(["lang=ko", "region=kr", `session=${SESSIONS.renewed}`]),
+  "/cookies": ({ headers }, response) => {
+    const script = `fetch("/cookies").then((r) => r.text()).then((text) => document.body.append(text.split("<")[0]))`;
+    response.writeHead(200, { "content-type": "text/html" }).end(`${headers.cookie}; <script>${script}</script>`);
+  },
   "/controls": CONTROLS,
   "/second": SECOND,
   "/own-names": OWN_NAMES,
@@ -183,6 +198,16 @@ describe.skipIf(!hasBrowser())("with Chromium", () => {
     expect(first.text).not.toContain("Revealed");
     expect((await open("/second")).text).toContain("state:.");
     expect(got()).toEqual(["reviews-mosses"]);
+  });
+
+  test("of the cookies that a server sets for a control, only a renewed session is kept", {
+    timeout: TEST_MS,
+  }, async () => {
+    await open("/languages");
+    expect(got()).toEqual(["korean"]);
+    // Those that the crawl sent, and those that the browser sent.
+    const sent = (await open("/cookies")).text.match(/\w+=\w+/g)?.sort();
+    expect(sent).toEqual(["lang=en", `session=${SESSIONS.renewed}`].flatMap((one) => [one, one]));
   });
 
   test("nothing that could change the site is sent while controls are tried", { timeout: TEST_MS }, async () => {

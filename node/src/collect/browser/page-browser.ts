@@ -35,6 +35,8 @@ const TIMES_MS = {
   reading: 80_000,
   /** From then on. */
   exploring: MAX_EXPLORATION_MS + 40_000,
+  /** A tab that does not close is no longer watched for a hang. */
+  leaving: 15_000,
   /** A page that is unresponsive for this long counts as hung. Scripts of large applications take seconds. */
   hanging: 10_000,
   /** Wait for a browser that was already missing for the previous page. */
@@ -165,7 +167,7 @@ export class PageBrowser {
       const shown = await within(Promise.race([visit.show(`${url}${route}`, steps), hung]), TIMES_MS.reading);
       const finish = async () => {
         if (interact) await visit.explore({ isLoggedIn, mayFollow });
-        await visit.leave();
+        await within(visit.leave(), TIMES_MS.leaving);
       };
       await within(Promise.race([finish(), hung]), TIMES_MS.exploring).catch(async () => {
         // A control that blocks the page costs the browser, but not the page.

@@ -20,6 +20,7 @@ import type { Budget, PageFetcher } from "../crawl/fetch/page-fetcher.ts";
 import type { HeadersFor } from "../crawl/fetch/request-headers.ts";
 import type { KnownPayload } from "../crawl/frontier/targets.ts";
 import { sha1Field } from "../crawl/warc/warc-writer.ts";
+import { renewalsIn } from "./control-cookies.ts";
 import { HostWaits, LONGEST_HOLD_MS, MAX_TRIES } from "./host-waits.ts";
 import type { ProxiedRequest } from "./recording-proxy.ts";
 
@@ -203,7 +204,7 @@ export class PageRecorder {
   }
 
   async #fetch(
-    { method, url, headers, body }: ProxiedRequest,
+    { method, url, headers, body, isOfControl }: ProxiedRequest,
     response: ServerResponse,
     signal: AbortSignal,
   ): Promise<void> {
@@ -214,7 +215,7 @@ export class PageRecorder {
     const upstream = await this.#sendPatiently(clientFor(requestHeaders), request, signal);
     if (upstream === undefined) return this.#postpone(request, response);
     const { date, fields: responseHeaders } = upstream;
-    cookies.store(url, responseHeaders);
+    cookies.store(url, isOfControl ? renewalsIn(responseHeaders, headers["cookie"]) : responseHeaders);
     this.#parts.begun?.({
       method,
       url,

@@ -1,8 +1,9 @@
 /** One page in a tab: it is loaded and read, then its controls are tried, and then it is left without a trace. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { BrowserContext, Cookie, Page } from "playwright-core";
+import type { Cookie, Page } from "playwright-core";
 import type { CrawlConfig, PageStep } from "../../contract/settings/crawls.ts";
 import type { ChoiceRules, Purpose } from "./control-choice.ts";
+import { restoreCookies } from "./control-cookies.ts";
 import { PageActivity } from "./page-activity.ts";
 import { behaveLikeReader } from "./page-behaviour.ts";
 import { PageExploration } from "./page-exploration.ts";
@@ -143,16 +144,6 @@ async function runStep(page: Page, step: PageStep): Promise<void> {
   if ("wait" in step) await first(step.wait).waitFor(options);
   else if ("click" in step && (await exists(step.click))) await first(step.click).click(options);
   else if ("into" in step && (await exists(step.into))) await first(step.into).fill(step.type, options);
-}
-
-/** Only those that scripts can set: a server may have replaced the cookie of its session. */
-async function restoreCookies(context: BrowserContext, before: readonly Cookie[]): Promise<void> {
-  const ofScripts = (cookies: readonly Cookie[]) =>
-    new Map(cookies.flatMap((one) => (one.httpOnly ? [] : [[`${one.domain} ${one.path} ${one.name}`, one] as const])));
-  const [old, now] = [ofScripts(before), ofScripts(await context.cookies())];
-  const added = [...now].flatMap(([key, cookie]) => (old.has(key) ? [] : { ...cookie, expires: 1 }));
-  const changed = [...old].flatMap(([key, cookie]) => (now.get(key)?.value === cookie.value ? [] : cookie));
-  await Promise.allSettled([...added, ...changed].map((cookie) => context.addCookies([cookie])));
 }
 
 /** Applications keep changes there that they could not send, and would send them from the next page. */

@@ -40,7 +40,7 @@ export class ReadOnlyGate {
     if (admitted === undefined) throw new Error(`${request.method} ${request.url} could change the site`);
     this.passed += 1;
     if (this.#urls.length < MAX_NOTED_URLS) this.#urls.push(request.url);
-    await this.#next(admitted, response);
+    await this.#next({ ...admitted, isOfControl: this.cause.endsWith("control") }, response);
   };
 
   /** The URLs that have passed since the last call. */

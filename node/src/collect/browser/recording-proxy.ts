@@ -22,6 +22,8 @@ export interface ProxiedRequest {
   /** Lower-case names, without proxy headers. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer | undefined;
+  /** It was sent while the crawl tried the page's controls. */
+  readonly isOfControl?: boolean;
 }
 
 /** Handles a browser request. If it throws, the connection is closed. */

@@ -105,6 +105,8 @@ export const gitea: Site = {
       run: async (frame) => {
         await visible(frame.getByRole("link", { name: "Issues" })).click();
         await see(frame, ISSUE.title);
+        // The start page has a menu of languages.
+        await see(frame, "Milestones");
       },
     },
     {
