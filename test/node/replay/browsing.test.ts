@@ -84,8 +84,8 @@ const site = (origin: string): Readonly<Record<string, Answer>> => ({
     body: page(`<script>
       addEventListener("message", ({ data }) => { document.body.dataset.inner = data; });
       const attempt = (name, work) => { try { document.body.dataset[name] = String(work()); } catch (error) { document.body.dataset[name] = error.name; } };
-      // This text is not rewritten, so it gets the real top.
-      attempt("top", () => Function("return top.document.title")());
+      // This is not rewritten, so it gets the real top.
+      attempt("top", () => Reflect.get(Reflect.get(window, "top"), "document").title);
       attempt("cookie", () => document.cookie);
       </script>
       <iframe src="data:text/html,<script>

@@ -231,7 +231,10 @@ for (const owner of [HTMLIFrameElement, window.HTMLFrameElement]) {
 // Pages also access frames by name and index. A blank frame fires `load` as soon as it is inserted.
 document.addEventListener("load", ({ target }) => void (/** @type {HTMLIFrameElement} */ (target).contentWindow), true);
 
-if (page.isBlank === true) {
+/** The requests of scripts in a frame without a service worker are sent by the page that created it. */
+const usesCreator =
+  page.isBlank === true || (lacksInnerWorker && location.href === "about:srcdoc" && frameElement !== null);
+if (usesCreator) {
   // A popup has an opener instead of a parent.
   const creator = parent === window ? opener : parent;
   const blank = document;
@@ -267,7 +270,7 @@ const ofThisSite = (options) => {
 // Workers must be same-origin, and those from `data:` or `blob:` URLs have no service worker.
 for (const name of ["Worker", "SharedWorker"]) {
   const Native = /** @type {Patched} */ (window)[name];
-  if (Native === undefined || page.isBlank === true) continue;
+  if (Native === undefined || usesCreator) continue;
   /** @param {string} address */
   const workerUrl = (address) => {
     if (!/^(?:data|blob):/i.test(address)) return shownAddress(String(address));
