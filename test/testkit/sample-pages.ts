@@ -62,6 +62,8 @@ export const SAMPLE_PAGES: readonly string[] = [
   "/notification?type=email",
   "/roles",
   "/relay",
+  "/other-archives",
+  "/archive-copies",
   "/identity",
   "/restore",
   "/changes",

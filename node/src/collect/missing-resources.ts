@@ -19,13 +19,8 @@ import type {
 } from "../archive/services/raw-capture-service.ts";
 import type { View } from "../archive/services/view.ts";
 import { isFileFault } from "../archive/storage/errors.ts";
-import { WarcError } from "../archive/warc/errors.ts";
-import { decodeContent } from "../archive/warc/payload.ts";
-import { fieldOf } from "../contract/header-field.ts";
 import { ReplayError } from "../replay/errors.ts";
-import { decodeText } from "../search/text/charset.ts";
-import { readHtml, styleLinks } from "./crawl/links/links.ts";
-import { crawlableUrl } from "./crawl/scope/scope.ts";
+import { HAS_REFERENCES, referencesOf } from "./capture-references.ts";
 
 /** Limit for one document, which is parsed on the main thread and blocks it. */
 const MAX_TEXT_BYTES = 1024 ** 2;
@@ -41,7 +36,6 @@ const REVISIT = "warc/revisit";
 const NOT_MODIFIED = 304;
 /** These reference no other resources, whatever their type. */
 const MEDIA = /\.(?:avif|gif|ico|jpe?g|js|m4a|mp[34]|ogg|otf|pdf|png|svg|ttf|webm|webp|woff2?)(?:$|\?)/i;
-const HAS_REFERENCES = /^(?:text\/html|application\/xhtml\+xml|text\/css)/i;
 
 interface Wanted extends MissingResource {
   readonly level: number;
@@ -182,11 +176,12 @@ class WantedResources {
 
   /** Adds the resources that a capture references. Closes the capture. */
   async read(capture: RawCapture, by: { readonly url: string; readonly level: number }): Promise<void> {
+    await using held = capture;
     await othersFirst();
-    const { urls, readBytes, isCut } = await resourcesOf(capture, Math.min(MAX_TEXT_BYTES, this.#leftBytes));
+    const { embedded, readBytes, isCut } = await referencesOf(held, Math.min(MAX_TEXT_BYTES, this.#leftBytes));
     this.#leftBytes -= readBytes;
     this.#isCut ||= isCut;
-    this.#add(urls, by);
+    this.#add(embedded, by);
   }
 
   #add(urls: readonly string[], by: { readonly url: string; readonly level: number }): void {
@@ -225,48 +220,4 @@ class WantedResources {
 
 function mayHaveReferences({ status = 200, mime, url }: ListedCapture): boolean {
   return (status >= 300 && status < 400) || HAS_REFERENCES.test(mime) || (mime === REVISIT && !MEDIA.test(url));
-}
-
-interface References {
-  readonly urls: readonly string[];
-  readonly readBytes: number;
-  /** Whether the text has more than was read. */
-  readonly isCut: boolean;
-}
-
-async function resourcesOf(capture: RawCapture, maxBytes: number): Promise<References> {
-  await using held = capture;
-  const { status, headers, url } = held;
-  const location = status >= 300 && status < 400 ? fieldOf(headers, "location") : undefined;
-  if (location !== undefined) {
-    const target = crawlableUrl(location, url);
-    return { urls: target === undefined ? [] : [target], readBytes: 0, isCut: false };
-  }
-  const type = fieldOf(headers, "content-type") ?? "";
-  if (!HAS_REFERENCES.test(type.trim())) return { urls: [], readBytes: 0, isCut: false };
-  const isStyle = /css/i.test(type);
-  const { bytes, isCut } = await readPrefix(held, maxBytes);
-  const { text, charset } = decodeText(bytes, type, !isStyle);
-  return {
-    urls: isStyle ? styleLinks(text, url) : readHtml(text, url, charset).embedded,
-    readBytes: bytes.length,
-    isCut,
-  };
-}
-
-/** A damaged remainder is ignored, as in browsers. */
-async function readPrefix(
-  { status, headers, body, length }: RawCapture,
-  maxBytes: number,
-): Promise<{ readonly bytes: Buffer; readonly isCut: boolean }> {
-  const http = { startLine: "", status, method: undefined, headers, length: 0 };
-  const parts: Uint8Array[] = [];
-  let isCut = false;
-  try {
-    for await (const part of decodeContent({ http, body, length }, maxBytes)) parts.push(part);
-  } catch (error) {
-    // Keep what was decoded so far.
-    isCut = error instanceof WarcError && error.code === "TOO_LARGE";
-  }
-  return { bytes: Buffer.concat(parts), isCut };
 }

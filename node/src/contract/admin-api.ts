@@ -102,6 +102,17 @@ const AdminFailedCrawlsSchema = Type.Object({
 });
 export type AdminFailedCrawls = Static<typeof AdminFailedCrawlsSchema>;
 
+/** An entry of the operator for an archive that speaks Memento or CDX, as it applies, and what requests have shown. */
+const AdminOtherArchiveSchema = Type.Object({
+  id: Type.String({ maxLength: 63 }),
+  /** `documentDigest` of the entry. */
+  digest: Type.String({ maxLength: 71 }),
+  /** `unknown`, `reachable`, `paused`, `failing` or `suspended`. */
+  state: Type.String({ maxLength: 32 }),
+  problem: Type.Optional(Type.String({ maxLength: 512 })),
+});
+export type AdminOtherArchive = Static<typeof AdminOtherArchiveSchema>;
+
 /** Body of GET status. Contains only values that rarely change, so that the ETag is stable. Counts are metrics. */
 export const AdminStatusSchema = Type.Object({
   nodeID: NodeIdSchema,
@@ -164,6 +175,8 @@ export const AdminStatusSchema = Type.Object({
   takingBack: Type.Optional(Type.Integer({ minimum: 0 })),
   /** `waiting`: an invitation is open, or the report of peers lists `invited` ones. Absent as for `failedCrawls`. */
   invitations: Type.Optional(Type.Object({ waiting: Type.Boolean() })),
+  /** Absent on read replicas, which never ask them, and on older nodes. */
+  otherArchives: Type.Optional(Type.Array(AdminOtherArchiveSchema)),
   /** A collection has a number of copies, or is a mirror. Absent on read replicas and on older nodes. */
   keepsCopies: Type.Optional(Type.Boolean()),
   /** Other archives mirror a collection of this one. Absent as for `keepsCopies`. */

@@ -3,17 +3,18 @@ import Type, { type Static } from "typebox";
 
 const text = (description: string) => Type.Optional(Type.String({ description }));
 
-const KINDS = ["upload", "crawl", "source", "peer", "unknown"] as const;
+const KINDS = ["upload", "crawl", "source", "peer", "other-archive", "unknown"] as const;
 const WAYS = ["policy", "mirror", "repair", "campaign"] as const;
 
 export const FileOriginSchema = Type.Object(
   {
     kind: Type.Enum(KINDS, { description: "`unknown`: the file was stored by a version that recorded no origin" }),
-    author: text("Who uploaded it, as in the audit log. Only for those who may see that log"),
+    author: text("Who uploaded or copied it, as in the audit log. Only for those who may see that log"),
     crawl: text("The id of the crawl; absent for missing resources that were fetched later"),
     campaign: text("The id of the campaign for which it was crawled"),
     source: text("The name of the source"),
     peer: text("The node id of the archive from which it was copied"),
+    archive: text("The name of the archive from which its captures were copied over Memento or CDX"),
     via: Type.Optional(Type.Enum(WAYS, { description: "Why it was copied from the peer" })),
   },
   { description: "How the file came into the collection" },
@@ -31,7 +32,7 @@ export function readOrigin(stored: unknown): FileOrigin | undefined {
   const kind = KINDS.find((known) => known === members["kind"]);
   if (kind === undefined) return undefined;
   const via = WAYS.find((known) => known === members["via"]);
-  const texts = ["author", "crawl", "campaign", "source", "peer"].flatMap((name) => {
+  const texts = ["author", "crawl", "campaign", "source", "peer", "archive"].flatMap((name) => {
     const value = members[name];
     return typeof value === "string" ? [[name, value] as const] : [];
   });

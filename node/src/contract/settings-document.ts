@@ -41,6 +41,7 @@ export const SettingsDocumentSchema = Type.Object({
     collections: Entries,
     crawls: Entries,
     participations: Type.Optional(Entries),
+    otherArchives: Type.Optional(Entries),
     sources: Entries,
     notifications: Entries,
     roles: Entries,

@@ -12,7 +12,7 @@ import type { CaptureRange } from "../archive/catalog/stored-capture.ts";
 import type { DividedCollection, DividedOf } from "../archive/services/divided-collections.ts";
 import { createWithheld, hasRestrictions, type LeftToPeers, type Withheld } from "../archive/withdrawals/withheld.ts";
 import type { CollectionConfig } from "../contract/settings/collections.ts";
-import { activeOtherArchives } from "../contract/settings/other-archives.ts";
+import { activeOtherArchives, type OtherArchiveSetting } from "../contract/settings/other-archives.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import { SYSTEM_CLOCK } from "../platform/lifecycle/deadline.ts";
 import { TokenBuckets } from "../platform/limits/token-buckets.ts";
@@ -106,7 +106,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
   const checks = new SpotChecks({ calls, directory, scorePage, clock, random: Math.random, metrics, logger });
   const withheld = createWithheld(parts.collections, services.holdings, parts.leftToPeers, services.withdrawnPages);
   const reads = new PeerReads(calls, clock.monotonicMs);
-  const addresses = () => activeOtherArchives(services.settings.list("otherArchives"));
+  const addresses = () => activeOtherArchives(parts.otherArchiveEntries());
   const otherArchives = new OtherArchiveClients({ addresses, registry });
   const stop = async () => {
     reads.close();

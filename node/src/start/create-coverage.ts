@@ -6,6 +6,7 @@ import { createWithheld, type LeftToPeers } from "../archive/withdrawals/withhel
 import type { NodeConfig } from "../contract/config-schema.ts";
 import { CoverageChecks } from "../federation/coverage/coverage-checks.ts";
 import type { Peering } from "../federation/create-peering.ts";
+import type { OtherArchives } from "../federation/other-archives/other-archive.ts";
 import type { PeerDirectory } from "../federation/peers/peer-calls.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
@@ -16,16 +17,18 @@ interface CoverageParts {
   readonly access: AccessPolicy;
   readonly peers: Pick<Peering, "links" | "names">;
   readonly directory: PeerDirectory;
+  readonly otherArchives: OtherArchives;
   readonly leftToPeers: LeftToPeers;
   readonly nodeId: () => string;
 }
 
-export function createCoverage({ config, services, access, peers, directory, leftToPeers, nodeId }: CoverageParts) {
+export function createCoverage(parts: CoverageParts) {
+  const { config, services, access, peers, directory, otherArchives, leftToPeers, nodeId } = parts;
   const { holdings, withdrawnPages } = services;
   const collections = services.collectionList.all;
   const summaries = new SiteReader({ database: dataFiles(config.dataDir).catalog, collections, withdrawnPages });
   const checks = new CoverageChecks({
-    ...{ summaries, access, directory },
+    ...{ summaries, access, directory, otherArchives },
     collections: () => collections().map(({ name }) => name),
     withheld: createWithheld(collections, holdings, leftToPeers, withdrawnPages),
     calls: peers.links,

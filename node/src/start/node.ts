@@ -9,10 +9,13 @@ import { PartialUploads } from "../archive/ingest/partial-uploads.ts";
 import { verifyAll } from "../archive/integrity/verify-all.ts";
 import { createMemberRepair } from "../archive/replica/repair-from-member.ts";
 import { lockDataFolder } from "../archive/storage/data-lock.ts";
+import { createWithheld } from "../archive/withdrawals/withheld.ts";
 import { createRestore } from "../buckets/backup/backups.ts";
 import { createMissingFileCheck } from "../buckets/backup/missing-files.ts";
 import { createBuckets } from "../buckets/create-buckets.ts";
 import { recoveryJournal } from "../buckets/offload/readers/bucket-journal.ts";
+import { ArchiveCopies } from "../collect/archive-copies/archive-copies.ts";
+import { CopyStore } from "../collect/archive-copies/copy-store.ts";
 import { CampaignConsole } from "../collect/campaigns/console/campaign-console.ts";
 import { createCrawls } from "../collect/crawl/crawls.ts";
 import { createCrawlMetrics } from "../collect/crawl/lifecycle/metrics.ts";
@@ -78,6 +81,7 @@ import { nodeStatus } from "./node-status.ts";
 import { Notifications } from "./notifications/notifications.ts";
 import { crawlsReport } from "./operator-settings/crawls-report.ts";
 import { openOperatorSettings } from "./operator-settings/operator-settings.ts";
+import { createOtherArchivesReport } from "./operator-settings/other-archives-report.ts";
 import { createInnerConnections, createPeerListeners, type PeerListeners } from "./peer-listeners.ts";
 import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import { modeOfReaders } from "./replay-hosts.ts";
@@ -278,6 +282,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     nodeId,
   });
   const search = createSearch({
+    otherArchiveEntries: () => peerSettings.otherArchives.map(({ value }) => value),
     dividedOf,
     services,
     identity,
@@ -344,6 +349,15 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
     ofOtherArchives: search.ofOtherArchives,
     nowMs: () => Date.now(),
   });
+  const { otherArchives } = search;
+  const archiveCopies = new ArchiveCopies({
+    ...intake,
+    archives: otherArchives,
+    holdings: services.holdings,
+    withheld: createWithheld(intake.collections, services.holdings, sync.keeping.leftToPeers, services.withdrawnPages),
+    incoming: dataFiles(config.dataDir).incoming,
+    store: new CopyStore(dataFiles(config.dataDir).archiveCopies),
+  });
   const sources = createSources({
     dataDir: config.dataDir,
     settings: services.settings,
@@ -383,6 +397,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   });
 
   // The listeners.
+  const reportOtherArchives = createOtherArchivesReport(services.settings, otherArchives, state.draining);
   const ofMember = memberStatus(loaded, identity);
   const status = () =>
     nodeStatus(loaded, identity, state, {
@@ -392,6 +407,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ...ofMember(),
       settings: ofOperator.report(),
       ...(ofOperator.delivered && { browsers: browsers.demand() }),
+      otherArchives: reportOtherArchives(),
       invitations: { waiting: invitations.isWaiting },
       keepsCopies: keepsCopies(copyMap.summaries()),
       isMirrored: ownsMirroredCollections(services.collectionList, recordStore),
@@ -404,6 +420,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
   const { logins, openId } = await createLogins(identity, services, config.login);
   const admitted = admission(config, work, { ...services, presentId }, shared.counter);
   const coverage = createCoverage({
+    otherArchives,
     ...{ config, services, peers, nodeId },
     access: admitted.access,
     directory: gossip.currentDirectory,
@@ -453,6 +470,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       comparisons,
       copies: copies.service,
       coverage: coverage.checks,
+      otherArchives,
+      archiveCopies,
       sources: sources.service,
       notifications,
       relayedPeers,
@@ -552,6 +571,8 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       restores: buckets.restores,
       copies,
       coverage: coverage.checks,
+      otherArchives,
+      archiveCopies,
       quality: { comparisons, missingFetches },
       free: (...call) => sync.keeping.free(...call),
       verify: (signal) => verifyAll(services.stored, signal),
@@ -664,6 +685,7 @@ export async function createNode(loaded: LoadedConfig, nodeLogger: Logger): Prom
       ...campaignWork.components,
       crawls,
       missingFetches,
+      archiveCopies,
       sources,
       ...buckets.components,
       notifications,

@@ -6,7 +6,7 @@ import type { CheckedArchive } from "./coverage-service.ts";
 const [UNANSWERED, COMPLETE, PARTIAL] = [0, 1, 2];
 
 export class Answers {
-  readonly archive: Pick<CheckedArchive, "nodeId" | "name" | "trust">;
+  readonly archive: Pick<CheckedArchive, "nodeId" | "name" | "trust" | "protocol">;
   state: ArchiveState = "asking";
   problem: string | undefined;
   readonly #kinds: Uint8Array;

@@ -1,4 +1,4 @@
-/** Finds the pages of a site in the response of a peer's CDX server, for releases that cannot summarise sites. Pure. */
+/** Finds the pages of a site in the response of a CDX server, for archives that cannot summarise sites. Pure. */
 import Type from "typebox";
 import { isOfSite, isPageOf, isSuccess, withoutStartPage } from "../../archive/catalog/sites/site-keys.ts";
 import { withScheme } from "../../contract/with-scheme.ts";
@@ -18,7 +18,7 @@ export interface IndexedPages {
 }
 
 /** The query has no filter, so that this also limits the work of the peer. */
-const MAX_ROWS = 2_000;
+export const MAX_ROWS = 2_000;
 const FIELDS = ["urlkey", "timestamp", "original", "mimetype", "statuscode", "method"];
 const REVISIT = "warc/revisit";
 const ABSENT = "-";
@@ -27,13 +27,16 @@ const Text = Type.String();
 /** The first row names the columns. */
 const isTable = lazyValidator(Type.Array(Type.Tuple([Text, Text, Text, Text, Text, Text]), { maxItems: MAX_ROWS + 1 }));
 
-export function cdxPathOf({ site, key }: ListedSite, collections: readonly string[]): string {
-  const isExact = key.includes("?");
+export function siteQueryOf({ site, key }: ListedSite): { readonly url: string; readonly match: "exact" | "prefix" } {
   const url = withoutStartPage(withScheme(site));
+  // With its last character, the prefix would not include the address itself.
+  return key.includes("?") ? { url, match: "exact" } : { url: url.replace(/\/?\??$/, ""), match: "prefix" };
+}
+
+export function cdxPathOf(site: ListedSite, collections: readonly string[]): string {
+  const { url, match } = siteQueryOf(site);
   const query = new URLSearchParams({
-    // With its last character, the prefix would not include the address itself.
-    url: isExact ? url : url.replace(/\/?\??$/, ""),
-    matchType: isExact ? "exact" : "prefix",
+    ...{ url, matchType: match },
     ...{ output: "json", fl: FIELDS.join(","), limit: String(MAX_ROWS) },
   });
   for (const name of collections) query.append("collection", name);
@@ -45,14 +48,23 @@ export function pagesIn(response: unknown, key: string): IndexedPages | undefine
   if (!isTable(response)) return undefined;
   const rows = response.slice(1).map(([urlkey, timestamp, url, mime, status, method]) => ({
     ...{ urlkey, timestamp, url, mime },
+    status: status === ABSENT ? undefined : Number(status),
     isGet: method === ABSENT || method === "GET",
-    isGood: isSuccess(mime === REVISIT ? "revisit" : "response", status === ABSENT ? 200 : Number(status)),
   }));
   if (!rows.every(({ timestamp }) => /^\d{14}$/.test(timestamp))) return undefined;
-  const successes = rows.filter(({ urlkey, isGet, isGood }) => isGet && isGood && isOfSite(key, urlkey));
-  const captures = [...Map.groupBy(successes, ({ urlkey }) => urlkey)].flatMap(([urlkey, versions]) => {
+  return { captures: pagesAmong(rows.filter(({ isGet }) => isGet), key), more: rows.length >= MAX_ROWS };
+}
+
+/** The successful captures of the pages of a site. @param rows - in the order of the index */
+export function pagesAmong(
+  rows: readonly (IndexedCapture & { readonly mime: string; readonly status: number | undefined })[],
+  key: string,
+): readonly IndexedCapture[] {
+  const successes = rows.filter(
+    ({ urlkey, mime, status = 200 }) => isSuccess(mime === REVISIT ? "revisit" : "response", status) && isOfSite(key, urlkey),
+  );
+  return [...Map.groupBy(successes, ({ urlkey }) => urlkey)].flatMap(([urlkey, versions]) => {
     const first = versions.find(({ mime }) => mime !== REVISIT);
     return first !== undefined && isPageOf(key, urlkey, first.mime) ? versions : [];
   });
-  return { captures, more: rows.length >= MAX_ROWS };
 }

@@ -7,12 +7,13 @@ import { ThreadPool } from "../../platform/threads/thread-pool.ts";
 import { type KnownPeer, maySearch } from "../peers/peer-calls.ts";
 import { Answers } from "./answers.ts";
 import { Asking, type AskingDeps, type Question } from "./ask-archives.ts";
-import type { CheckResults, CheckStatus, CoverageService } from "./coverage-service.ts";
+import { askOtherArchive, type OtherAskingDeps } from "./ask-other-archive.ts";
+import type { CheckResults, CheckStatus, CoverageService, Recipients } from "./coverage-service.ts";
 import { CoverageError } from "./errors.ts";
 import type { readSiteList, SiteList } from "./site-list.ts";
 import { siteResults } from "./site-results.ts";
 
-export interface CoverageChecksDeps extends AskingDeps {
+export interface CoverageChecksDeps extends AskingDeps, OtherAskingDeps {
   readonly access: Pick<AccessPolicy, "allReadable" | "watchRestrictions">;
   /** The names of all collections, because the restrictions of each apply to the captures of peers. */
   readonly collections: () => readonly string[];
@@ -21,13 +22,16 @@ export interface CoverageChecksDeps extends AskingDeps {
 }
 
 const MAX_RUNNING = 2;
+/** Checks that wait only for Memento and CDX archives can take hours, and must not keep others from starting. */
+const MAX_SLOW = 4;
 const MAX_PEERS = 200;
 /** Checks are dropped when they are unused for this long, or to make room, least recently used first. */
 const KEPT = { ms: 3_600_000, checks: 50, bytes: 128 * 1024 ** 2 };
 const READER = { name: "site list", threads: 1, queue: 4, idleMs: 5_000, workerData: undefined };
 const READING_MS = 60_000;
 
-interface Check extends Pick<CheckStatus, "id" | "startedAt" | "scope" | "otherPeers"> {
+interface Check extends Pick<CheckStatus, "id" | "startedAt" | "otherPeers"> {
+  readonly recipients: Recipients;
   readonly owner: string | undefined;
   readonly list: SiteList;
   readonly question: Question;
@@ -54,14 +58,14 @@ export class CoverageChecks implements CoverageService {
     this.#deps = deps;
   }
 
-  async start(bytes: Uint8Array, scope: CheckScope, caller: Caller, signal: AbortSignal): Promise<string> {
-    this.#checkRoom();
-    return this.#begin(await this.#reader.run("read", bytes, { signal, limitMs: READING_MS }), scope, caller);
+  async start(bytes: Uint8Array, recipients: Recipients, caller: Caller, signal: AbortSignal): Promise<string> {
+    this.#checkRoom(recipients);
+    return this.#begin(await this.#reader.run("read", bytes, { signal, limitMs: READING_MS }), recipients, caller);
   }
 
   repeat(id: string, caller: Caller): string {
     const check = this.#find(id, caller);
-    const repeated = this.#begin(check.list, check.scope, caller, check);
+    const repeated = this.#begin(check.list, check.recipients, caller, check);
     this.#drop(check);
     return repeated;
   }
@@ -80,7 +84,8 @@ export class CoverageChecks implements CoverageService {
     const check = this.#find(id, caller);
     check.isOutdated ||= check.isRestrictedMore() || !this.#mayStillSee(caller, check.question);
     if (check.isOutdated) check.stopped.abort();
-    const { startedAt, scope, otherPeers, list, isOutdated } = check;
+    const { startedAt, otherPeers, list, isOutdated } = check;
+    const { scope } = check.recipients;
     const { sites, ...skipped } = list;
     const answers = isOutdated ? [] : check.answers;
     const { totals, ...results } = siteResults(isOutdated ? [] : sites, answers);
@@ -100,12 +105,13 @@ export class CoverageChecks implements CoverageService {
     await Promise.all([this.#reader.close(), ...this.#running.values()]);
   }
 
-  #begin(list: SiteList, scope: CheckScope, caller: Caller, replaced?: Check): string {
-    this.#checkRoom(replaced);
+  #begin(list: SiteList, recipients: Recipients, caller: Caller, replaced?: Check): string {
+    this.#checkRoom(recipients, replaced);
+    const others = [...new Set(recipients.archives)].map((id) => this.#answersOf(id, list));
     const { access, directory, self, peerName, collections } = this.#deps;
     const { sites } = list;
     const known = directory.known();
-    const peers = known.filter((peer) => isInScope(peer, scope)).sort((a, b) => rankOf(a) - rankOf(b));
+    const peers = known.filter((peer) => isInScope(peer, recipients.scope)).sort((a, b) => rankOf(a) - rankOf(b));
     const ofPeers = peers.map((peer, at) => {
       const { nodeId, isTrusted } = peer;
       const archive = { nodeId, name: peerName(nodeId), trust: isTrusted ? "trusted" : "untrusted" } as const;
@@ -117,25 +123,41 @@ export class CoverageChecks implements CoverageService {
     const own = new Answers({ ...self(), trust: "self" }, sites.length);
     const readable = access.allReadable(caller).map(({ name }) => name);
     const check: Check = {
-      ...{ id: randomBytes(12).toString("hex"), owner: identityOf(caller), list, scope },
+      ...{ id: randomBytes(12).toString("hex"), owner: identityOf(caller), list, recipients },
       startedAt: new Date().toISOString(),
       otherPeers: known.length - peers.length,
       question: { sites, collections: readable, audience: audienceOf(caller) ?? "public" },
-      answers: [own, ...ofPeers.map(({ answers }) => answers)],
-      sizeBytes: sites.reduce((sum, { site }) => sum + 2 * site.length + 100 + 13 * (asked.length + 1), 0),
+      answers: [own, ...ofPeers.map(({ answers }) => answers), ...others],
+      sizeBytes: sites.reduce((sum, { site }) => sum + 2 * site.length + 100 + 13 * (asked.length + others.length + 1), 0),
       isRestrictedMore: this.#watchRestrictions(collections()),
       stopped: new AbortController(),
-      expiry: setTimeout(() => this.#drop(check), KEPT.ms).unref(),
+      expiry: setTimeout(() => this.#expire(check), KEPT.ms).unref(),
       isOutdated: false,
     };
-    const work = new Asking(this.#deps, check.question, check.stopped.signal).run(own, asked);
-    this.#running.set(
-      check,
-      work.finally(() => this.#running.delete(check)),
-    );
+    const { question, stopped } = check;
+    const work = async () => {
+      await Promise.all([
+        new Asking(this.#deps, question, stopped.signal).run(own, asked),
+        ...others.map((answers) => askOtherArchive(this.#deps, question, answers, stopped.signal)),
+      ]);
+      this.#running.delete(check);
+      if (this.#checks.has(check.id)) check.expiry.refresh();
+    };
+    this.#running.set(check, work());
     this.#checks.set(check.id, check);
     this.#makeRoom();
     return check.id;
+  }
+
+  #answersOf(id: string, { sites }: SiteList): Answers {
+    const address = this.#deps.otherArchives.get(id)?.address;
+    if (address === undefined) throw new CoverageError("ARCHIVE_UNKNOWN", { id });
+    return new Answers({ nodeId: id, name: address.name, trust: "untrusted", protocol: address.protocol }, sites.length);
+  }
+
+  /** The time of a check that still runs begins again when it ends. */
+  #expire(check: Check): void {
+    if (!this.#running.has(check)) this.#drop(check);
   }
 
   /** A new collection may come with exclusions, or get some later. */
@@ -150,9 +172,15 @@ export class CoverageChecks implements CoverageService {
     return (audience === "public" || audienceOf(caller) === audience) && collections.every((one) => readable.has(one));
   }
 
-  #checkRoom(replaced?: Check): void {
-    const running = [...this.#running.keys()].filter((one) => one !== replaced && !one.stopped.signal.aborted).length;
-    if (running >= MAX_RUNNING) throw new CoverageError("CHECKS_BUSY", { running });
+  #checkRoom({ archives = [] }: Recipients, replaced?: Check): void {
+    const running = [...this.#running.keys()].filter((one) => one !== replaced && !one.stopped.signal.aborted);
+    const asking = (isOther: boolean) =>
+      running.filter(({ answers }) =>
+        answers.some(({ state, archive }) => state === "asking" && (archive.protocol !== undefined) === isOther),
+      ).length;
+    if (asking(false) >= MAX_RUNNING || (archives.length > 0 && asking(true) >= MAX_SLOW)) {
+      throw new CoverageError("CHECKS_BUSY", { running: running.length });
+    }
   }
 
   #makeRoom(): void {

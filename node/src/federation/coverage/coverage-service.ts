@@ -1,12 +1,15 @@
 /** The interface of coverage checks, which find out which archives hold the sites of a list. */
 import type { Caller } from "../../archive/caller.ts";
 import type { ArchiveState, CheckScope, SiteFilter, SiteState } from "../../contract/coverage.ts";
+import type { OtherProtocol } from "../../contract/settings/other-archives.ts";
 import type { Skipped } from "../../platform/url-lists/url-list.ts";
 
 export interface CheckedArchive {
   readonly nodeId: string;
   readonly name: string;
   readonly trust: "self" | "trusted" | "untrusted";
+  /** Of an archive that does not speak ASFP. `nodeId` is then the id of its entry. */
+  readonly protocol?: OtherProtocol;
   readonly state: ArchiveState;
   /** Sites for which it has answered, and those of them that it holds. */
   readonly answered: number;
@@ -30,6 +33,13 @@ export interface CheckStatus {
   /** Known peers that are outside the scope, or are not used for searches. They make no site `unknown`. */
   readonly otherPeers: number;
   readonly totals: Readonly<Record<SiteState, number>>;
+}
+
+/** Who gets the list besides this archive. */
+export interface Recipients {
+  readonly scope: CheckScope;
+  /** Ids of archives that speak Memento or CDX. No scope includes them. */
+  readonly archives?: readonly string[] | undefined;
 }
 
 export interface Holding {
@@ -76,7 +86,7 @@ export interface CheckResults {
 /** Checks are kept in memory, and only whoever started one can use it. All methods throw `CoverageError`. */
 export interface CoverageService {
   /** @returns the id of the check, as soon as the list is read */
-  readonly start: (list: Uint8Array, scope: CheckScope, caller: Caller, signal: AbortSignal) => Promise<string>;
+  readonly start: (list: Uint8Array, recipients: Recipients, caller: Caller, signal: AbortSignal) => Promise<string>;
   /** Replaces a check by a new one of the same list. @returns its id */
   readonly repeat: (id: string, caller: Caller) => string;
   readonly results: (id: string, caller: Caller) => CheckResults;

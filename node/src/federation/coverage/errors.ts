@@ -8,6 +8,7 @@ export interface CoverageErrorDetails {
   /** Also for the check of another user. */
   readonly CHECK_UNKNOWN: Record<string, never>;
   readonly CHECKS_BUSY: { readonly running: number };
+  readonly ARCHIVE_UNKNOWN: { readonly id: string };
   /** Ends the questions to that peer, not the check. */
   readonly PEER_FAILED: { readonly reason: string };
 }
@@ -21,6 +22,7 @@ export const CoverageError = errorKind<CoverageErrorDetails>("CoverageError", {
   CHECK_UNKNOWN: () =>
     "there is no such check; results are kept for an hour after their last use: check the list again",
   CHECKS_BUSY: ({ running }) => `${running} other lists are being checked: try again when one of them has finished`,
+  ARCHIVE_UNKNOWN: ({ id }) => `no Memento or CDX archive "${id}" is switched on`,
   PEER_FAILED: ({ reason }) => `it answered with ${reason}`,
 });
 export type CoverageError = CodedErrorOf<CoverageErrorDetails>;

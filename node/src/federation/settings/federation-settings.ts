@@ -5,6 +5,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { Entry } from "../../archive/settings/settings.ts";
 import type { FederationDocument, TrustDocument } from "../../contract/documents.ts";
+import type { OtherArchiveSetting } from "../../contract/settings/other-archives.ts";
 import type { PeerSetting } from "../../contract/settings/peers.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -52,6 +53,11 @@ export class FederationSettings implements Component {
   /** False if the author of the trust document has forbidden them. Existing ones then have no effect. */
   get allowsUserEntries(): boolean {
     return this.#parts.documents.trust.current?.userEntries !== "Forbidden";
+  }
+
+  /** Archives that speak Memento or CDX. */
+  get otherArchives(): readonly Entry<OtherArchiveSetting>[] {
+    return this.#allowed(this.#parts.services.settings.entries("otherArchives"));
   }
 
   /** Without the entries of this archive itself. */

@@ -35,6 +35,8 @@ export function dataFiles(dataDir: string) {
     wanted: at("sync.db"),
     /** One folder per crawl: its frontier and the files being written. */
     crawls: at("crawls"),
+    /** One file per copy from another archive: its progress, and what is left to do. */
+    archiveCopies: at("archive-copies"),
     /** The passwords that users entered for the proxies of crawls, encrypted. */
     proxyPasswords: at("proxy-passwords.json"),
     /** Webhook URLs and mail passwords that users entered, encrypted. */

@@ -11,6 +11,8 @@ import { progressBar } from "./progress-bar.ts";
 export interface CheckRequest {
   readonly dataDir: string;
   readonly scope: CheckScope;
+  /** Ids of archives that speak Memento or CDX. */
+  readonly archives: readonly string[];
   readonly show: SiteFilter;
   /** 14 digits. */
   readonly since?: string;
@@ -63,11 +65,11 @@ function* partsOf(sites: readonly ListedSite[]): Generator<string, void> {
 
 async function checkPart(
   list: string,
-  { dataDir, scope, show, ...date }: CheckRequest,
+  { dataDir, scope, archives, show, ...date }: CheckRequest,
   onProgress: (sites: number) => void,
   signal: AbortSignal,
 ): Promise<CheckedList> {
-  const id = await commandOn(dataDir, "coverage-start", { list, scope });
+  const id = await commandOn(dataDir, "coverage-start", { list, scope, archives });
   const statusNow = () => commandOn(dataDir, "coverage-status", { id, ...date });
   try {
     for (let now = await statusNow(); now.state === "running"; now = await statusNow()) {

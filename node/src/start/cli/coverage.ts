@@ -21,6 +21,7 @@ import { type CheckedList, checkList } from "./coverage-check.ts";
 import { dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { readInput } from "./input-file.ts";
+import { otherArchiveIds } from "./other-archives.ts";
 import { printable } from "./printable.ts";
 import { tableOf } from "./table.ts";
 
@@ -33,6 +34,7 @@ export async function coverage(input: Input<"coverage">, io: CommandIo): Promise
     show: oneOf("--show", SITE_FILTERS, input.show ?? (input.seeds ? "gaps" : "all")),
     ...(input.since !== undefined && { since: sinceOf(input.since) }),
     dataDir: dataFolderOf(input.data),
+    archives: await otherArchiveIds(dataFolderOf(input.data), input.archive),
   };
   const checked = await checkList(listOf(await readInput(input.file)), request, io);
   await print(io.stdout, outputOf(checked, input));
@@ -91,9 +93,10 @@ function notesOf({ sites, totals, skipped, skippedExamples, archives, otherPeers
   ];
 }
 
-function archiveNote({ name, state, problem }: CheckedArchive): readonly string[] {
+function archiveNote({ name, state, problem, protocol }: CheckedArchive): readonly string[] {
   if (state === "failed") return [`${name} gave no complete answer: ${problem}`];
   if (state === "not-asked") return [`${name} was not asked: there are too many archives`];
   if (state !== "start-pages") return [];
+  if (protocol !== undefined) return [`${name} speaks Memento, so only the listed addresses were looked up`];
   return [`${name} cannot summarise sites, so only start pages were looked up, at most ${START_PAGES} at a time`];
 }

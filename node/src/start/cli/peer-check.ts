@@ -8,6 +8,7 @@ import { StartError } from "../../platform/config/errors.ts";
 import type { CommandParams } from "../control/commands.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
+import { checkOtherArchives, otherCheckLine } from "./other-archives.ts";
 
 const AT_ONCE = 8;
 const MARKS = { ok: "ok", warning: "warning", failed: "FAILED" } as const;
@@ -20,7 +21,9 @@ const ROUTES = {
 
 export async function peerCheck({ data, peer, json }: Input<"peer check">): Promise<number> {
   const dataDir = dataFolderOf(data);
-  const subjects = subjectsOf(peer, await commandOn(dataDir, "peer-list", {}));
+  const others = await checkOtherArchives(dataDir, peer);
+  const isOther = peer !== undefined && others.length > 0;
+  const subjects = isOther ? [] : subjectsOf(peer, await commandOn(dataDir, "peer-list", {}));
   const checks: PeerCheck[] = [];
   for (let from = 0; from < subjects.length; from += AT_ONCE) {
     const some = subjects.slice(from, from + AT_ONCE).map((subject) => commandOn(dataDir, "peer-check", subject));
@@ -28,9 +31,10 @@ export async function peerCheck({ data, peer, json }: Input<"peer check">): Prom
     if (!json) process.stdout.write(done.map((check) => `${linesOf(check).join("\n")}\n`).join(""));
     checks.push(...done);
   }
-  if (json) process.stdout.write(`${JSON.stringify(checks)}\n`);
-  else if (checks.length === 0) process.stdout.write("this archive has no peers to check\n");
-  return checks.every(({ ok }) => ok) ? EXIT_CODES.ok : EXIT_CODES.damaged;
+  const all = [...checks, ...others];
+  const rest = all.length === 0 ? "this archive has no peers to check\n" : others.map(otherCheckLine).join("");
+  process.stdout.write(json ? `${JSON.stringify(all)}\n` : rest);
+  return all.every(({ ok }) => ok) ? EXIT_CODES.ok : EXIT_CODES.damaged;
 }
 
 function subjectsOf(typed: string | undefined, rows: readonly PeerRow[]): readonly CommandParams<"peer-check">[] {

@@ -7,22 +7,26 @@ import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
+import { addOtherArchive, findOtherArchive, isOtherArchive, type OtherArchivePeer, otherArchivePeers, refuseOptions, setOtherArchive } from "./other-archives.ts";
 import { peerOperand } from "./peer-operands.ts";
 import { tableOf } from "./table.ts";
 
-const COLUMNS: Readonly<Record<string, (row: PeerRow) => string>> = {
+const COLUMNS: Readonly<Record<string, (row: PeerRow | OtherArchivePeer) => string>> = {
   "NODE ID": (row) => row.node_id,
   ENDPOINT: (row) => shownAddress(row.endpoint ?? "-"),
   ORIGIN: (row) => row.origin,
   ADMISSION: (row) => row.admission,
   STATE: (row) => row.state,
   TRUST: (row) => row.trust,
-  ROUTE: (row) => row.route ?? "-",
+  ROUTE: (row) => ("protocol" in row ? row.protocol : (row.route ?? "-")),
   NAME: (row) => row.display_name ?? row.name ?? "-",
   PROBLEM: (row) => row.failure?.message ?? "",
 };
 
-export async function peerAdd({ data, url, nodeId: typedId, ...options }: Input<"peer add">): Promise<number> {
+export async function peerAdd(input: Input<"peer add">): Promise<number> {
+  if (isOtherArchive(input)) return addOtherArchive(input);
+  const { data, url, nodeId: typedId, protocol: _protocol, replayUrl, requestsPerMinute, ...options } = input;
+  refuseOptions({ replayUrl, requestsPerMinute }, "needs --protocol memento or cdx");
   const dataDir = dataFolderOf(data);
   const endpoint = typedAddress(url);
   if (endpoint === undefined) {
@@ -39,7 +43,8 @@ export async function peerAdd({ data, url, nodeId: typedId, ...options }: Input<
 }
 
 export async function peerList({ data, json }: Input<"peer list">): Promise<number> {
-  const rows = await commandOn(dataFolderOf(data), "peer-list", {});
+  const dataDir = dataFolderOf(data);
+  const rows = [...(await commandOn(dataDir, "peer-list", {})), ...(await otherArchivePeers(dataDir))];
   process.stdout.write(json ? `${JSON.stringify(rows)}\n` : tableOf(rows, COLUMNS));
   return EXIT_CODES.ok;
 }
@@ -55,11 +60,23 @@ const changePeer =
   (name: keyof typeof CHANGES) =>
   async ({ data, peer }: Input<"peer remove">): Promise<number> => {
     const dataDir = dataFolderOf(data);
+    const other = await findOtherArchive(dataDir, peer);
+    if (other !== undefined) return changeOtherArchive(dataDir, name, other);
     const { nodeId, suffix } = await peerOperand(dataDir, peer);
     await commandOn(dataDir, name, { nodeId });
     process.stdout.write(`peer ${nodeId} ${CHANGES[name]}${suffix}\n`);
     return EXIT_CODES.ok;
   };
+
+async function changeOtherArchive(dataDir: string, name: keyof typeof CHANGES, id: string): Promise<number> {
+  if (name !== "peer-remove") {
+    const reason = `${id} is never trusted and cannot call this archive: use peer set --suspend, or peer remove`;
+    throw new StartError("BAD_USAGE", { reason });
+  }
+  await commandOn(dataDir, "other-archive-remove", { id });
+  process.stdout.write(`peer ${id} removed\n`);
+  return EXIT_CODES.ok;
+}
 
 export const peerRemove = changePeer("peer-remove");
 export const peerBlock = changePeer("peer-block");
@@ -76,6 +93,10 @@ export async function peerApprove(input: Input<"peer approve">): Promise<number>
 
 export async function peerSet({ data, peer, ...options }: Input<"peer set">): Promise<number> {
   const dataDir = dataFolderOf(data);
+  const other = await findOtherArchive(dataDir, peer);
+  if (other !== undefined) return setOtherArchive(dataDir, other, options);
+  const { replayUrl, requestsPerMinute } = options;
+  refuseOptions({ replayUrl, requestsPerMinute }, "is only for archives that speak Memento or CDX");
   const { nodeId, suffix } = await peerOperand(dataDir, peer);
   await commandOn(dataDir, "peer-set", { nodeId, fields: givenFields(options) });
   process.stdout.write(`peer ${nodeId} changed${suffix}\n`);

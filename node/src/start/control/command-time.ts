@@ -29,7 +29,7 @@ const REFUSAL_MS = 10_000;
 /** How long the node works on a command before it gives up. */
 export function workingMs(name: CommandName | undefined): number {
   if (name === "backup-list") return BACKUP_LIST_MS;
-  if (name === "peer-check") return PEER_CHECK_MS;
+  if (name === "peer-check" || name === "other-archive-check") return PEER_CHECK_MS;
   if (name === "collection-restore") return RESTORE_MS;
   if (WITH_SEEDS.has(name)) return SEEDS_MS;
   if (name === "verify") return VERIFY_MS;

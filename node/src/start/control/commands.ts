@@ -49,6 +49,7 @@ import {
   type InvitationResults,
 } from "./invitation-commands.ts";
 import { MIRROR_COMMANDS, MIRROR_SCHEMAS, type MirrorContext, type MirrorResults } from "./mirror-commands.ts";
+import { OTHER_ARCHIVE_COMMANDS, OTHER_ARCHIVE_SCHEMAS, type OtherArchiveContext, type OtherArchiveResults } from "./other-archive-commands.ts";
 import { QUALITY_COMMANDS, QUALITY_SCHEMAS, type QualityContext, type QualityResults } from "./quality-commands.ts";
 import type { FreedRow } from "./reports.ts";
 import { SOURCE_COMMANDS, SOURCE_SCHEMAS, type SourceContext, type SourceResults } from "./source-commands.ts";
@@ -66,6 +67,7 @@ export interface CommandContext
     CoverageContext,
     QualityContext,
     SourceContext,
+    OtherArchiveContext,
     FederationContext,
     InvitationContext,
     MirrorContext {
@@ -174,6 +176,7 @@ export const COMMAND_SCHEMAS = {
   ...COPY_SCHEMAS,
   ...COVERAGE_SCHEMAS,
   ...QUALITY_SCHEMAS,
+  ...OTHER_ARCHIVE_SCHEMAS,
 } as const satisfies Readonly<Record<string, TSchema>>;
 
 export type CommandName = keyof typeof COMMAND_SCHEMAS;
@@ -186,6 +189,7 @@ export interface CommandResults
     CoverageResults,
     QualityResults,
     SourceResults,
+    OtherArchiveResults,
     FederationResults,
     InvitationResults,
     MirrorResults {
@@ -273,6 +277,7 @@ const COMMANDS: { readonly [C in CommandName]: Run<C> } = {
   ...COPY_COMMANDS,
   ...COVERAGE_COMMANDS,
   ...QUALITY_COMMANDS,
+  ...OTHER_ARCHIVE_COMMANDS,
 };
 
 /** They change nothing. */
@@ -311,6 +316,10 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "coverage-remove",
   "check-start",
   "check-status",
+  "other-archive-list",
+  "other-archive-check",
+  "copy-list",
+  "copy-show",
 ]);
 
 /** @throws {ControlError} */

@@ -15,7 +15,7 @@ const OfCheck = Type.Object({
 });
 
 export const COVERAGE_SCHEMAS = {
-  "coverage-start": Type.Object({ list: Type.String(), scope: Type.Enum([...CHECK_SCOPES]) }),
+  "coverage-start": Type.Object({ list: Type.String(), scope: Type.Enum([...CHECK_SCOPES]), archives: Type.Optional(Type.Array(Type.String())) }),
   "coverage-status": OfCheck,
   "coverage-sites": Type.Object({
     ...OfCheck.properties,
@@ -46,8 +46,8 @@ const SITES_PER_CALL = 2_000;
 const CALLER = { kind: "token" } as const;
 
 export const COVERAGE_COMMANDS: Commands = {
-  "coverage-start": (context, { list, scope }, signal) =>
-    running(context).start(Buffer.from(list), scope, CALLER, signal),
+  "coverage-start": (context, { list, ...recipients }, signal) =>
+    running(context).start(Buffer.from(list), recipients, CALLER, signal),
   "coverage-status": async (context, { id, since }) => running(context).results(id, CALLER).status(since),
   "coverage-sites": async (context, { id, offset, ...query }) =>
     running(context).results(id, CALLER).page(query, offset, SITES_PER_CALL),

@@ -158,6 +158,7 @@ export class DeliveredSettings {
       collections,
       crawls,
       participations,
+      otherArchives: entries.otherArchives,
       sources,
       notifications,
       allowInBrowser,

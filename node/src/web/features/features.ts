@@ -1,6 +1,8 @@
 /** The list of features. `docs/internals/add-a-page.md` describes how to add one. */
 import type { FastifyPluginAsync } from "fastify";
 import { addForms } from "../requests/forms.ts";
+import { archiveCopyRoutes } from "./archive-copies/api.ts";
+import { archiveCopyPageRoutes } from "./archive-copies/routes.ts";
 import { changePageRoutes } from "./audit-log/routes.ts";
 import { campaignApiRoutes } from "./campaigns/api.ts";
 import { campaignPageRoutes } from "./campaigns/routes.ts";
@@ -37,6 +39,7 @@ import { mirrorOfferRoutes } from "./mirrors/offer-routes.ts";
 import { mirrorRoutes } from "./mirrors/routes.ts";
 import { notificationPageRoutes } from "./notifications/routes.ts";
 import type { FeatureOptions } from "./options.ts";
+import { otherArchivePageRoutes } from "./other-archives/routes.ts";
 import { peerRoutes } from "./peers/routes.ts";
 import { policyRoutes } from "./policies/routes.ts";
 import { relayPageRoutes } from "./relay/routes.ts";
@@ -66,6 +69,7 @@ const PAGES: readonly Routes[] = [
   crawlPageRoutes,
   campaignPageRoutes,
   coveragePageRoutes,
+  archiveCopyPageRoutes,
   sessionPageRoutes,
   sourcePageRoutes,
   checkPageRoutes,
@@ -77,6 +81,7 @@ const PAGES: readonly Routes[] = [
   invitationPageRoutes,
   connectedRoutes,
   peerRoutes,
+  otherArchivePageRoutes,
   mirrorRoutes,
   mirrorOfferRoutes,
   policyRoutes,
@@ -114,6 +119,7 @@ const APIS: readonly Routes[] = [
   urlListRoutes,
   campaignApiRoutes,
   coverageRoutes,
+  archiveCopyRoutes,
   invitationApiRoutes,
   sourceApiRoutes,
   searchRoutes,

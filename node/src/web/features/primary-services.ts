@@ -2,6 +2,7 @@
 
 import type { AuditLogService } from "../../archive/edits/audit-log.ts";
 import type { PartialUploadService } from "../../archive/ingest/partial-uploads.ts";
+import type { ArchiveCopyService } from "../../collect/archive-copies/archive-copies.ts";
 import type { CampaignConsole } from "../../collect/campaigns/console/campaign-console.ts";
 import type { CrawlService } from "../../collect/crawl/crawl-service.ts";
 import type { ComparisonService } from "../../collect/quality/comparisons.ts";
@@ -14,6 +15,7 @@ import type { IdentityExports } from "../../federation/identity/identity-exports
 import type { Invitations } from "../../federation/invitations/invitations.ts";
 import type { Mirrors } from "../../federation/mirrors/follow/mirrors.ts";
 import type { Recovery } from "../../federation/mirrors/recovery/recovery.ts";
+import type { OtherArchives } from "../../federation/other-archives/other-archive.ts";
 import type { RelayedPeer } from "../../federation/reverse/relay.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { Sync } from "../../federation/sync/sync.ts";
@@ -24,6 +26,7 @@ import type { ArchiveState } from "./status/archive-state.ts";
 import type { WithdrawalRequestPagesOptions } from "./withdrawal-requests/routes.ts";
 
 export interface PrimaryServices {
+  readonly archiveCopies: ArchiveCopyService;
   readonly archiveState: () => Promise<ArchiveState>;
   readonly campaigns: CampaignConsole;
   readonly changes: AuditLogService;
@@ -45,6 +48,7 @@ export interface PrimaryServices {
   readonly mirrors: Mirrors;
   readonly missingFetches: MissingFetchService;
   readonly notifications: NotificationService;
+  readonly otherArchives: OtherArchives;
   readonly owner: CollectionOwner;
   readonly partialUploads: PartialUploadService;
   readonly recovery: Pick<Recovery, "restoreFrom" | "status" | "end">;
@@ -64,6 +68,7 @@ const absent = new Proxy(() => {}, {
 
 /** A read replica registers all routes, because their declarations say which requests it forwards. */
 export const ON_REPLICA: PrimaryServices = {
+  archiveCopies: absent,
   archiveState: absent,
   campaigns: absent,
   changes: absent,
@@ -78,6 +83,7 @@ export const ON_REPLICA: PrimaryServices = {
   mirrors: absent,
   missingFetches: absent,
   notifications: absent,
+  otherArchives: absent,
   owner: absent,
   partialUploads: absent,
   recovery: absent,

@@ -6,6 +6,7 @@ import type { AccessErrorCode, EditErrorCode, SettingsErrorCode } from "../../ar
 import type { IngestErrorCode } from "../../archive/ingest/errors.ts";
 import type { StorageErrorCode } from "../../archive/storage/errors.ts";
 import type { WarcErrorCode } from "../../archive/warc/errors.ts";
+import type { ArchiveCopyError } from "../../collect/archive-copies/errors.ts";
 import type { CampaignError } from "../../collect/campaigns/errors.ts";
 import { CodedError } from "../../contract/coded-error.ts";
 import type { KeyExportError } from "../../contract/key-export.ts";
@@ -31,6 +32,7 @@ import { COLLECTION_NAME_PATTERN } from "./schemas.ts";
 /** The codes of each kind of error that can end a request. */
 interface Codes {
   readonly AccessError: AccessErrorCode;
+  readonly ArchiveCopyError: ArchiveCopyError["code"];
   readonly CampaignError: CampaignError["code"];
   readonly CdxError: CdxErrorCode;
   readonly CoverageError: CoverageErrorCode;
@@ -60,6 +62,8 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     COLLECTION_UNKNOWN: "collection-unknown",
     COLLECTION_READ_ONLY: "collection-read-only",
   },
+  ArchiveCopyError: {
+ COPY_INVALID: "bad-request", COPY_UNKNOWN: "not-found", COPIES_BUSY: "overloaded", COPY_FAILED: "internal" },
   CampaignError: {
     CAMPAIGN_UNKNOWN: "not-found",
     CAMPAIGN_NOT_OFFERED: "not-found",
@@ -76,6 +80,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     LIST_DAMAGED: "bad-request",
     CHECK_UNKNOWN: "not-found",
     CHECKS_BUSY: "overloaded",
+    ARCHIVE_UNKNOWN: "bad-request",
     PEER_FAILED: "internal",
   },
   EditError: { TOO_LARGE: "payload-too-large" },

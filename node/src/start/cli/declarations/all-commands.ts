@@ -1,5 +1,6 @@
 /** All commands of `archive-node`, in the order of the help. */
 
+import { ARCHIVE_COPY_COMMANDS } from "./archive-copy-commands.ts";
 import { BACKUP_COMMANDS } from "./backup-commands.ts";
 import { CAMPAIGN_COMMANDS } from "./campaign-commands.ts";
 import { COLLECTION_COMMANDS } from "./collection-commands.ts";
@@ -24,6 +25,7 @@ export const COMMANDS = {
   ...CAMPAIGN_COMMANDS,
   ...QUALITY_COMMANDS,
   ...COVERAGE_COMMANDS,
+  ...ARCHIVE_COPY_COMMANDS,
   ...BACKUP_COMMANDS,
   ...IDENTITY_COMMANDS,
   ...INVITATION_COMMANDS,

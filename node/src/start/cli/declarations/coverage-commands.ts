@@ -9,6 +9,7 @@ export const COVERAGE_COMMANDS = {
     options: {
       ...DATA,
       "--ask WHOM": "`trusted` peers (default), `all` known peers, or only this archive: `local`.",
+      "--archive PEER...": "Also ask this Memento or CDX archive, at its own pace. `all`: each that is switched on.",
       "--since DATE": "Sites with only earlier captures are `old`, and count as gaps.",
       "--show STATE":
         "`all` (default), `held`, `old`, `missing`, `unknown`, `gaps` (old and missing), or `not-held` (gaps and unknown).",

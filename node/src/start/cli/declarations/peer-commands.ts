@@ -7,6 +7,11 @@ const PEER_OPTIONS = {
   "--weight N": "Its share of work relative to other peers, 0 to 1000. Default: `100`.",
 } as const;
 
+const OTHER_ARCHIVE_OPTIONS = {
+  "--replay-url URL": "For Memento and CDX: the base to which `TIMESTAMPid_/URL` is appended. OutbackCDX needs it.",
+  "--requests-per-minute N": "For Memento and CDX: the limit for requests to its index.",
+} as const;
+
 const POLICY_OPTIONS = {
   "--peer PEER|all...": "Name or node id of a peer to copy from. Default: `all`.",
   "--collection NAME...": "Collection to copy. Default: every collection that both archives have.",
@@ -41,13 +46,19 @@ const POLICY_OPTIONS = {
 
 export const PEER_COMMANDS = {
   "peer add": {
-    description: "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port.",
+    description: "Trusts an archive and connects to it. `URL` is `none` if it has no incoming port. With `--protocol memento` or `cdx`, or with an id from `peer public` as `URL`, it adds an archive that runs other software. That one is never trusted, and receives the addresses that readers look up.",
     operands: ["URL"],
     options: {
       ...DATA,
       "--node-id ID": "Its node id. If omitted, the command prints the id claimed at that address and exits with 1.",
       ...PEER_OPTIONS,
+      "--protocol NAME": "`asfp` (default); `memento`: `timemap/link/` is appended to `URL`; `cdx`: `URL` is a CDX server.",
+      ...OTHER_ARCHIVE_OPTIONS,
     },
+  },
+  "peer public": {
+    description: "Lists well-known public archives. None is used until `peer add ID` switches it on.",
+    options: JSON_OUTPUT,
   },
   "peer list": {
     description:
@@ -84,6 +95,7 @@ export const PEER_COMMANDS = {
       ...PEER_OPTIONS,
       "--address URL...": "Replaces its addresses.",
       "--suspend true|false": "A suspended peer stays trusted, but is not contacted.",
+      ...OTHER_ARCHIVE_OPTIONS,
     },
   },
   "peer remove": {

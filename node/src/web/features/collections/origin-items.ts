@@ -10,5 +10,6 @@ export function originText(origin: FileOrigin, peerName: (nodeId: string) => str
   if (kind === "upload") return author === undefined ? t.upload : t.uploadBy(author);
   if (kind === "crawl") return crawl === undefined ? t.fetched : t.crawl(crawl);
   if (kind === "source") return t.source(source);
+  if (kind === "other-archive") return t.peer.policy(origin.archive ?? "");
   return kind === "peer" ? t.peer[via](peerName(peer)) : t.unknown;
 }

@@ -2,6 +2,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
 import { CHECK_SCOPES, LIST_LIMITS } from "../../../contract/coverage.ts";
+import { MAX_OTHER_ARCHIVES } from "../../../contract/settings/other-archives.ts";
 import { linkTo } from "../../links.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { ProblemReplies, textReply } from "../../responses/schemas.ts";
@@ -25,6 +26,12 @@ const Start = Type.Object({
     default: "trusted",
     description: "Who gets the list: `trusted` peers, `all` known peers, or no peer (`local`)",
   }),
+  archive: Type.Optional(
+    Type.Array(Type.String({ maxLength: 63 }), {
+      maxItems: MAX_OTHER_ARCHIVES,
+      description: "Ids of Memento and CDX archives that also get the list, at their own pace",
+    }),
+  ),
 });
 const Paging = Type.Object({
   ...FilterFields,
@@ -61,7 +68,8 @@ export const coverageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async 
     },
     async (request, reply) => {
       const list = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
-      const id = await coverage.start(list, request.query.scope, callerOf(request), requestSignal(request));
+      const { scope, archive: archives } = request.query;
+      const id = await coverage.start(list, { scope, archives }, callerOf(request), requestSignal(request));
       reply.code(202).header("location", linkTo(request, `${PATH}/${id}`));
       return checkMessage(coverage.results(id, callerOf(request)).status());
     },

@@ -1,6 +1,7 @@
 /** The results of a coverage check as JSON, as CSV and as a list of seeds, for the API, pages and the command. Pure. */
 import Type, { type Static } from "typebox";
 import { ARCHIVE_STATES, CHECK_SCOPES, SITE_STATES } from "../../../contract/coverage.ts";
+import { OTHER_PROTOCOLS } from "../../../contract/settings/other-archives.ts";
 import type { CheckStatus, SiteResult } from "../../../federation/coverage/coverage-service.ts";
 import { skippedText } from "../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../responses/csv.ts";
@@ -11,6 +12,9 @@ const ArchiveSchema = Type.Object({
   node_id: Type.String(),
   name: Type.String(),
   trust: Type.Enum(["self", "trusted", "untrusted"]),
+  protocol: Type.Optional(
+    Type.Enum([...OTHER_PROTOCOLS], { description: "Of an archive that does not speak ASFP; `node_id` is then its id" }),
+  ),
   state: Type.Enum([...ARCHIVE_STATES], {
     description:
       "`start-pages`: it cannot summarise sites and has no CDX server, so only the listed addresses were looked up",

@@ -5,6 +5,7 @@ import { errorNotice, formTokenField } from "../../ui/elements.ts";
 import { Html, html, type Part } from "../../ui/html.ts";
 import { type Catalog, inEnglish, type Language } from "../../ui/language.ts";
 import { pageOf } from "../../ui/layout.ts";
+import { checkbox } from "../peers/forms.ts";
 import { de } from "./texts.de.ts";
 import { en } from "./texts.en.ts";
 
@@ -34,11 +35,25 @@ export interface ListForm {
   readonly formToken: string;
   readonly sites: string;
   readonly scope: CheckScope;
+  /** The Memento and CDX archives that are switched on, and the ids of the chosen ones. */
+  readonly offered: readonly { readonly id: string; readonly name: string }[];
+  readonly archives: readonly string[];
   /** `both`: text and a file were sent. */
   readonly refusal?: CoverageError | "both" | undefined;
 }
 
-export function listPage({ formToken, sites, scope, refusal }: ListForm, language: Language): string {
+export const archiveField = (id: string): string => `archive-${id}`;
+
+function archiveChoice({ offered, archives }: ListForm, language: Language): Html | undefined {
+  if (offered.length === 0) return undefined;
+  const t = COVERAGE_TEXTS[language].form;
+  const boxes = offered.map(({ id, name }) => checkbox(archiveField(id), name, archives.includes(id)));
+  return html`<fieldset class="coverage-scope" aria-describedby="others-hint"><legend>${t.others}</legend>${boxes}</fieldset>
+<p class="hint" id="others-hint">${t.othersHint}</p>`;
+}
+
+export function listPage(form: ListForm, language: Language): string {
+  const { formToken, sites, scope, refusal } = form;
   const { title, form: t } = COVERAGE_TEXTS[language];
   const choice = (value: CheckScope) =>
     html`<label class="tick"><input type="radio" name="scope" value="${value}"${value === scope ? new Html(" checked") : undefined}> ${t.scopes[value]}</label>`;
@@ -50,7 +65,7 @@ export function listPage({ formToken, sites, scope, refusal }: ListForm, languag
 <label for="file">${t.file}</label><input type="file" id="file" name="file" aria-describedby="file-hint">
 <p class="hint" id="file-hint">${t.fileHint(LIST_LIMITS.sites)}</p>
 <fieldset class="coverage-scope" aria-describedby="scope-hint"><legend>${t.scope}</legend>${CHECK_SCOPES.map(choice)}</fieldset>
-<p class="hint" id="scope-hint">${t.scopeHint}</p>
+<p class="hint" id="scope-hint">${t.scopeHint}</p>${archiveChoice(form, language)}
 <button>${t.submit}</button></form>`;
   return pageOf({ language, title, main, query: "" });
 }
@@ -68,6 +83,7 @@ function refusalText(refusal: ListForm["refusal"], language: Language): Part {
       return t.damaged(refusal.details.mebibytes);
     case "CHECKS_BUSY":
       return t.busy;
+    case "ARCHIVE_UNKNOWN":
     case "CHECK_UNKNOWN":
     case "PEER_FAILED":
       return inEnglish(refusal.message);

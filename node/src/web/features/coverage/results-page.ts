@@ -59,7 +59,9 @@ function repeatButton(page: ResultsPage, language: Language): Html {
 
 function progress(page: ResultsPage, language: Language): Html {
   const stop = actionButton(page, "stop", COVERAGE_TEXTS[language].actions.stop);
-  return html`<div class="crawl-actions" data-running>${stop}</div>${archives(page.status, language)}`;
+  // Memento and CDX archives can take hours.
+  const hasResults = page.status.archives.every(({ state, protocol }) => state !== "asking" || protocol !== undefined);
+  return html`<div class="crawl-actions" data-running>${stop}</div>${hasResults ? results(page, language) : archives(page.status, language)}`;
 }
 
 function results(page: ResultsPage, language: Language): Html {
@@ -140,9 +142,10 @@ function siteRow({ site, state, holdings, incomplete }: SiteResult, language: La
 function archives({ archives: all, sites, otherPeers }: CheckStatus, language: Language): Html {
   const t = COVERAGE_TEXTS[language].archives;
   const { number } = FORMATS[language];
-  const row = ({ name, trust, state, answered, held, problem }: CheckedArchive) => [
+  const startPages = (protocol: string | undefined) => (protocol ? t.timeMaps : t.startPages(START_PAGES));
+  const row = ({ name, trust, state, answered, held, problem, protocol }: CheckedArchive) => [
     html`${name}${note(trust === "trusted" ? undefined : t.trust[trust])}`,
-    html`${t.states[state]}${note(state === "start-pages" ? t.startPages(START_PAGES) : problem && inEnglish(problem))}`,
+    html`${t.states[state]}${note(state === "start-pages" ? startPages(protocol) : problem && inEnglish(problem))}`,
     html`${t.answered(answered, sites)}${meter(answered, sites)}`,
     number(held),
   ];

@@ -8,8 +8,9 @@ import { addMultipartForms } from "../../requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../requests/page-routes.ts";
 import { requestSignal } from "../../requests/request-signal.ts";
 import { sendPage } from "../../responses/send-page.ts";
-import { CHECKING, CheckId, type CoverageOptions, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
-import { COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
+import type { FeatureOptions } from "../options.ts";
+import { CHECKING, CheckId, FilterFields, sendSites, siteQueryOf } from "./downloads.ts";
+import { archiveField, COVERAGE_PATHS, COVERAGE_TEXTS, type ListForm, listPage, resultsPath } from "./pages.ts";
 import { resultsPage, SITES_PER_PAGE } from "./results-page.ts";
 
 /** Room for the other fields, so that a list that is just too long is rejected in the form. */
@@ -27,25 +28,28 @@ const Paged = Type.Object({
   offset: Type.Integer({ minimum: 0, maximum: LIST_LIMITS.sites, default: 0 }),
 });
 
-export const coveragePageRoutes: FastifyPluginAsyncTypebox<CoverageOptions> = async (app, { coverage, callerOf }) => {
+export const coveragePageRoutes: FastifyPluginAsyncTypebox<FeatureOptions> = async (app, options) => {
+  const { coverage, callerOf } = options;
+  const offered = () => options.otherArchives.all().map(({ address }) => address);
   addMultipartForms(app);
 
   app.get(COVERAGE_PATHS.form, pageRoute({ ...CHECKING, card: { texts: COVERAGE_TEXTS } }), async (request, reply) =>
-    sendPage(reply, (language) => listPage({ formToken: request.formToken, sites: "", scope: "trusted" }, language)),
+    sendPage(reply, (language) => listPage({ formToken: request.formToken, sites: "", scope: "trusted", offered: offered(), archives: [] }, language)),
   );
 
   const listRoute = { ...formRoute({ ...CHECKING, isCheckedFirst: true }, { body: List }), bodyLimit: FORM_BYTES };
   app.post(COVERAGE_PATHS.form, listRoute, async (request, reply) => {
     const { sites, file, scope } = request.body;
+    const archives = offered().flatMap(({ id }) => (archiveField(id) in request.body ? id : []));
     const refuse = (refusal: ListForm["refusal"]) =>
       sendPage(reply.code(400), (language) =>
-        listPage({ formToken: request.formToken, sites, scope, refusal }, language),
+        listPage({ formToken: request.formToken, sites, scope, offered: offered(), archives, refusal }, language),
       );
     const hasFile = file instanceof Blob && file.size > 0;
     if (hasFile && sites.trim() !== "") return refuse("both");
     const list = hasFile ? new Uint8Array(await file.arrayBuffer()) : Buffer.from(sites);
     try {
-      const id = await coverage.start(list, scope, callerOf(request), requestSignal(request));
+      const id = await coverage.start(list, { scope, archives }, callerOf(request), requestSignal(request));
       return await reply.redirect(resultsPath("results", id), 303);
     } catch (error) {
       if (!(error instanceof CoverageError) || request.formToken === "") throw error;

@@ -26,6 +26,8 @@ export const de: typeof en = {
       local: "Nur dieses Archiv",
     },
     scopeHint: "Die Adressen werden an jedes gefragte Archiv gesendet, andere Spalten einer Datei nicht.",
+    others: "Auch Archive mit anderer Software fragen",
+    othersHint: "Jedes wird Website für Website in seinem eigenen Tempo gefragt. Eine lange Liste kann Stunden dauern.",
     submit: "Liste prüfen",
     refusals: {
       both: "Fügen Sie entweder eine Liste ein, oder wählen Sie eine Datei.",
@@ -91,6 +93,7 @@ export const de: typeof en = {
     },
     startPages: (most) =>
       `Seine Version kann Websites nicht zusammenfassen. Bis zu ${number(most)} Adressen wurden nachgeschlagen.`,
+    timeMaps: "Memento kann keine Website auflisten. Nur die genannten Adressen wurden nachgeschlagen.",
     answered: (done, all) => `${number(done)} von ${number(all)}`,
     others: (n) =>
       `Nicht gefragt, wegen Ihrer Auswahl oder weil Suchen sie nicht nutzen: ${count(n, "weiteres Archiv", "weitere Archive")}.`,

@@ -24,6 +24,8 @@ export const en = {
       local: "Only this archive",
     },
     scopeHint: "The addresses are sent to every archive that is asked. Other columns of a file are not.",
+    others: "Also ask archives that run other software",
+    othersHint: "Each is asked about one site at a time, at its own pace. A long list can take hours.",
     submit: "Check the list",
     refusals: {
       both: "Either paste a list or choose a file.",
@@ -88,6 +90,7 @@ export const en = {
       "not-asked": "Not asked: too many archives",
     },
     startPages: (most: number) => `Its version cannot summarise sites. Up to ${number(most)} addresses were looked up.`,
+    timeMaps: "Memento cannot list a site. Only the listed addresses were looked up.",
     answered: (done: number, all: number) => `${number(done)} of ${number(all)}`,
     others: (n: number) =>
       `Not asked, because of your choice or because searches do not use them: ${count(n, "other archive", "other archives")}.`,

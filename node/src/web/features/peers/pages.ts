@@ -65,7 +65,7 @@ ${live(
 <section><h2>${t.configured}</h2>${authored.length === 0 ? html`<p class="empty">${states.empty}</p>` : list(authored, page, language)}</section>`,
   page.refusal === undefined && authored.some(isConnecting),
 )}
-<p><a href="/policies">${t.policies}</a></p>
+<p><a href="/policies">${t.policies}</a></p><p><a href="/other-archives">${t.otherArchives}</a></p>
 ${ownSection(page, language)}${addSection(page, language)}`;
   return pageOf({ language, title: t.title, main, query: "" });
 }

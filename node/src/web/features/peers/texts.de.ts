@@ -7,6 +7,7 @@ export const de: typeof en = {
   allPeers: "Alle Partnerarchive",
   invitations: "Ein Archiv einladen oder eine Einladung annehmen",
   policies: "Richtlinien: was von Partnerarchiven kopiert wird",
+  otherArchives: "Archive mit anderer Software, etwa pywb oder die Wayback Machine",
   own: {
     heading: "Dieses Archiv",
     introduction:

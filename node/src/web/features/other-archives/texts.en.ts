@@ -1,0 +1,36 @@
+export const en = {
+  card: { title: "Other archives", text: "Use pywb, the Wayback Machine and other archives over Memento or CDX" },
+  introduction:
+    "Their captures appear in calendars and replay, and contributors can copy them. They are never trusted, and never count as copies.",
+  privacy: "The addresses that readers look up are sent to every archive that is switched on here.",
+  added: "Added archives",
+  none: "No archive has been added.",
+  public: "Well-known public archives",
+  publicHint: "Read the terms of use of an archive before you switch it on.",
+  allOn: "All of them have been added.",
+  forbidden: "The platform team does not allow archives to be added here.",
+  add: "Add an archive",
+  submit: "Add archive",
+  fields: {
+    protocol: "Protocol",
+    url: "Address",
+    name: "Name",
+    replayUrl: "Replay address",
+    requestsPerMinute: "Requests per minute",
+  },
+  hints: {
+    protocol: "Choose CDX if the archive has both: only CDX can list the pages of a site.",
+    url: "Memento: the part before timemap/link/, such as https://archive.example.org/web/. CDX: the server, such as https://archive.example.org/web/cdx. Adding an address again changes its entry.",
+    name: "Optional. Readers see it next to each capture.",
+    replayUrl: "Optional. The part before the timestamp in the address of a capture. OutbackCDX needs it.",
+    requestsPerMinute: "Optional. The limit for requests to its index.",
+  },
+  states: {
+    unknown: "Not asked yet",
+    reachable: "Responds",
+    paused: "Has asked for a pause",
+    failing: "Does not respond correctly",
+    suspended: "Suspended",
+  },
+  actions: { add: "Switch on", check: "Test", suspend: "Suspend", resume: "Resume", remove: "Remove" },
+};
