@@ -53,7 +53,7 @@ export const FEDERATION_PEER_CONDITIONS = {
     },
   },
   Ready: {
-    meaning: "Accepted, Trusted and Reachable on every matched node.",
+    meaning: "Accepted, Trusted and Reachable on every matched node. A Memento or CDX archive is never Trusted, and need not be.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "Nothing to do.",
@@ -102,6 +102,11 @@ export const FEDERATION_PEER_CONDITIONS = {
       IdentityMismatch: "The address belongs to a node id other than `spec.nodeID`. Correct one of them.",
       PinMismatch:
         "The peer presented a key that none of `spec.trust.pins` covers. Ask its administrator, then add the new pin.",
+      RequestFailed:
+        "A Memento or CDX archive does not respond correctly; the message says how. Check `spec.url` and `spec.protocol`.",
+      Throttled: "A Memento or CDX archive has asked for a pause. Wait, or lower `spec.requestsPerMinute`.",
+      NoRoom: "An ArchiveNode uses at most 32 Memento and CDX archives. Delete or suspend another one.",
+      ReleaseTooOld: "The pods run a release without Memento and CDX peers. Upgrade the ArchiveNode.",
       AddressForbidden: "Nodes are not allowed to connect to this address. Set another one in `spec.endpoints`.",
       NotAdmitted: "The peer does not trust this node yet. Give its administrator this node's id, `status.nodeID`.",
       ProtocolTooOld: "See the Compatible condition.",

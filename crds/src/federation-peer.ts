@@ -34,6 +34,7 @@ const CONDITION_TYPES = Object.keys(FEDERATION_PEER_CONDITIONS) as FederationPee
 
 const originOf = (self: string) => `(has(${self}.origin) ? ${self}.origin : 'Authored')`;
 const isDiscovered = "has(self.origin) && self.origin == 'Discovered'";
+const isOther = "(has(self.protocol) && self.protocol != 'asfp')";
 
 const SPEC_RULES: readonly CelRule[] = [
   cel({
@@ -80,7 +81,7 @@ const SPEC_RULES: readonly CelRule[] = [
   }),
   cel({
     id: "approved-needs-identity",
-    rule: `has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (${isDiscovered})) || has(self.invitationRef)`,
+    rule: `has(self.nodeID) || has(self.nodeRef) || (has(self.admission) ? self.admission != 'Approved' : (${isDiscovered})) || has(self.invitationRef) || ${isOther}`,
     message:
       "an approved peer needs an identity: set nodeID, nodeRef or invitationRef, or set admission to Pending to learn the id from its address",
     fieldPath: ".nodeID",
@@ -108,7 +109,51 @@ const SPEC_RULES: readonly CelRule[] = [
     fieldPath: ".invitedBy",
     reason: "FieldValueForbidden",
   }),
+  cel({
+    id: "other-archive-needs-url",
+    rule: `!${isOther} || has(self.url)`,
+    message: "the protocols memento and cdx need an address: set url",
+    fieldPath: ".url",
+    reason: "FieldValueRequired",
+  }),
+  cel({
+    id: "url-needs-other-protocol",
+    rule: `${isOther} || !(has(self.url) || has(self.replayURL) || has(self.requestsPerMinute))`,
+    message: "url, replayURL and requestsPerMinute need the protocol memento or cdx: set it, or use endpoints",
+    fieldPath: ".protocol",
+    reason: "FieldValueRequired",
+  }),
+  cel({
+    id: "other-archive-is-no-node",
+    rule: `!${isOther} || (${originOf("self")} == 'Authored' && !(has(self.nodeID) || has(self.nodeRef) || has(self.invitationRef) || has(self.endpoints) || has(self.trust) || has(self.weight) || has(self.roles)))`,
+    message:
+      "an archive that speaks memento or cdx is never trusted as a node: set url, and remove nodeID, nodeRef, invitationRef, endpoints, trust, weight, roles and origin",
+    fieldPath: ".protocol",
+    reason: "FieldValueForbidden",
+  }),
 ];
+
+const ROOT_RULES: readonly CelRule[] = [
+  cel({
+    id: "other-archive-name",
+    rule: "!has(self.spec) || !has(self.spec.protocol) || self.spec.protocol == 'asfp' || self.metadata.name.size() <= 63",
+    message: "metadata.name must have at most 63 characters with memento and cdx, because it is the id in the archive",
+    reason: "FieldValueInvalid",
+  }),
+];
+
+const baseUrl = (id: string, field: string, docs: { readonly description: string; readonly absent: string }) =>
+  address({
+    ...docs,
+    cel: [
+      cel({
+        id,
+        rule: "self.matches('^https?://[^/?#@ ]+(/[^?# ]*)?$')",
+        message: `${field} must be an http or https URL without user, query, fragment or space`,
+        reason: "FieldValueInvalid",
+      }),
+    ],
+  });
 
 /** The key of the Secret that `spec.invitationRef` names. */
 export const INVITATION_KEY = "invitation";
@@ -249,6 +294,29 @@ export const FederationPeerSpecSchema = object(
         },
         ["Authored", "Discovered", "Invited"],
       ),
+      protocol: enumOf(
+        {
+          description:
+            "`memento` or `cdx` for an archive that runs other software, such as pywb or the Wayback Machine. It receives the addresses that readers look up. It is never trusted, and no SyncPolicy selects it.",
+          absent: "`asfp`.",
+        },
+        ["asfp", "memento", "cdx"],
+      ),
+      url: baseUrl("other-archive-url-form", "url", {
+        description: "For `memento`, the base to which `timemap/link/` is appended. For `cdx`, the CDX server.",
+        absent: "Required with `memento` and `cdx`.",
+      }),
+      replayURL: baseUrl("other-archive-replay-url-form", "replayURL", {
+        description: "For `memento` and `cdx`: the base to which `TIMESTAMPid_/URL` is appended. OutbackCDX needs it.",
+        absent: "Taken from the TimeMap, or derived from `url`.",
+      }),
+      requestsPerMinute: integer(
+        {
+          description: "For `memento` and `cdx`: the limit for requests to its index, from each ArchiveNode.",
+          absent: "The limit that a well-known service has published, or else a default.",
+        },
+        { minimum: 1, maximum: 60_000 },
+      ),
       invitedBy,
       endpoints,
       trust,
@@ -322,7 +390,7 @@ export const FederationPeerStatusSchema = object(
           "`spec.displayName`, else the name that the archive's administrators gave it, else the one that it announces, else the name of an authored object.",
       }),
       route: string(
-        { description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse` or `Relay`." },
+        { description: "How the first connected node reaches it: `Direct`, `Tunnel`, `Reverse`, `Relay`, `Memento` or `CDX`." },
         { maxLength: 16 },
       ),
       invitation: object(
@@ -387,6 +455,7 @@ export const FederationPeerDefinition = {
   description: "A remote archive: its identity, its endpoints, and whether it is admitted.",
   spec: FederationPeerSpecSchema,
   status: FederationPeerStatusSchema,
+  rootRules: ROOT_RULES,
   columns: [
     { name: "Peer", type: "string", jsonPath: ".status.displayName" },
     { name: "Origin", type: "string", jsonPath: ".spec.origin" },

@@ -12,6 +12,7 @@ interface LabelSelector {
 }
 
 interface PeerSpec {
+  readonly protocol?: string;
   readonly nodeID?: string;
   readonly nodeRef?: { readonly name: string; readonly namespace?: string };
   readonly endpoints?: readonly { readonly url: string }[];
@@ -50,9 +51,10 @@ export async function peerChecks(cluster: Commands, peer: KubeObject): Promise<r
   );
 }
 
-/** The peer's node id, else its address. */
+/** The peer's node id, else its address. A Memento or CDX archive is known by the name of its object. */
 async function subjectOf(cluster: Commands, peer: KubeObject): Promise<string | undefined> {
-  const { nodeID, nodeRef, endpoints = [] }: PeerSpec = peer.spec ?? {};
+  const { protocol = "asfp", nodeID, nodeRef, endpoints = [] }: PeerSpec = peer.spec ?? {};
+  if (protocol !== "asfp") return peer.metadata.name;
   if (nodeRef === undefined) {
     const invitation = peer.status?.["invitation"] as { readonly nodeID: string } | undefined;
     return nodeID ?? invitation?.nodeID ?? endpoints[0]?.url;

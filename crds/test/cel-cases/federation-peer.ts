@@ -4,6 +4,11 @@ import { ADDRESSES, type CelCase, ID, type RuleCases, ref, type Spec, selectors,
 const OTHER_ID = "fedcba9876543210".repeat(4);
 const peer = (fields: object): Spec => ({ nodeID: ID, ...fields });
 const INVITED = { origin: "Invited", admission: "Approved", invitedBy: { name: "library", nodeID: OTHER_ID } };
+const MEMENTO = { protocol: "memento", url: "http://pywb:8080/web/" };
+const BASES = {
+  good: ["http://pywb:8080/web/", "https://archive.example/cdx"],
+  bad: ["ftp://archive.example/", "https://me@archive.example/", "https://archive.example/cdx?url="],
+};
 
 function fpeer(accepts: readonly CelCase[], refuses: readonly CelCase[]): RuleCases {
   return { kind: "FederationPeer", accepts, refuses };
@@ -99,6 +104,32 @@ export const FEDERATION_PEER_CASES: Readonly<Record<string, RuleCases>> = {
       { why: "by reference", spec: { ...INVITED, nodeRef: ref("a") } },
     ],
   ),
+  "other-archive-needs-url": fpeer([{ why: "with it", spec: MEMENTO }], [{ why: "without", spec: { protocol: "cdx" } }]),
+  "url-needs-other-protocol": fpeer(
+    [{ why: "cdx", spec: { ...MEMENTO, protocol: "cdx", replayURL: MEMENTO.url, requestsPerMinute: 30 } }],
+    [
+      { why: "no protocol", spec: peer({ url: MEMENTO.url }) },
+      { why: "asfp", spec: peer({ protocol: "asfp", requestsPerMinute: 30 }) },
+    ],
+  ),
+  "other-archive-is-no-node": fpeer(
+    [{ why: "for one node", spec: { ...MEMENTO, nodeName: "library", displayName: "Old archive", suspend: true } }],
+    [
+      { why: "an id", spec: peer(MEMENTO) },
+      { why: "a reference", spec: { ...MEMENTO, nodeRef: ref("a") } },
+      { why: "roles", spec: { ...MEMENTO, roles: ["store"] } },
+      { why: "discovered", spec: { ...MEMENTO, origin: "Discovered" } },
+    ],
+  ),
+  "other-archive-name": fpeer(
+    [
+      { why: "63 characters", name: "m".repeat(63), spec: MEMENTO },
+      { why: "a node", name: "n".repeat(64), spec: peer({}) },
+    ],
+    [{ why: "as long as a node id", name: ID, spec: MEMENTO }],
+  ),
+  "other-archive-url-form": texts("FederationPeer", (url) => ({ ...MEMENTO, url }), BASES),
+  "other-archive-replay-url-form": texts("FederationPeer", (replayURL) => ({ ...MEMENTO, replayURL }), BASES),
   "peer-endpoint-https": fpeer(
     [{ why: "https", spec: peer({ endpoints: [{ name: "a", url: "https://a.example" }] }) }],
     [{ why: "http", spec: peer({ endpoints: [{ name: "a", url: "http://a.example" }] }) }],

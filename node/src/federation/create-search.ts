@@ -51,9 +51,10 @@ export interface SearchParts {
     | "captures"
     | "captureLists"
     | "holdings"
-    | "settings"
   >;
   readonly collections: () => readonly CollectionConfig[];
+  /** Without those of users, if the operator forbids them. */
+  readonly otherArchiveEntries: () => readonly OtherArchiveSetting[];
   readonly leftToPeers: LeftToPeers;
   readonly dividedOf: DividedOf;
   readonly cache: SearchCache;

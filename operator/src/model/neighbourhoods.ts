@@ -7,6 +7,7 @@ import { anyOf, labelsChanged, specChanged } from "@archivestream/kube-runtime/r
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { proposes } from "./admission-rule.ts";
+import { isOtherArchive, type OtherArchivePeer } from "./other-archives.ts";
 import { PeerIndex } from "./peer-index.ts";
 import { isApproved, peersWith, type ResolvedPeer, resolvePeer } from "./resolved-peers.ts";
 import { byPrecedence, policiesOf, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
@@ -31,6 +32,8 @@ export interface NeighbourhoodCaches {
 /** Cached state of one namespace, valid until something in it changes. */
 interface Known {
   readonly peers: PeerIndex;
+  /** By name. They are not among `peers`, so nothing can trust or select them. */
+  readonly otherArchives: Map<string, OtherArchivePeer>;
   neighbourhood: Neighbourhood | undefined;
   policies: Neighbourhood["policies"] | undefined;
   nodes: { readonly ours: readonly NodeKey[]; readonly hasOthers: boolean } | undefined;
@@ -76,7 +79,7 @@ export class Neighbourhoods {
       for (const { cache } of caches.reflectorsOf(kind))
         cache.onChange((change) => changed(change, this.#in(change.object.metadata.namespace ?? "")));
     };
-    follow("FederationPeer", (change, { peers }) => this.#peerChanged(change, peers));
+    follow("FederationPeer", (change, known) => this.#peerChanged(change, known));
     follow("SyncPolicy", (change, known) => {
       if (affectsOthers(change) || ownerChanged(change)) known.policies = undefined;
     });
@@ -92,12 +95,11 @@ export class Neighbourhoods {
     });
   }
 
-  #peerChanged(change: Change<KubeObject>, peers: PeerIndex): void {
+  #peerChanged(change: Change<KubeObject>, known: Known): void {
     const { name, namespace = "" } = change.object.metadata;
-    const before = peers.get(name);
-    if (change.type === "deleted") peers.remove(name);
-    else peers.put(change.object as KubeObject & FederationPeer);
-    const now = peers.get(name);
+    const before = known.peers.get(name);
+    index(change, known);
+    const now = known.peers.get(name);
     for (const other of new Set([before?.nodeRef?.namespace, now?.nodeRef?.namespace])) {
       if (other === undefined || other === namespace || !this.#caches.watches(other)) continue;
       this.#in(other).referencedBy.add(namespace);
@@ -152,6 +154,11 @@ export class Neighbourhoods {
   /** Undefined when the object is gone or being deleted. */
   peer({ namespace, name }: ObjectKey): ResolvedPeer | undefined {
     return this.#in(namespace).peers.get(name);
+  }
+
+  /** The FederationPeers with the protocol `memento` or `cdx`, except those being deleted. */
+  otherArchives(namespace: string): readonly OtherArchivePeer[] {
+    return [...this.#in(namespace).otherArchives.values()];
   }
 
   /** Peers of a namespace that are the same archive. */
@@ -230,6 +237,7 @@ export class Neighbourhoods {
   #in(namespace: string): Known {
     const known = this.#known.get(namespace) ?? {
       peers: new PeerIndex((object) => this.#resolve(object)),
+      otherArchives: new Map<string, OtherArchivePeer>(),
       neighbourhood: undefined,
       policies: undefined,
       nodes: undefined,
@@ -239,6 +247,16 @@ export class Neighbourhoods {
     this.#known.set(namespace, known);
     return known;
   }
+}
+
+function index(change: Change<KubeObject>, { peers, otherArchives }: Known): void {
+  const object = change.object as KubeObject & FederationPeer;
+  const { name, deletionTimestamp } = object.metadata;
+  const isGone = change.type === "deleted" || deletionTimestamp !== undefined;
+  if (!isGone && isOtherArchive(object)) otherArchives.set(name, object);
+  else otherArchives.delete(name);
+  if (isGone || otherArchives.has(name)) peers.remove(name);
+  else peers.put(object);
 }
 
 function inside<T extends { readonly metadata: { readonly namespace: string } }>(

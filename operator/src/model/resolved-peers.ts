@@ -62,7 +62,8 @@ export function peersWith(node: ArchiveNode, peer: ResolvedPeer): boolean {
   return !isSelf && (peer.onlyFor?.includes(name) ?? true) && selects(peer.object, node);
 }
 
-function selects({ spec }: FederationPeer, { metadata, status }: ArchiveNode): boolean {
+/** Whether the object is meant for this ArchiveNode. */
+export function selects({ spec }: FederationPeer, { metadata, status }: ArchiveNode): boolean {
   const { origin, invitedBy, nodeName = metadata.name, nodeSelector } = spec;
   if (origin === "Invited")
     return (

@@ -65,6 +65,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "POST /api/v1/invitations/accept",
     // No schema can describe a list of sites.
     "POST /api/v1/coverage",
+    // A generated id is not that of an archive.
+    "POST /api/v1/archive-copies",
     // No schema can describe an allowed location.
     "PUT /api/v1/sources/{source}",
     // A generated node id is not that of a trusted peer.
@@ -116,6 +118,9 @@ test("documents every path, with problem responses for errors", async () => {
   };
   expect(document.openapi).toBe("3.1.0");
   expect(Object.keys(document.paths).sort()).toEqual([
+    "/api/v1/archive-copies",
+    "/api/v1/archive-copies/{id}",
+    "/api/v1/archive-copies/{id}/cancel",
     "/api/v1/campaign-offers",
     "/api/v1/campaign-offers/{owner}/{campaign}/acceptance",
     "/api/v1/campaign-offers/{owner}/{campaign}/seeds",

@@ -69,7 +69,7 @@ async function checkPart(
   onProgress: (sites: number) => void,
   signal: AbortSignal,
 ): Promise<CheckedList> {
-  const id = await commandOn(dataDir, "coverage-start", { list, scope, archives });
+  const id = await commandOn(dataDir, "coverage-start", { list, scope, archives: [...archives] });
   const statusNow = () => commandOn(dataDir, "coverage-status", { id, ...date });
   try {
     for (let now = await statusNow(); now.state === "running"; now = await statusNow()) {

@@ -86,7 +86,7 @@ export async function otherArchivePeers(dataDir: string): Promise<readonly Other
   return (await rowsOf(dataDir)).map(({ entry, name, state, problem = state === "suspended" ? SUSPENDED : "" }) => ({
     ...{ node_id: entry.id, display_name: name, endpoint: entry.url, protocol: entry.protocol },
     ...(entry.name !== undefined && { name: entry.name }),
-    ...{ origin: "authored", admission: "approved", state: STATES[state], trust: "untrusted" },
+    ...{ origin: "authored", admission: "approved", state: STATES[state], trust: "unknown" },
     ...(problem !== "" && { failure: { reason: state, message: printable(problem) } }),
   }));
 }

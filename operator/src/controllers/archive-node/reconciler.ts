@@ -16,7 +16,7 @@ import {
   requeueAfter,
   TerminalError,
 } from "@archivestream/kube-runtime/runtime/reconciler.ts";
-import type { CalledServer } from "../../cluster/called-server.ts";
+import { type CalledServer, calledServer } from "../../cluster/called-server.ts";
 import { childNames } from "../../cluster/names.ts";
 import type { Child } from "../../cluster/ownership.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
@@ -273,10 +273,11 @@ async function applyPlan(deps: Deps, work: Work, signal: AbortSignal): Promise<D
 }
 
 /** The servers that the pods connect to, for the NetworkPolicy. */
-function calledServers({ peering, redis, backup }: Work): readonly CalledServer[] {
+function calledServers({ peering, redis, backup, files }: Work): readonly CalledServer[] {
   const ofRedis = redis?.server === undefined ? [] : [redis.server];
   const ofPeers = serversOf(peering.federation.federation, peersOf(peering.node, peering.neighbourhood.peers));
-  return [...ofPeers, ...ofRedis, ...(backup?.servers ?? [])];
+  const others = (files?.otherArchives ?? []).flatMap(({ url, replayUrl = url }) => [url, replayUrl]);
+  return [...ofPeers, ...others.flatMap((url) => calledServer(url) ?? []), ...ofRedis, ...(backup?.servers ?? [])];
 }
 
 async function promote(deps: Deps, work: Work, signal: AbortSignal): Promise<PromotionStep> {

@@ -1,6 +1,6 @@
 /** Wires the FederationPeer controller: its event sources and inputs. */
 import type { FederationPeer, FederationPeerStatus } from "@archivestream/crds";
-import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
+import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
 import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
@@ -9,7 +9,7 @@ import { isKnownByAddress } from "../../documents/federation-content.ts";
 import type { FactChange } from "../../model/facts.ts";
 import type { Neighbourhoods } from "../../model/neighbourhoods.ts";
 import { changedPeers } from "../../model/report-index.ts";
-import type { ResolvedPeer } from "../../model/resolved-peers.ts";
+import { type ResolvedPeer, selects } from "../../model/resolved-peers.ts";
 import { peersOfNode } from "../../wiring/affected-objects.ts";
 import { watchNamed } from "../../wiring/named-objects.ts";
 import { statusWriter } from "../../wiring/status-writer.ts";
@@ -28,7 +28,9 @@ export function federationPeerController(context: ControllerContext): WiredContr
     neighbourhoods.twins(object as KubeObject & FederationPeer).map(keyOfPeer);
   const peersOf = (key: ObjectKey) => {
     const node = archiveNodes.get(key);
-    return node === undefined ? [] : peersOfNode(node, neighbourhoods.of(key.namespace));
+    if (node === undefined) return [];
+    const others = neighbourhoods.otherArchives(key.namespace).map(({ metadata }) => metadata);
+    return [...peersOfNode(node, neighbourhoods.of(key.namespace)), ...others];
   };
   const affectedBy = (change: FactChange) => {
     if (change.kind === "federation") return peersWithChangedReports(neighbourhoods, change);
@@ -48,6 +50,14 @@ export function federationPeerController(context: ControllerContext): WiredContr
               peer: neighbourhoods.peer(peer.metadata),
               twins: neighbourhoods.twins(peer),
             }),
+      otherArchiveView: (peer) => {
+        const { namespace, deletionTimestamp } = peer.metadata;
+        if (deletionTimestamp !== undefined || neighbourhoods.isLeftToOthers(namespace)) return undefined;
+        const { nodes, facts: factsOf } = viewOfPeer(context, peer);
+        const selected = nodes.filter((node) => selects(peer, node));
+        const all = neighbourhoods.otherArchives(namespace);
+        return { peer, all, nodes: selected.map((node) => ({ node, pods: factsOf(keyText(node.metadata)).pods })) };
+      },
       invitation: async (key, peer, signal) => {
         const name = peer?.spec.invitationRef?.name;
         secrets.watch.want(key, ...(name === undefined ? [] : [name]));

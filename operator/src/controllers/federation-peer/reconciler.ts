@@ -2,14 +2,18 @@
 import { type FederationPeer, type FederationPeerStatus, notImplementedFields } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { isOtherArchive, type OtherArchivePeer } from "../../model/other-archives.ts";
 import type { PeerView } from "./conditions.ts";
 import type { ReadInvitation } from "./invitation.ts";
+import { type OtherArchiveView, otherArchiveStatus } from "./other-archive-status.ts";
 import { peerStatus } from "./status.ts";
 
 export interface FederationPeerReconcilerDeps {
   readonly peers: { get(key: ObjectKey): FederationPeer | undefined };
   /** Undefined when the peer is gone or being deleted, or when another operator reports on it. */
   readonly view: (peer: FederationPeer) => Omit<PeerView, "notImplemented" | "now"> | undefined;
+  /** The same for a peer with the protocol `memento` or `cdx`. */
+  readonly otherArchiveView: (peer: OtherArchivePeer) => OtherArchiveView | undefined;
   /** Reads and watches the Secret of `spec.invitationRef`. Without a peer or such a field, it ends the watch. */
   readonly invitation: (
     key: ObjectKey,
@@ -30,6 +34,10 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     const peer = deps.peers.get(key);
     const view = peer === undefined ? undefined : deps.view(peer);
     const invitation = await deps.invitation(key, view && peer, signal);
+    if (peer !== undefined && isOtherArchive(peer)) {
+      const other = deps.otherArchiveView(peer);
+      return other ? requeueAfter(await deps.writeStatus(peer, otherArchiveStatus(other, deps.now()), signal)) : DONE;
+    }
     if (peer === undefined || view === undefined) return DONE;
     const now = deps.now();
     const notImplemented = notImplementedFields("FederationPeer", peer.spec);

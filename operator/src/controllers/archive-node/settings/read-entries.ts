@@ -14,6 +14,8 @@ import { Value } from "typebox/value";
 import { childNames } from "../../../cluster/names.ts";
 import { RESOURCES } from "../../../cluster/resource-types.ts";
 import type { SourceProblem } from "../../../model/authorities.ts";
+import type { Neighbourhoods } from "../../../model/neighbourhoods.ts";
+import { otherArchivesOf } from "../../../model/other-archives.ts";
 import { type CrawlObjects, lastCrawls } from "../crawl-objects/crawl-objects.ts";
 import type { EffectiveNode } from "../effective.ts";
 import type { References } from "../references/references.ts";
@@ -25,6 +27,7 @@ interface Deps {
   readonly client: KubeClient;
   readonly references: Pick<References, "ofPods">;
   readonly crawlObjects: CrawlObjects;
+  readonly neighbourhoods: Pick<Neighbourhoods, "otherArchives">;
   readonly settingsIssuer: SettingsIssuer;
 }
 
@@ -47,12 +50,13 @@ export async function readEntries(
   wanted: EffectiveNode,
   signal: AbortSignal,
 ): Promise<Entries & { readonly failure?: { readonly error: unknown } }> {
+  const otherArchives = otherArchivesOf(object, deps.neighbourhoods.otherArchives(object.metadata.namespace));
   let node = withValidEntries(wanted);
   try {
     if (node.invalidEntries.length > 0) node = withValidEntries(wanted, await previousDocument(deps, wanted, signal));
     const { files, unresolved } = await deps.references.ofPods({ ...object, spec: node.spec }, node.entriesIn, signal);
     const crawlObjects = await deps.crawlObjects.of(object, () => previousDocument(deps, wanted, signal), signal);
-    return { node, unresolved, files: { ...files, crawlObjects } };
+    return { node, unresolved, files: { ...files, crawlObjects, otherArchives } };
   } catch (error) {
     const previous = await previousDocument(deps, wanted, signal).catch(() => undefined);
     const seedContents = deps.settingsIssuer.issued(wanted)?.seedLists ?? new Map<string, string>();
@@ -60,6 +64,7 @@ export async function readEntries(
       credentials: previous.credentials,
       seedLists: previous.seedLists,
       seedContents,
+      otherArchives,
       crawlObjects: lastCrawls(object, previous),
     };
     return { node: withValidEntries(wanted, previous), files, unresolved: [], failure: { error } };

@@ -64,7 +64,7 @@ function seedContentsOf({ seedContents, crawlObjects = [] }: EntryFiles, last: I
 
 function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocument, keyof Issued> {
   const { uid, spec } = node;
-  const { crawlObjects = [] } = files;
+  const { crawlObjects = [], otherArchives = [] } = files;
   const entries = entriesOf(node, deliveredPaths(files));
   const ofCrawls = crawlObjects.map(({ entry }) => entry);
   const participations = ofCrawls.filter((entry) => "peer" in entry);
@@ -77,6 +77,7 @@ function contentOf(node: EffectiveNode, files: EntryFiles): Omit<SettingsDocumen
       ...entries,
       crawls: [...entries.crawls, ...ofCrawls.filter((entry) => !("peer" in entry))],
       ...(participations.length > 0 && { participations }),
+      ...(otherArchives.length > 0 && { otherArchives: [...otherArchives] }),
       ...(allowInBrowser && { allowInBrowser: [allowInBrowser] }),
     },
     ...(ofCrawls.length > 0 && {
