@@ -31,6 +31,8 @@ const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] [--kube
   campaign ARCHIVE [COMMAND...]      lists its campaigns, or runs a command of archive-node campaign
   check ARCHIVE URL [OPTION...]      replays a page, and prints the resources that it lacks
   coverage ARCHIVE FILE [OPTION...]  which archives hold the sites in a local file
+  copy ARCHIVE [COMMAND...]          lists its copies from Memento and CDX archives, or runs a command
+                                     of archive-node copy
   invite ARCHIVE                     prints an invitation for one other archive; --name: your name for
                                      that archive; --expires: how long it is valid, default: 7d;
                                      --offer COLLECTION: asks it to mirror this collection

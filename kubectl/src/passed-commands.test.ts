@@ -6,6 +6,7 @@ test.each([
   ["copies library", "", "copies"],
   ["mirror library", "", "mirror list"],
   ["check library https://example.org/ --fetch", "", "check https://example.org/ --fetch"],
+  ["copy library", "", "copy list"],
   ["coverage library list.csv --json", "", "coverage - --json"],
   ["-n web copies library report news --format csv", "--namespace=web", "copies report news --format csv"],
   ["copies library --json --context=a news -nweb", "--context=a --namespace=web", "copies --json news"],

@@ -3,8 +3,10 @@ import type { FederationPeer, FederationPeerConditionType } from "@archivestream
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import {
   ADMIN_PATHS,
+  type AdminOtherArchive,
   type AdminPeers,
   DOCUMENT_FILES,
+  documentDigest,
   formatInvitation,
   newInvitationSecret,
 } from "@archivestream/node/contract";
@@ -259,4 +261,29 @@ test("a restart with all these peers present writes nothing", async () => {
   await operator.restart();
   await waitUntil("both pods to be asked", () => asked() >= before + 2, DEADLINE);
   expect(await world.quiet()).toBe(writes);
+});
+
+test("a Memento archive reaches the pods as a setting, is never trusted, and is ready only on their evidence", async () => {
+  const { standIn } = operator;
+  const entry = { id: "pywb", protocol: "memento", url: "http://pywb.example:8081/web/" } as const;
+  const delivered = () => standIn.settingsOf(`${NAMESPACE}/alpha-0`)?.entries.otherArchives;
+  const report = (...otherArchives: AdminOtherArchive[]) => standIn.overrides.set("alpha-0", () => ({ otherArchives }));
+  const applied = { id: "pywb", digest: documentDigest(entry) };
+
+  await write("pywb", { protocol: "memento", url: entry.url, nodeName: "alpha" });
+  await expect.poll(delivered, { timeout: DEADLINE.deadlineMs }).toEqual([entry]);
+  await reason("pywb", "Reachable", "ReleaseTooOld");
+  report({ ...applied, state: "failing", problem: "status 500" });
+  expect((await reason("pywb", "Reachable", "RequestFailed")).message).toBe("ArchiveNode alpha: status 500");
+  report({ ...applied, state: "reachable" });
+  await reason("pywb", "Ready", "Ready");
+  expect(await condition("pywb", "Trusted")).toBeUndefined();
+  expect(`${await trusted()}${await federation()}`).not.toContain("pywb");
+
+  await world.edit("FederationPeer", "pywb", { spec: { suspend: true } });
+  await expect.poll(delivered, { timeout: DEADLINE.deadlineMs }).toBeUndefined();
+  await reason("pywb", "Ready", "Pending");
+  report();
+  await reason("pywb", "Ready", "Suspended");
+  standIn.overrides.delete("alpha-0");
 });

@@ -7,6 +7,7 @@ import { ADMIN_PATHS } from "../../../node/src/contract/admin-api.ts";
 import { documentDigest } from "../../../node/src/contract/sequenced-documents.ts";
 import { DEFAULT_CRAWL_LIMITS } from "../../../node/src/contract/settings/crawls.ts";
 import { SETTINGS_FILE, SETTINGS_VARIABLES } from "../../../node/src/contract/settings-document.ts";
+import { freePort } from "../../testkit/free-port.ts";
 import { nodeClient } from "../../testkit/node-client.ts";
 import { runCommandInProcess } from "../../testkit/node-command.ts";
 import { type OperatedArchive, type OperatedMember, operatedArchive } from "../../testkit/operated-archive.ts";
@@ -184,6 +185,25 @@ test("the document of an earlier archive with this volume does not count, and th
   await replacePrimary();
   await waitUntil("a debug message", () => primary.place.node.log().includes("component started"), WAIT);
   expect(await isShown(primary)).toBe(false);
+});
+
+test("the primary tests the operator's CDX archives by itself, and reports what it found", async () => {
+  const line = `com,example)/ 20200101000000 {"url": "http://example.com/", "status": "200"}\n`;
+  await using server = await startWebsite({ "/cdx": (_request, response) => void response.end(line) });
+  const good = { id: "good", protocol: "cdx", url: new URL("/cdx", server.url).href };
+  const down = { id: "down", protocol: "cdx", url: `http://127.0.0.1:${await freePort()}/cdx` };
+  const document = documentOf(2, { otherArchives: [good, down] }, { uid: "second" });
+  expect(await put(primary, ADMIN_PATHS.settings, document)).toBe(200);
+  const { otherArchives } = await primary.until(
+    "both are tested",
+    (status) => status.otherArchives?.every(({ state }) => state !== "unknown") === true,
+  );
+  expect(otherArchives).toEqual([
+    { id: "good", digest: documentDigest(good), state: "reachable" },
+    { id: "down", digest: documentDigest(down), state: "failing", problem: expect.stringContaining("does not respond") },
+  ]);
+  const removal = await runCommandInProcess("peer", "remove", "good", "--data", primary.place.dataDir);
+  expect(removal.stderr).toContain("managed externally");
 });
 
 test("commands list the peers of a stopped node, but do not change them", async () => {

@@ -7,7 +7,8 @@ import { badUsage } from "../../platform/config/errors.ts";
 import { type CommandIo, print } from "./command-io.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
-import { findOtherArchive } from "./other-archives.ts";
+import { otherArchiveId } from "./other-archives.ts";
+import { allPeers } from "./peer-operands.ts";
 import { printable } from "./printable.ts";
 import { progressBar } from "./progress-bar.ts";
 import { tableOf } from "./table.ts";
@@ -17,10 +18,7 @@ const POLL_MS = 250;
 export async function copyStart(input: Input<"copy start">, io: CommandIo): Promise<number> {
   const dataDir = dataFolderOf(input.data);
   const request = requestOf(input);
-  const archive = await findOtherArchive(dataDir, input.archive);
-  if (archive === undefined) {
-    throw badUsage(`"${input.archive}" is not a Memento or CDX archive; see archive-node peer list`);
-  }
+  const archive = otherArchiveId(input.archive, await allPeers(dataDir));
   let copy = await commandOn(dataDir, "copy-start", { archive, ...request });
   if (input.detach) {
     await print(io.stdout, `${input.json ? JSON.stringify(copy) : copy.id}\n`);

@@ -10,6 +10,7 @@ import { badUsage } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { optionOf } from "./declarations/declaration.ts";
+import { type AllPeers, allPeers } from "./peer-operands.ts";
 import { printable } from "./printable.ts";
 import { tableOf } from "./table.ts";
 
@@ -82,8 +83,8 @@ export async function peerPublic({ json }: Input<"peer public">): Promise<number
   return EXIT_CODES.ok;
 }
 
-export async function otherArchivePeers(dataDir: string): Promise<readonly OtherArchivePeer[]> {
-  return (await rowsOf(dataDir)).map(({ entry, name, state, problem = state === "suspended" ? SUSPENDED : "" }) => ({
+export function otherArchivePeers({ others }: AllPeers): readonly OtherArchivePeer[] {
+  return others.map(({ entry, name, state, problem = state === "suspended" ? SUSPENDED : "" }) => ({
     ...{ node_id: entry.id, display_name: name, endpoint: entry.url, protocol: entry.protocol },
     ...(entry.name !== undefined && { name: entry.name }),
     ...{ origin: "authored", admission: "approved", state: STATES[state], trust: "unknown" },
@@ -92,34 +93,40 @@ export async function otherArchivePeers(dataDir: string): Promise<readonly Other
 }
 
 /** @returns its id; `undefined` if no such archive has this id, name or address @throws {PeerSettingsError} */
-export async function findOtherArchive(dataDir: string, typed: string): Promise<string | undefined> {
+export function findOtherArchive(typed: string, { peers, others }: AllPeers): string | undefined {
   if (typed === "self" || parseHash(typed) !== undefined) return undefined;
-  const rows = await rowsOf(dataDir);
   const plain = (text: string) => text.trim().normalize("NFC").toLowerCase().replace(/\/$/, "");
-  const byId = rows.find(({ entry }) => entry.id === plain(typed));
-  if (byId !== undefined) return byId.entry.id;
-  const named = rows.filter(({ name, entry }) => [name, entry.url].some((text) => plain(text) === plain(typed)));
+  const isTyped = (text = "") => plain(text) === plain(typed);
+  const byId = others.find(({ entry }) => isTyped(entry.id));
+  const named = byId === undefined ? others.filter(({ name, entry }) => isTyped(name) || isTyped(entry.url)) : [byId];
   if (named.length === 0) return undefined;
-  const peers = (await commandOn(dataDir, "peer-list", {})).filter(({ name = "" }) => plain(name) === plain(typed));
-  const nodeIds = [...named.map(({ entry }) => entry.id), ...peers.map(({ node_id }) => node_id)];
+  const nodes = peers.filter(({ name }) => isTyped(name));
+  const nodeIds = [...named.map(({ entry }) => entry.id), ...nodes.map(({ node_id }) => node_id)];
   if (nodeIds.length > 1) throw new PeerSettingsError("PEER_AMBIGUOUS", { typed, nodeIds });
   return nodeIds[0];
 }
 
+/** @throws {StartError} `BAD_USAGE` */
+export function otherArchiveId(typed: string, all: AllPeers): string {
+  const id = findOtherArchive(typed, all);
+  if (id === undefined) throw badUsage(`"${typed}" is not a Memento or CDX archive; see archive-node peer list`);
+  return id;
+}
+
 /** @param typed - `all` stands for those that are switched on @throws {StartError} `BAD_USAGE` */
 export async function otherArchiveIds(dataDir: string, typed: readonly string[]): Promise<readonly string[]> {
-  const ids: string[] = [];
-  for (const one of typed) {
-    const found = one === "all" ? await activeIds(dataDir) : await findOtherArchive(dataDir, one);
-    if (found === undefined) throw badUsage(`"${one}" is not a Memento or CDX archive; see archive-node peer list`);
-    ids.push(...[found].flat());
-  }
-  return ids;
+  if (typed.length === 0) return [];
+  const all = await allPeers(dataDir);
+  return typed.flatMap((one) => (one === "all" ? activeIds(all) : otherArchiveId(one, all)));
 }
 
 /** @param typed - absent: all that are switched on */
-export async function checkOtherArchives(dataDir: string, typed: string | undefined): Promise<readonly OtherCheck[]> {
-  const ids = typed === undefined ? await activeIds(dataDir) : [(await findOtherArchive(dataDir, typed)) ?? []].flat();
+export async function checkOtherArchives(
+  dataDir: string,
+  typed: string | undefined,
+  all: AllPeers,
+): Promise<readonly OtherCheck[]> {
+  const ids = typed === undefined ? activeIds(all) : [findOtherArchive(typed, all) ?? []].flat();
   const rows = await Promise.all(ids.map((id) => commandOn(dataDir, "other-archive-check", { id })));
   return rows.map(({ entry: { id, protocol }, name, state, problem = state === "suspended" ? SUSPENDED : "" }) => ({
     ...{ node_id: id, name, protocol, state, ok: state === "reachable" },
@@ -131,18 +138,8 @@ export function otherCheckLine({ name, protocol, ok, problem = "no request was s
   return ok ? `${name}: responds over ${protocol}\n` : `${name}: not connected\n  Failed: ${printable(problem)}\n`;
 }
 
-async function activeIds(dataDir: string): Promise<readonly string[]> {
-  return (await rowsOf(dataDir)).flatMap(({ entry, state }) => (state === "suspended" ? [] : entry.id));
-}
-
-/** A running node of an earlier release has none. */
-async function rowsOf(dataDir: string): Promise<readonly OtherArchiveRow[]> {
-  try {
-    return await commandOn(dataDir, "other-archive-list", {});
-  } catch (error) {
-    if (error instanceof Error && error.message.includes('"other-archive-list"')) return [];
-    throw error;
-  }
+function activeIds({ others }: AllPeers): readonly string[] {
+  return others.flatMap(({ entry, state }) => (state === "suspended" ? [] : entry.id));
 }
 
 function fieldsOf(options: Readonly<Record<string, string | undefined>>): Record<string, string> {

@@ -9,6 +9,7 @@ import type { CommandParams } from "../control/commands.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { checkOtherArchives, otherCheckLine } from "./other-archives.ts";
+import { allPeers } from "./peer-operands.ts";
 
 const AT_ONCE = 8;
 const MARKS = { ok: "ok", warning: "warning", failed: "FAILED" } as const;
@@ -21,9 +22,10 @@ const ROUTES = {
 
 export async function peerCheck({ data, peer, json }: Input<"peer check">): Promise<number> {
   const dataDir = dataFolderOf(data);
-  const others = await checkOtherArchives(dataDir, peer);
+  const known = await allPeers(dataDir);
+  const others = await checkOtherArchives(dataDir, peer, known);
   const isOther = peer !== undefined && others.length > 0;
-  const subjects = isOther ? [] : subjectsOf(peer, await commandOn(dataDir, "peer-list", {}));
+  const subjects = isOther ? [] : subjectsOf(peer, known.peers);
   const checks: PeerCheck[] = [];
   for (let from = 0; from < subjects.length; from += AT_ONCE) {
     const some = subjects.slice(from, from + AT_ONCE).map((subject) => commandOn(dataDir, "peer-check", subject));

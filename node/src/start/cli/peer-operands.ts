@@ -2,6 +2,8 @@
 import { parseHash } from "../../contract/hash-input.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
 import { StartError } from "../../platform/config/errors.ts";
+import type { CommandResults } from "../control/commands.ts";
+import { ControlError } from "../control/errors.ts";
 import { commandOn } from "./data-folder.ts";
 
 export interface PeerOperand {
@@ -10,13 +12,25 @@ export interface PeerOperand {
   readonly suffix: string;
 }
 
+export type AllPeers = CommandResults["peer-list-all"];
+
+/** Nodes, and archives that speak Memento or CDX. A running node of an earlier release has none of these. */
+export async function allPeers(dataDir: string): Promise<AllPeers> {
+  try {
+    return await commandOn(dataDir, "peer-list-all", {});
+  } catch (error) {
+    if (!(error instanceof ControlError) || error.code !== "REFUSED") throw error;
+    return { peers: await commandOn(dataDir, "peer-list", {}), others: [] };
+  }
+}
+
 /** `self` is this archive. @throws {StartError} `BAD_USAGE` @throws {PeerSettingsError} `PEER_AMBIGUOUS` */
-export async function peerOperand(dataDir: string, typed: string): Promise<PeerOperand> {
+export async function peerOperand(dataDir: string, typed: string, known?: AllPeers): Promise<PeerOperand> {
   if (typed === "self") {
     const { node_id: nodeId } = await commandOn(dataDir, "peer-self", {});
     return { nodeId, suffix: "" };
   }
-  const rows = await commandOn(dataDir, "peer-list", {});
+  const rows = known?.peers ?? (await commandOn(dataDir, "peer-list", {}));
   const nodeId = findPeer(typed, rows);
   if (nodeId === undefined) {
     throw new StartError("BAD_USAGE", {

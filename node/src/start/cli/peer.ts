@@ -8,7 +8,7 @@ import { StartError } from "../../platform/config/errors.ts";
 import { commandOn, dataFolderOf } from "./data-folder.ts";
 import type { Input } from "./declarations/all-commands.ts";
 import { addOtherArchive, findOtherArchive, isOtherArchive, type OtherArchivePeer, otherArchivePeers, refuseOptions, setOtherArchive } from "./other-archives.ts";
-import { peerOperand } from "./peer-operands.ts";
+import { allPeers, peerOperand } from "./peer-operands.ts";
 import { tableOf } from "./table.ts";
 
 const COLUMNS: Readonly<Record<string, (row: PeerRow | OtherArchivePeer) => string>> = {
@@ -43,8 +43,8 @@ export async function peerAdd(input: Input<"peer add">): Promise<number> {
 }
 
 export async function peerList({ data, json }: Input<"peer list">): Promise<number> {
-  const dataDir = dataFolderOf(data);
-  const rows = [...(await commandOn(dataDir, "peer-list", {})), ...(await otherArchivePeers(dataDir))];
+  const all = await allPeers(dataFolderOf(data));
+  const rows = [...all.peers, ...otherArchivePeers(all)];
   process.stdout.write(json ? `${JSON.stringify(rows)}\n` : tableOf(rows, COLUMNS));
   return EXIT_CODES.ok;
 }
@@ -60,9 +60,10 @@ const changePeer =
   (name: keyof typeof CHANGES) =>
   async ({ data, peer }: Input<"peer remove">): Promise<number> => {
     const dataDir = dataFolderOf(data);
-    const other = await findOtherArchive(dataDir, peer);
+    const all = await allPeers(dataDir);
+ const other = findOtherArchive(peer, all);
     if (other !== undefined) return changeOtherArchive(dataDir, name, other);
-    const { nodeId, suffix } = await peerOperand(dataDir, peer);
+    const { nodeId, suffix } = await peerOperand(dataDir, peer, all);
     await commandOn(dataDir, name, { nodeId });
     process.stdout.write(`peer ${nodeId} ${CHANGES[name]}${suffix}\n`);
     return EXIT_CODES.ok;
@@ -93,11 +94,12 @@ export async function peerApprove(input: Input<"peer approve">): Promise<number>
 
 export async function peerSet({ data, peer, ...options }: Input<"peer set">): Promise<number> {
   const dataDir = dataFolderOf(data);
-  const other = await findOtherArchive(dataDir, peer);
+  const all = await allPeers(dataDir);
+ const other = findOtherArchive(peer, all);
   if (other !== undefined) return setOtherArchive(dataDir, other, options);
   const { replayUrl, requestsPerMinute } = options;
   refuseOptions({ replayUrl, requestsPerMinute }, "is only for archives that speak Memento or CDX");
-  const { nodeId, suffix } = await peerOperand(dataDir, peer);
+  const { nodeId, suffix } = await peerOperand(dataDir, peer, all);
   await commandOn(dataDir, "peer-set", { nodeId, fields: givenFields(options) });
   process.stdout.write(`peer ${nodeId} changed${suffix}\n`);
   return EXIT_CODES.ok;

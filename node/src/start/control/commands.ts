@@ -316,7 +316,7 @@ export const READING: ReadonlySet<CommandName> = new Set([
   "coverage-remove",
   "check-start",
   "check-status",
-  "other-archive-list",
+  "peer-list-all",
   "other-archive-check",
   "copy-list",
   "copy-show",

@@ -6,6 +6,7 @@ import type { OtherArchiveSetting } from "../../contract/settings/other-archives
 import type { OtherArchives } from "../../federation/other-archives/other-archive.ts";
 import type { FederationEditors } from "../../federation/settings/editors.ts";
 import type { OtherArchiveRow } from "../../federation/settings/other-archive-editor.ts";
+import type { PeerRow } from "../../federation/settings/peer-rows.ts";
 import { ControlError } from "./errors.ts";
 
 export interface OtherArchiveContext {
@@ -24,7 +25,7 @@ export const OTHER_ARCHIVE_SCHEMAS = {
   "other-archive-add": Type.Object({ url: Type.String(), fields: Fields }),
   "other-archive-set": Type.Object({ ...OfId.properties, fields: Fields }),
   "other-archive-remove": OfId,
-  "other-archive-list": Empty,
+  "peer-list-all": Empty,
   "other-archive-check": OfId,
   "copy-start": CopyRequestSchema,
   "copy-list": Empty,
@@ -36,7 +37,7 @@ export interface OtherArchiveResults {
   readonly "other-archive-add": OtherArchiveSetting;
   readonly "other-archive-set": OtherArchiveSetting;
   readonly "other-archive-remove": OtherArchiveSetting;
-  readonly "other-archive-list": readonly OtherArchiveRow[];
+  readonly "peer-list-all": { readonly peers: readonly PeerRow[]; readonly others: readonly OtherArchiveRow[] };
   readonly "other-archive-check": OtherArchiveRow;
   readonly "copy-start": ArchiveCopy;
   readonly "copy-list": readonly ArchiveCopy[];
@@ -58,7 +59,10 @@ export const OTHER_ARCHIVE_COMMANDS: Commands = {
   "other-archive-add": async (context, { url, fields }) => (await editorOf(context)).add({ ...fields, url }, ""),
   "other-archive-set": async (context, { id, fields }) => (await editorOf(context)).change(id, fields, ""),
   "other-archive-remove": async (context, { id }) => (await editorOf(context)).remove(id, ""),
-  "other-archive-list": async (context) => (await editorOf(context)).list(context.otherArchives),
+  "peer-list-all": async ({ federation, otherArchives }) => {
+    const editors = await federation();
+    return { peers: editors.peers.list(), others: editors.otherArchives.list(otherArchives) };
+  },
   "other-archive-check": async (context, { id }, signal) =>
     (await editorOf(context)).check(id, running(context.otherArchives), signal),
   "copy-start": async ({ archiveCopies }, request) => running(archiveCopies).begin(request, ""),
